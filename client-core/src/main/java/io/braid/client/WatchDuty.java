@@ -234,7 +234,9 @@ final class WatchDuty implements MetadataDuty {
         link.send(WatchApi.KEY, WatchApi.VERSION, request, GRACE.plusMillis(WAIT_MS))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        log.debug("metadata watch failed cause={}", failure.toString()); // the connection is closed as well
+                        log.debug(
+                                "metadata watch failed cause={}",
+                                failure.toString()); // the connection is closed as well
                     } else if (sentOn == connection) {
                         taker.accept(accepted((MetadataWatchResponse) answer));
                     }
@@ -346,7 +348,8 @@ final class WatchDuty implements MetadataDuty {
                     if (failure == null) {
                         MetadataRequests.failHopeless(state, response);
                         missing.forEach(this::dropUnused);
-                        state.askAgain(missing.stream().filter(others::contains).toList()); // the watch does not cover them
+                        state.askAgain(
+                                missing.stream().filter(others::contains).toList()); // the watch does not cover them
                     }
                     wake.run();
                 });

@@ -71,7 +71,9 @@ class ConsumerLeaderChangeTest {
                 await(() -> polledCount.get() >= sent.get() && handledCount.get() >= sent.get());
                 stop.set(true);
                 reader.join();
-                assertThat(poller.routing().version()).as("the version from the metadata watch").isPositive();
+                assertThat(poller.routing().version())
+                        .as("the version from the metadata watch")
+                        .isPositive();
             }
             assertThat(failures).isEmpty();
             assertThat(unsent).isEmpty();
@@ -80,8 +82,12 @@ class ConsumerLeaderChangeTest {
                 for (int i = p; i < sent.get(); i += PARTITIONS) {
                     expected.add(i);
                 }
-                assertThat(polled.get(p)).as("records polled from partition %d", p).isEqualTo(expected);
-                assertThat(handled.get(p)).as("records handled from partition %d", p).isEqualTo(expected);
+                assertThat(polled.get(p))
+                        .as("records polled from partition %d", p)
+                        .isEqualTo(expected);
+                assertThat(handled.get(p))
+                        .as("records handled from partition %d", p)
+                        .isEqualTo(expected);
             }
         }
     }

@@ -188,7 +188,9 @@ abstract class GroupsTest {
             await("both topics", () -> member.owned().size() == 5);
             assertThat(member.owned().topicNames()).containsExactly(base + "-a", base + "-b");
             member.subscribe(base + "-b");
-            await("only the topic subscribed by name", () -> member.owned().topicNames().equals(Set.of(base + "-b")));
+            await(
+                    "only the topic subscribed by name",
+                    () -> member.owned().topicNames().equals(Set.of(base + "-b")));
         }
     }
 
@@ -255,11 +257,15 @@ abstract class GroupsTest {
                 await("each member owns half", () -> halves(ours.owned(topic), kafkas.owned()));
                 ours.commit(offset(topic, ours.owned(topic).get(0), 3)).get(60, TimeUnit.SECONDS);
                 try (KafkaMember another = new KafkaMember(bootstrap(), group, mixture, topic)) {
-                    await("the third member owns some partitions", () -> another.owned().size() >= 2);
+                    await(
+                            "the third member owns some partitions",
+                            () -> another.owned().size() >= 2);
                 }
                 await("each member owns half again", () -> halves(ours.owned(topic), kafkas.owned()));
             }
-            await("the Kafka member owns all partitions again", () -> kafkas.owned().size() == 8);
+            await(
+                    "the Kafka member owns all partitions again",
+                    () -> kafkas.owned().size() == 8);
         }
     }
 

@@ -59,7 +59,9 @@ class LeaderChangeTest {
                 stop.set(true);
                 sender.join();
                 producer.flush();
-                assertThat(producer.routing().version()).as("the version from the metadata watch").isPositive();
+                assertThat(producer.routing().version())
+                        .as("the version from the metadata watch")
+                        .isPositive();
             }
             assertThat(outcomes).allMatch(outcome -> outcome.isDone() && !outcome.isCompletedExceptionally());
             Map<Integer, List<ConsumerRecord<byte[], byte[]>>> read = RoundTrips.readAll(cluster.bootstrap(), "moving");

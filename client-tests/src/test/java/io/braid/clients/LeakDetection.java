@@ -67,7 +67,9 @@ public final class LeakDetection implements BeforeAllCallback, AfterAllCallback 
         drop(mark);
         long deadlineNs = System.nanoTime() + PATIENCE_NS;
         while (REPORTS.stream().noneMatch(report -> report.contains(mark))) {
-            assertThat(System.nanoTime()).as("the marker leak is detected in time").isLessThan(deadlineNs);
+            assertThat(System.nanoTime())
+                    .as("the marker leak is detected in time")
+                    .isLessThan(deadlineNs);
             System.gc();
             ByteBufAllocator.DEFAULT.heapBuffer(1).release(); // an allocation triggers the leak reports
         }

@@ -111,7 +111,8 @@ public final class ApiCatalog {
         public Builder kafka(ApiKeys key, short min, short max) {
             short oldest = key == ApiKeys.PRODUCE ? 0 : key.oldestVersion();
             if (min < oldest || max > key.latestVersion(true)) {
-                throw new IllegalArgumentException("the message classes of " + key + " do not cover versions " + min + ".." + max);
+                throw new IllegalArgumentException(
+                        "the message classes of " + key + " do not cover versions " + min + ".." + max);
             }
             return add(Api.kafka(key, min, max));
         }

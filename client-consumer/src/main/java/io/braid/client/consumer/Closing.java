@@ -82,7 +82,8 @@ final class Closing {
         handlers.ifPresent(PushForm::end);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         parts.cluster.eventLoop().execute(() -> {
-            parts.member.ifPresent(GroupMember::abandon); // closes the member's own connections if it did not leave in time
+            parts.member.ifPresent(
+                    GroupMember::abandon); // closes the member's own connections if it did not leave in time
             parts.loop.close();
             ended.complete(null);
         });

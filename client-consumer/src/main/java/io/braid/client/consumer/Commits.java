@@ -112,7 +112,8 @@ final class Commits implements FetchLoop.CommittedSource {
         });
         if (lost) {
             throw new TransactionAbortableException(
-                    "partitions were reassigned after records were consumed from them; abort the transaction," + " because their new owner will read those records again");
+                    "partitions were reassigned after records were consumed from them; abort the transaction,"
+                            + " because their new owner will read those records again");
         }
         return member.signed(as, offsets);
     }

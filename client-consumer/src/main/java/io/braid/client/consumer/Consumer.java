@@ -365,7 +365,8 @@ public final class Consumer<K, V> implements AutoCloseable {
         parts.checkGroup();
         if (push != null || parts.autoCommit.wanted()) {
             throw new IllegalStateException(
-                    "takeOffsets requires a polling consumer without automatic commits; disable autoCommit and" + " use poll instead of a handler");
+                    "takeOffsets requires a polling consumer without automatic commits; disable autoCommit and"
+                            + " use poll instead of a handler");
         }
         return parts.commits.take(polling.polledAs());
     }

@@ -47,7 +47,8 @@ final class ConsumerMetrics {
                 .tags(tags)
                 .register(registry));
         fetches = keep(Timer.builder("braid.consumer.fetch.latency")
-                .description("Time from sending a fetch request to receiving its response, including the broker's wait for data")
+                .description(
+                        "Time from sending a fetch request to receiving its response, including the broker's wait for data")
                 .tags(tags)
                 .register(registry));
     }

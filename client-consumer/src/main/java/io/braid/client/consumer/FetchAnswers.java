@@ -161,7 +161,8 @@ final class FetchAnswers {
     }
 
     private void onOutOfRange(AssignedPartition partition, long nowNs) {
-        if (partition.preferred != AssignedPartition.NO_BROKER) { // the follower may be lagging, so check with the leader
+        if (partition.preferred
+                != AssignedPartition.NO_BROKER) { // the follower may be lagging, so check with the leader
             partition.preferred = AssignedPartition.NO_BROKER;
             sessions.place(partition, nowNs);
             return;

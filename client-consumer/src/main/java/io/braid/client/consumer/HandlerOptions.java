@@ -26,7 +26,8 @@ public record HandlerOptions(int parallelism, Commit commit, Duration retryBacko
             throw new IllegalArgumentException("parallelism must be 1 to 1024: " + parallelism);
         }
         if (retryBackoff.isNegative() || retryBackoff.isZero() || retryBackoffMax.compareTo(retryBackoff) < 0) {
-            throw new IllegalArgumentException("retryBackoff must be positive and at most retryBackoffMax: " + retryBackoff + ", " + retryBackoffMax);
+            throw new IllegalArgumentException("retryBackoff must be positive and at most retryBackoffMax: "
+                    + retryBackoff + ", " + retryBackoffMax);
         }
     }
 

@@ -31,7 +31,8 @@ final class LogOffsets {
     Map<TopicPartition, OffsetAndTimestamp> atTimes(Map<TopicPartition, Long> timestampsMs) {
         timestampsMs.forEach((partition, timestamp) -> {
             if (timestamp < 0) {
-                throw new IllegalArgumentException("the timestamp must not be negative: " + timestamp + " for " + partition);
+                throw new IllegalArgumentException(
+                        "the timestamp must not be negative: " + timestamp + " for " + partition);
             }
         });
         Map<TopicPartition, OffsetAndTimestamp> found = new HashMap<>();

@@ -99,7 +99,9 @@ final class LookupAnswers {
         if (settings.reset().kind() == OffsetReset.Kind.NONE) {
             Map<TopicPartition, Long> at = Map.of(partition.name, partition.position);
             positions.fail(
-                    partition, new OffsetOutOfRangeException("the log was truncated below the consumed position", at), nowNs);
+                    partition,
+                    new OffsetOutOfRangeException("the log was truncated below the consumed position", at),
+                    nowNs);
         } else if (endOffset < 0) {
             positions.beginByReset(partition, nowNs);
         } else {

@@ -78,7 +78,8 @@ final class OffsetSearch {
     }
 
     private void timeOut() {
-        result.completeExceptionally(new TimeoutException("timed out looking up the offsets of " + left.keySet(), last));
+        result.completeExceptionally(
+                new TimeoutException("timed out looking up the offsets of " + left.keySet(), last));
     }
 
     private void ask() {

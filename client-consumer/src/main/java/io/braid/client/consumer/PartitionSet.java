@@ -229,7 +229,8 @@ public final class PartitionSet {
          */
         public Builder add(String topic, Uuid id, int from, int to) {
             if (from < 0 || to < from) {
-                throw new IllegalArgumentException("invalid range of partitions " + from + " to " + to + " of " + topic);
+                throw new IllegalArgumentException(
+                        "invalid range of partitions " + from + " to " + to + " of " + topic);
             }
             if (from < to) {
                 lists.computeIfAbsent(new Topic(topic, id), t -> new IntRangeList())

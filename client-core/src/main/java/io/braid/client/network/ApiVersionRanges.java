@@ -77,7 +77,8 @@ public final class ApiVersionRanges {
     public short version(ApiKeys key, int limit) {
         Range range = ranges.get(key.id);
         if (range == null || range.min() > limit) {
-            throw new UnsupportedVersionException("the broker does not support " + key + " in any version up to " + limit);
+            throw new UnsupportedVersionException(
+                    "the broker does not support " + key + " in any version up to " + limit);
         }
         return (short) Math.min(range.max(), limit);
     }

@@ -71,14 +71,16 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
             Optional<Answer> answer = listener.ask(Optional.empty(), mechanism);
             if (answer.isEmpty() && listener.speaksTls()) {
                 return Optional.of(new SslAuthenticationException(
-                        listener + " uses TLS, but this client does not: security.protocol must be " + (mechanism.isPresent() ? "SASL_SSL" : "SSL or SASL_SSL")));
+                        listener + " uses TLS, but this client does not: security.protocol must be "
+                                + (mechanism.isPresent() ? "SASL_SSL" : "SSL or SASL_SSL")));
             }
             return answer.flatMap(one -> login(listener, one));
         }
         if (!listener.speaksTls()) {
             return listener.ask(Optional.empty(), mechanism)
                     .map(answer -> new SslAuthenticationException(
-                            listener + " does not use TLS, but this client does: security.protocol must be " + (answer.wantsLogin() ? "SASL_PLAINTEXT" : "PLAINTEXT")));
+                            listener + " does not use TLS, but this client does: security.protocol must be "
+                                    + (answer.wantsLogin() ? "SASL_PLAINTEXT" : "PLAINTEXT")));
         }
         return tls.get()
                 .context()
@@ -96,14 +98,15 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
                     listener + " does not use SASL, but this client does: security.protocol must be " + suffix));
         }
         return answer.error() == Errors.UNSUPPORTED_SASL_MECHANISM && mechanism.isPresent()
-                ? Optional.of(new UnsupportedSaslMechanismException(
-                        listener + " does not support SASL mechanism " + mechanism.get() + "; use one of " + answer.mechanisms()))
+                ? Optional.of(new UnsupportedSaslMechanismException(listener + " does not support SASL mechanism "
+                        + mechanism.get() + "; use one of " + answer.mechanisms()))
                 : Optional.empty();
     }
 
     /** Returns the error for a client without SASL settings. */
     static AuthenticationException wantsLogin(String address, List<String> mechanisms, boolean tls) {
-        return new IllegalSaslStateException(address + " requires SASL authentication with one of " + mechanisms + ": security.protocol must be " + (tls ? "SASL_SSL" : "SASL_PLAINTEXT"));
+        return new IllegalSaslStateException(address + " requires SASL authentication with one of " + mechanisms
+                + ": security.protocol must be " + (tls ? "SASL_SSL" : "SASL_PLAINTEXT"));
     }
 
     /** The address to probe. Each probe opens a new connection. */

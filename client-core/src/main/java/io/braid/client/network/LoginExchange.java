@@ -61,7 +61,8 @@ public final class LoginExchange {
         return call(client, ApiKeys.SASL_HANDSHAKE, HANDSHAKE_VERSION, handshake, timeout, answer -> {
                     SaslHandshakeResponseData response = (SaslHandshakeResponseData) answer;
                     if (response.errorCode() == Errors.UNSUPPORTED_SASL_MECHANISM.code()) {
-                        throw new UnsupportedSaslMechanismException("the broker supports only the SASL mechanisms " + response.mechanisms());
+                        throw new UnsupportedSaslMechanismException(
+                                "the broker supports only the SASL mechanisms " + response.mechanisms());
                     }
                     if (response.errorCode() == Errors.ILLEGAL_SASL_STATE.code()) {
                         throw new IllegalSaslStateException(

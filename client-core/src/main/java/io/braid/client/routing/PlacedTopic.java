@@ -17,7 +17,8 @@ public final class PlacedTopic extends TopicRoute {
     public record Rule(int from, int pool, int first, int stride, int modulus) {
         public Rule {
             if (from < 0 || pool < 0 || modulus < 1 || first < 0 || first >= modulus || stride < 1) {
-                throw new IllegalArgumentException("invalid placement: from=" + from + " pool=" + pool + " first=" + first + " stride=" + stride + " modulus=" + modulus);
+                throw new IllegalArgumentException("invalid placement: from=" + from + " pool=" + pool + " first="
+                        + first + " stride=" + stride + " modulus=" + modulus);
             }
         }
     }

@@ -14,7 +14,8 @@ public abstract class TopicRoute {
 
     TopicRoute(String name, Uuid id, int partitionCount) {
         if (partitionCount < 1) {
-            throw new IllegalArgumentException("topic " + name + " must have at least one partition, but has " + partitionCount);
+            throw new IllegalArgumentException(
+                    "topic " + name + " must have at least one partition, but has " + partitionCount);
         }
         this.name = Objects.requireNonNull(name, "name");
         this.id = Objects.requireNonNull(id, "id");

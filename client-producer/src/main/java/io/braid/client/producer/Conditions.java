@@ -58,7 +58,9 @@ final class Conditions {
             throw cause instanceof RuntimeException known ? known : new ApiException(cause);
         }
         if (!heeded) {
-            throw new UnsupportedVersionException("conditional appends require a Braid cluster whose " + FEATURE + " is at least " + FIRST_LEVEL + ", because older brokers ignore the condition; run braid features upgrade");
+            throw new UnsupportedVersionException(
+                    "conditional appends require a Braid cluster whose " + FEATURE + " is at least " + FIRST_LEVEL
+                            + ", because older brokers ignore the condition; run braid features upgrade");
         }
     }
 

@@ -232,7 +232,10 @@ public final class Producer<K, V> implements AutoCloseable {
             throw new IllegalStateException("a conditional append requires idempotence");
         }
         if (end < 0 || given.isEmpty()) {
-            throw new IllegalArgumentException(end < 0 ? "the end offset must not be negative: " + end : "a conditional append requires at least one record");
+            throw new IllegalArgumentException(
+                    end < 0
+                            ? "the end offset must not be negative: " + end
+                            : "a conditional append requires at least one record");
         }
         List<ProducerRecord<K, V>> records =
                 given.stream().map(interceptors::onSend).toList();
@@ -332,8 +335,8 @@ public final class Producer<K, V> implements AutoCloseable {
         Accumulator.Appended appended = append.run(mayWait ? config.maxBlock().toNanos() : 0, this::onNoMemory);
         metrics.onBlocked(System.nanoTime() - startNs);
         if (appended == Accumulator.Appended.NO_MEMORY) {
-            throw new BufferFullException(
-                    "no buffer memory became available within " + config.maxBlock() + ", bufferBytes=" + config.bufferBytes());
+            throw new BufferFullException("no buffer memory became available within " + config.maxBlock()
+                    + ", bufferBytes=" + config.bufferBytes());
         }
         return appended;
     }
@@ -370,7 +373,8 @@ public final class Producer<K, V> implements AutoCloseable {
      */
     public void flush() {
         if (cluster.eventLoop().inEventLoop()) {
-            throw new IllegalStateException("flush must not be called on the client's event loop, for example from a callback");
+            throw new IllegalStateException(
+                    "flush must not be called on the client's event loop, for example from a callback");
         }
         await(flushAsync(), config.deliveryTimeout().plus(config.client().requestTimeout()));
     }

@@ -47,7 +47,8 @@ final class ProducerMetrics {
                 .tags(tags)
                 .register(registry));
         epochs = keep(Counter.builder("braid.producer.ids")
-                .description("Producer ids requested: one at startup, and one whenever the epochs of an id are exhausted")
+                .description(
+                        "Producer ids requested: one at startup, and one whenever the epochs of an id are exhausted")
                 .tags(tags)
                 .register(registry));
         batchBytes = keep(DistributionSummary.builder("braid.producer.batch.size")

@@ -62,7 +62,8 @@ final class RecordEncoder<K, V> {
             throw new SerializationException("the partitioner failed for topic " + topic.name, e);
         }
         if (chosen != Partitioner.STICKY && (chosen < 0 || chosen >= count)) {
-            throw new SerializationException("the partitioner chose partition " + chosen + ", but the topic has " + count + " partitions");
+            throw new SerializationException(
+                    "the partitioner chose partition " + chosen + ", but the topic has " + count + " partitions");
         }
         return chosen;
     }
@@ -71,7 +72,9 @@ final class RecordEncoder<K, V> {
     int certainPartition(ProducerRecord<K, V> record, TopicState topic, byte[] key) {
         int chosen = topic.route().partitionCount() == 1 ? 0 : partition(record, topic, key);
         if (chosen == Partitioner.STICKY) {
-            throw new IllegalArgumentException("a conditional append requires a specific partition, but topic " + topic.name + " has " + topic.route().partitionCount() + "; set the partition or the key of the record");
+            throw new IllegalArgumentException(
+                    "a conditional append requires a specific partition, but topic " + topic.name + " has "
+                            + topic.route().partitionCount() + "; set the partition or the key of the record");
         }
         return chosen;
     }

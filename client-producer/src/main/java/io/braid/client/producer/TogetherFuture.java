@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class TogetherFuture extends CompletableFuture<List<RecordMetadata>> implements SendCallback {
     private final int count;
-    private final List<RecordMetadata> written = new ArrayList<>(); // written by one thread, because the records share a batch
+    private final List<RecordMetadata> written =
+            new ArrayList<>(); // written by one thread, because the records share a batch
 
     TogetherFuture(int count) {
         this.count = count;

@@ -93,7 +93,9 @@ final class Topics {
             return states.computeIfAbsent(name, n -> shared.newTopic(route));
         } catch (java.util.concurrent.TimeoutException e) {
             throw new TimeoutException(
-                    "topic " + name + " not known after " + maxWaitNs / 1_000_000 + " ms: it may not exist, or none of the brokers " + cluster.config().bootstrap() + " is responding",
+                    "topic " + name + " not known after " + maxWaitNs / 1_000_000
+                            + " ms: it may not exist, or none of the brokers "
+                            + cluster.config().bootstrap() + " is responding",
                     e);
         } catch (ExecutionException e) {
             Throwable cause = Failures.cause(e.getCause());
@@ -106,7 +108,9 @@ final class Topics {
         long startNs = System.nanoTime();
         while (partition >= state.route().partitionCount()) {
             if (System.nanoTime() - startNs >= maxWaitNs || cluster.eventLoop().inEventLoop()) {
-                throw new TimeoutException("topic " + state.name + " has no partition " + partition + " after " + maxWaitNs / 1_000_000 + " ms; its partition count is " + state.route().partitionCount());
+                throw new TimeoutException(
+                        "topic " + state.name + " has no partition " + partition + " after " + maxWaitNs / 1_000_000
+                                + " ms; its partition count is " + state.route().partitionCount());
             }
             cluster.eventLoop().execute(cluster::refresh);
             TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);

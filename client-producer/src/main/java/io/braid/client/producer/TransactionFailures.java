@@ -38,22 +38,31 @@ final class TransactionFailures {
         return switch (error) {
             case INVALID_PRODUCER_EPOCH, PRODUCER_FENCED -> fenced();
             case INVALID_PRODUCER_ID_MAPPING ->
-                new InvalidPidMappingException("transactional id " + transactionalId + " is no longer known to the cluster, or is mapped to another producer id; close this producer" + " and create a new one");
+                new InvalidPidMappingException("transactional id " + transactionalId
+                        + " is no longer known to the cluster, or is mapped to another producer id; close this producer"
+                        + " and create a new one");
             case INVALID_TRANSACTION_TIMEOUT ->
-                new InvalidTxnTimeoutException("the transaction timeout of " + timeout.toMillis() + " ms exceeds the brokers' limit; lower it, or raise transaction.max.timeout.ms");
+                new InvalidTxnTimeoutException("the transaction timeout of " + timeout.toMillis()
+                        + " ms exceeds the brokers' limit; lower it, or raise transaction.max.timeout.ms");
             case INVALID_TXN_STATE ->
                 new InvalidTxnStateException(
-                        "the transaction is not open on the cluster, which aborts transactions after " + timeout.toMillis() + " ms. transactional id=" + transactionalId);
+                        "the transaction is not open on the cluster, which aborts transactions after "
+                                + timeout.toMillis() + " ms. transactional id=" + transactionalId);
             case TRANSACTIONAL_ID_AUTHORIZATION_FAILED ->
-                new TransactionalIdAuthorizationException("not authorized to use transactional id " + transactionalId + "; grant WRITE on the transactional id, then create a new producer");
+                new TransactionalIdAuthorizationException("not authorized to use transactional id " + transactionalId
+                        + "; grant WRITE on the transactional id, then create a new producer");
             case UNSUPPORTED_VERSION ->
-                new UnsupportedVersionException("the cluster does not support transactions; upgrade its brokers and then its features (braid" + " features upgrade, or kafka-features.sh)");
+                new UnsupportedVersionException(
+                        "the cluster does not support transactions; upgrade its brokers and then its features (braid"
+                                + " features upgrade, or kafka-features.sh)");
             default -> error.exception(error.message() + " transactional id=" + transactionalId);
         };
     }
 
     private RuntimeException fenced() {
-        return new ProducerFencedException("another producer has taken transactional id " + transactionalId + ", or the cluster aborted a transaction that was open for more than " + timeout.toMillis() + " ms; the uncommitted transaction is aborted, and you must close this producer");
+        return new ProducerFencedException("another producer has taken transactional id " + transactionalId
+                + ", or the cluster aborted a transaction that was open for more than " + timeout.toMillis()
+                + " ms; the uncommitted transaction is aborted, and you must close this producer");
     }
 
     /** Returns the exception for a transaction that can only be aborted. */

@@ -78,8 +78,12 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
         await(
                 producer.transactions().started(),
                 limit,
-                "no producer id after " + limit + ": no broker is responding, or no transaction coordinator is available");
-        await(onLoop(Transactions::begin), limit, "the client's event loop is not responding; a callback may be blocking it");
+                "no producer id after " + limit
+                        + ": no broker is responding, or no transaction coordinator is available");
+        await(
+                onLoop(Transactions::begin),
+                limit,
+                "the client's event loop is not responding; a callback may be blocking it");
     }
 
     /**
@@ -112,7 +116,8 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
         await(
                 onLoop(transactions -> transactions.sendOffsets(read)),
                 endLimit,
-                "group " + read.groupId() + " did not accept the offsets within " + endLimit + "; abort the transaction");
+                "group " + read.groupId() + " did not accept the offsets within " + endLimit
+                        + "; abort the transaction");
     }
 
     /**
@@ -123,7 +128,10 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
      *     until another call returns
      */
     public void commit() {
-        await(onLoop(Transactions::commit), endLimit, "not committed within " + endLimit + "; call commit again to keep waiting");
+        await(
+                onLoop(Transactions::commit),
+                endLimit,
+                "not committed within " + endLimit + "; call commit again to keep waiting");
     }
 
     /**
@@ -133,7 +141,10 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
      * @throws RuntimeException as listed in the class description
      */
     public void abort() {
-        await(onLoop(Transactions::abort), endLimit, "not aborted within " + endLimit + "; call abort again to keep waiting");
+        await(
+                onLoop(Transactions::abort),
+                endLimit,
+                "not aborted within " + endLimit + "; call abort again to keep waiting");
     }
 
     private CompletableFuture<Void> onLoop(Function<Transactions, CompletableFuture<Void>> task) {

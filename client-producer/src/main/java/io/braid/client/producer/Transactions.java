@@ -276,7 +276,9 @@ final class Transactions implements BatchScope {
         if (end.isPresent()) {
             return end.get().commit == commit
                     ? end.get().done
-                    : CompletableFuture.failedFuture(new IllegalStateException("the transaction is being " + (commit ? "aborted; call abort" : "committed; call commit") + " again to wait for the result"));
+                    : CompletableFuture.failedFuture(new IllegalStateException(
+                            "the transaction is being " + (commit ? "aborted; call abort" : "committed; call commit")
+                                    + " again to wait for the result"));
         }
         Optional<RuntimeException> refusal = refusal();
         if (refusal.isPresent() && (commit || failure.isEmpty() || fatal.isPresent())) {

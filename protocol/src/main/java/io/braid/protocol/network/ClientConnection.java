@@ -259,7 +259,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
             ByteBuffer frame = buffer.internalNioBuffer(index, length);
             int correlationId = frame.getInt();
             if (call == null || correlationId != call.correlationId) {
-                onViolation("response has correlation id " + correlationId + ", expected " + (call == null ? "none" : call.correlationId));
+                onViolation("response has correlation id " + correlationId + ", expected "
+                        + (call == null ? "none" : call.correlationId));
             } else {
                 call.timeout.cancel(false);
                 FrameLease taken = lease;

@@ -91,7 +91,10 @@ final class FileRangeRegion extends AbstractReferenceCounted implements FileRegi
     private void checkFileSize(long neededBytes) throws IOException {
         long size = range.source().channel().size();
         if (size < neededBytes) {
-            log.error("closing connection, file is shorter than the range being sent size={} needed={}", size, neededBytes);
+            log.error(
+                    "closing connection, file is shorter than the range being sent size={} needed={}",
+                    size,
+                    neededBytes);
             throw new IOException("the file has " + size + " bytes, but the range requires " + neededBytes);
         }
     }

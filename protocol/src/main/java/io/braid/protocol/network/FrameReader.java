@@ -73,8 +73,7 @@ final class FrameReader {
     private int length; // the bytes of the next length field received so far, big-endian
     private int lengthBytes; // the number of those bytes
     private boolean waitsForMemory; // the frame cannot grow until memory is reserved
-    private final ArrayDeque<ByteBuf> ahead =
-            new ArrayDeque<>(0); // data that TLS delivered while reading was paused
+    private final ArrayDeque<ByteBuf> ahead = new ArrayDeque<>(0); // data that TLS delivered while reading was paused
     private int nextChunkBytes = MIN_CHUNK_BYTES;
     private int largestFrameBytes;
     private boolean parsing;

@@ -104,7 +104,9 @@ public final class InFlightBytes {
 
     /** Releases a charge from {@link #tryHold}. */
     public void letGo(int bytes) {
-        for (int left = bytes; left > 0; left -= LargeFrames.ABOVE_BYTES) { // a larger amount would be treated as a large frame
+        for (int left = bytes;
+                left > 0;
+                left -= LargeFrames.ABOVE_BYTES) { // a larger amount would be treated as a large frame
             release(Math.min(left, LargeFrames.ABOVE_BYTES));
         }
     }

@@ -34,7 +34,8 @@ final class LoginMessages {
         return Optional.of(
                 ended
                         ? "the session has expired, and the client did not re-authenticate"
-                        : "request with key " + buffer.getShort(index) + " before authentication, which this listener requires");
+                        : "request with key " + buffer.getShort(index)
+                                + " before authentication, which this listener requires");
     }
 
     /** Wraps a raw SASL token in a SaslAuthenticate request. */

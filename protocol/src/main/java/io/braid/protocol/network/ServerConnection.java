@@ -43,16 +43,12 @@ import org.slf4j.LoggerFactory;
  * responses, and while the connection is waiting for memory (see {@link MemoryWaits}).
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
-final class ServerConnection extends ChannelInboundHandlerAdapter implements FrameReader.Handler, ReplySink {
+final class ServerConnection extends ChannelInboundHandlerAdapter
+        implements FrameReader.Handler, MemoryWaits.Connection, ReplySink {
     private static final Logger log = LoggerFactory.getLogger(ServerConnection.class);
 
     /** A decoded request up to this size does not count as in-flight bytes if it no longer needs its frame. */
     private static final int SMALL_REQUEST_BYTES = 4 << 10;
-
-    private static final int BUDGET_RETRY_MS = 20;
-
-    /** A complete frame that waits for room to be decoded. Holds a reference to the buffer. */
-    private record UndecodedFrame(ByteBuf buffer, int index, int length, int chargedBytes) {}
 
     private final ConnectionState state;
     private final ServerConfig config;
@@ -64,7 +60,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     private final FrameReader reader;
     private final RequestMemory requestMemory;
     private final UnsentResponses unsent;
-    private final IntPredicate roomForResponse = this::chargeResponse;
+    private final IntPredicate roomForResponse = bytes -> this.memoryWaits.tryChargeResponse(bytes);
     private final ArrayDeque<RequestContext> requests = new ArrayDeque<>(4);
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
     /** Completed requests whose responses may be sent out of order. */
@@ -75,18 +71,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     private final Arrival arrival;
 
     private ChannelHandlerContext context;
+    private MemoryWaits memoryWaits; // set together with the context
     /** The pending request that wraps a raw SASL token and needs a raw response, or null. */
     private RequestContext bareLogin;
-
-    private UndecodedFrame undecoded; // null if there is none
-    private int waitingResponseBytes; // of the next response if it waits for room, else 0
-    private boolean waitsForBudget; // a retry is scheduled
 
     private long inFlightBytes;
     private boolean inRead; // between channelRead and channelReadComplete, which flushes
     private boolean unflushed;
     private boolean paused;
-    private boolean waitsForMemory;
     private long mutedUntilNs = System.nanoTime(); // set when the client exceeds its quota
     private boolean closing; // no more requests are accepted
     private boolean closed;
@@ -129,6 +121,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
+        memoryWaits = new MemoryWaits(this, added, config.inFlightBytes(), requestMemory, unsent);
         state.onCloseWhenAnswered(() -> later(this::closeGracefully));
     }
 
@@ -189,16 +182,16 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
             return true;
         }
         onViolation(ForeignProtocol.of(frameBytes)
-                .orElseGet(() -> "invalid frame size of " + frameBytes + " bytes; must be 1 to " + maxBytes + (state.loggedIn() ? "" : " before authentication")));
+                .orElseGet(() -> "invalid frame size of " + frameBytes + " bytes; must be 1 to " + maxBytes
+                        + (state.loggedIn() ? "" : " before authentication")));
         return false;
     }
 
     @Override
     public boolean admit(int frameBytes) {
-        if (requestMemory.tryReceive(frameBytes)) {
+        if (memoryWaits.tryReceive(frameBytes)) {
             return true;
         }
-        awaitBudget();
         pause(true);
         return false;
     }
@@ -206,13 +199,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     @Override
     public boolean ready() {
         boolean ready = !closing
-                && !waitsForBudget
+                && !memoryWaits.waitsForBudget()
                 && !muted()
                 && (state.loggedIn() || requests.isEmpty()) // each authentication step determines what may follow
                 && requests.size() < config.maxInFlightRequests()
                 && inFlightBytes < config.maxInFlightBytes()
                 && writable()
-                && memoryFree();
+                && memoryWaits.belowInFlightLimit();
         if (!ready) {
             pause(true);
         }
@@ -244,8 +237,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
                 config.inFlightBytes().release(chargedBytes);
                 onViolation(requestMemory.whyTooLarge());
             } else {
-                undecoded = new UndecodedFrame(buffer.retain(), index, length, chargedBytes);
-                awaitBudget();
+                memoryWaits.deferDecoding(buffer, index, length, chargedBytes);
                 pause(true);
             }
             return;
@@ -337,21 +329,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         return context.channel().isWritable();
     }
 
-    private boolean memoryFree() {
-        InFlightBytes inFlight = config.inFlightBytes();
-        if (!inFlight.full()) {
-            return true;
-        }
-        if (!waitsForMemory) {
-            waitsForMemory = true;
-            inFlight.whenFree(() -> later(() -> {
-                waitsForMemory = false;
-                continueReading();
-            }));
-        }
-        return false;
-    }
-
     @Override
     public void awaitMemory() {
         pause(true);
@@ -366,40 +343,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         });
     }
 
-    private void awaitBudget() {
-        if (!waitsForBudget) {
-            waitsForBudget = true;
-            context.executor().schedule(this::retryBudget, BUDGET_RETRY_MS, TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void retryBudget() {
-        waitsForBudget = false;
-        if (closed) {
-            return;
-        }
-        if (undecoded != null) {
-            retryDecoding();
-        }
-        if (waitingResponseBytes > 0) {
-            writeReady();
-        }
-        continueReading();
-    }
-
-    private void retryDecoding() {
-        if (!requestMemory.tryDecode()) {
-            awaitBudget();
-            return;
-        }
-        UndecodedFrame frame = undecoded;
-        undecoded = null;
+    @Override
+    public void onDeferredFrame(ByteBuf buffer, int index, int length, int chargedBytes) {
         inRead = true; // an immediate response must not start the next frame within this one
         try {
-            onFrame(frame.buffer(), frame.index(), frame.length(), frame.chargedBytes());
+            onFrame(buffer, index, length, chargedBytes);
         } finally {
             inRead = false;
-            frame.buffer().release();
         }
         flush();
     }
@@ -412,12 +362,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     /** Stops reading, and releases the frames that have not become requests. */
     private void endReading() {
         reader.end();
-        if (undecoded != null) {
-            undecoded.buffer().release();
-            config.inFlightBytes().release(undecoded.chargedBytes());
-            undecoded = null;
-        }
-        requestMemory.dropIncoming();
+        memoryWaits.dropIncoming();
     }
 
     private void pause(boolean pause) {
@@ -428,7 +373,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         }
     }
 
-    private void continueReading() {
+    @Override
+    public void continueReading() {
         if (paused && !closing) {
             reader.resume();
             insideFrame = reader.insideFrame();
@@ -494,7 +440,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     }
 
     /** Writes the ready responses, up to the first incomplete request. */
-    private void writeReady() {
+    @Override
+    public void writeReady() {
         if (closed) {
             discardAnswered();
             return;
@@ -504,7 +451,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
             write(looseAnswers.remove()); // never waits: only listeners without budgets have such requests
         }
         RequestContext head = requests.peek();
-        while (head != null && head.answered() && context.channel().isWritable() && !responseStillWaits()) {
+        while (head != null && head.answered() && context.channel().isWritable() && !memoryWaits.responseStillWaits()) {
             if (head.outcome() instanceof RequestContext.Ending ending) {
                 onViolation(ending.reason()); // later responses must not be sent
                 return;
@@ -514,7 +461,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
             if (!write(head)) {
                 requests.addFirst(head);
                 inFlightBytes += head.sizeBytes();
-                awaitBudget();
+                memoryWaits.scheduleRetry();
                 break;
             }
             head = requests.peek();
@@ -532,21 +479,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     /** Returns whether all responses have been written. */
     private boolean idle() {
         return requests.isEmpty() && looseRequests == 0;
-    }
-
-    /** Whether the next response is known not to fit yet. Asking is cheaper than measuring the response again. */
-    private boolean responseStillWaits() {
-        if (waitingResponseBytes > 0 && !unsent.hasRoom(context, waitingResponseBytes)) {
-            awaitBudget();
-            return true;
-        }
-        return false;
-    }
-
-    private boolean chargeResponse(int bytes) {
-        boolean charged = unsent.tryAdd(context, bytes);
-        waitingResponseBytes = charged ? 0 : bytes;
-        return charged;
     }
 
     private void release(RequestContext request) {
@@ -705,6 +637,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
     public void channelInactive(ChannelHandlerContext ignored) {
         closing = true;
         closed = true;
+        memoryWaits.onClosed();
         endReading();
         unsent.onClosed();
         discardAnswered();
@@ -750,8 +683,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter implements Fra
         }
     }
 
-    /** Runs the action on the event loop, never within this call. */
-    private void later(Runnable action) {
+    @Override
+    public void later(Runnable action) {
         try {
             context.executor().execute(action);
         } catch (RejectedExecutionException e) {

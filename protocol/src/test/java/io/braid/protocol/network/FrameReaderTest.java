@@ -243,8 +243,9 @@ class FrameReaderTest {
         int came = socket.position();
         assertThat(came).isLessThanOrEqualTo(FrameReader.MAX_TRUST_BYTES + 4);
         assertThat(reader.waitsForMemory()).isTrue();
-        ByteBuf late =
-                allocator.directBuffer().writeBytes(socket.slice(came, 5_000)); // TLS delivers data even while reading is paused
+        ByteBuf late = allocator
+                .directBuffer()
+                .writeBytes(socket.slice(came, 5_000)); // TLS delivers data even while reading is paused
         socket.position(came + 5_000);
         reader.onRead(late);
 

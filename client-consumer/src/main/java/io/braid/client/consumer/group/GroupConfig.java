@@ -55,12 +55,14 @@ public record GroupConfig(
         Objects.requireNonNull(serverAssignor, "serverAssignor");
         classicAssignors = List.copyOf(classicAssignors);
         if (classicAssignors.isEmpty() || classicAssignors.stream().distinct().count() < classicAssignors.size()) {
-            throw new IllegalArgumentException("classicAssignors must contain at least one assignor and no duplicates: " + classicAssignors);
+            throw new IllegalArgumentException(
+                    "classicAssignors must contain at least one assignor and no duplicates: " + classicAssignors);
         }
         range("sessionTimeout", sessionTimeout, 1);
         range("heartbeatInterval", heartbeatInterval, 1);
         if (heartbeatInterval.multipliedBy(3).compareTo(sessionTimeout) > 0) {
-            throw new IllegalArgumentException("heartbeatInterval must be at most a third of sessionTimeout: " + heartbeatInterval + ", " + sessionTimeout);
+            throw new IllegalArgumentException("heartbeatInterval must be at most a third of sessionTimeout: "
+                    + heartbeatInterval + ", " + sessionTimeout);
         }
         range("maxPollInterval", maxPollInterval, 1);
         range("instanceWait", instanceWait, 0);

@@ -41,7 +41,8 @@ final class ProtocolChoice {
                         || versions.version(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ServerAssignedMembership.HIGHEST_VERSION)
                                 >= ServerAssignedMembership.FIRST_VERSION_WITH_EXPRESSIONS);
         if (wanted == GroupProtocol.CONSUMER && !suits) {
-            throw new UnsupportedVersionException("the coordinator does not support the consumer protocol" + (spoken ? " with regular expressions" : ""));
+            throw new UnsupportedVersionException("the coordinator does not support the consumer protocol"
+                    + (spoken ? " with regular expressions" : ""));
         }
         return suits && wanted != GroupProtocol.CLASSIC
                 ? new ServerAssignedMembership(config, Uuid.randomUuid().toString(), backoffs.get(), nowNs)

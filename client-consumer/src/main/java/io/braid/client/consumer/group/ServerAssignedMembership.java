@@ -38,8 +38,7 @@ final class ServerAssignedMembership extends MembershipLife {
     private String memberId;
     private int epoch = JOIN_EPOCH;
     private Optional<PartitionSet> target = Optional.empty(); // empty until the coordinator has sent an assignment
-    private Map<Uuid, List<Integer>> unnamed =
-            Map.of(); // assigned partitions of topics whose names are not yet known
+    private Map<Uuid, List<Integer>> unnamed = Map.of(); // assigned partitions of topics whose names are not yet known
     private boolean tellAssignment; // emit the next assignment event even if nothing was added
 
     // The state last reported to the coordinator.

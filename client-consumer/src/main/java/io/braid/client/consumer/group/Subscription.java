@@ -18,7 +18,8 @@ record Subscription(SortedSet<String> topics, Optional<String> expression) {
     Subscription {
         topics = Collections.unmodifiableSortedSet(new TreeSet<>(topics));
         if (expression.isPresent() && (expression.get().isEmpty() || !topics.isEmpty())) {
-            throw new IllegalArgumentException("a subscription needs either topics or a non-empty pattern: " + topics + " and " + expression);
+            throw new IllegalArgumentException(
+                    "a subscription needs either topics or a non-empty pattern: " + topics + " and " + expression);
         }
     }
 

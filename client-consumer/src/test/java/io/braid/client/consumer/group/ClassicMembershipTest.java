@@ -288,7 +288,9 @@ class ClassicMembershipTest {
         beats();
         assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).containsExactly(new MemberEvent.Revoke(1, of(0, 1)));
         beats();
-        assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).as("keeps sending heartbeats").isEmpty();
+        assertThat(refused(Errors.REBALANCE_IN_PROGRESS))
+                .as("keeps sending heartbeats")
+                .isEmpty();
         member.onRevoked(1, nowNs);
 
         joins();
