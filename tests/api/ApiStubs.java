@@ -23,7 +23,7 @@ import org.objectweb.asm.tree.ClassNode;
  * Arguments: the directory of the classes, which must also be on the class path, and the jar.
  */
 public final class ApiStubs {
-    private static final String INTERNAL = "io.braid.client.Internal";
+    private static final String INTERNAL = "io.braid.client.annotation.Internal";
     private static final int VISIBLE = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED;
     private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 

@@ -1,5 +1,6 @@
 package io.braid.client;
 
+import io.braid.client.annotation.Internal;
 import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
@@ -154,8 +155,8 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
     }
 
     private void onNotFound(Throwable cause) {
-        if (cause instanceof ApiException hopeless && !(cause instanceof RetriableException)) {
-            fatal.accept(hopeless);
+        if (cause instanceof ApiException permanent && !(cause instanceof RetriableException)) {
+            fatal.accept(permanent);
         } else {
             log.debug("coordinator not found {}={} cause={}", kind.title(), key, cause.toString());
             pause();

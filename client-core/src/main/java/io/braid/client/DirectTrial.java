@@ -62,9 +62,9 @@ final class DirectTrial implements BrokerLink.Listener {
         return link.send(key, WatchApi.VERSION, all, timeout).thenApply(MetadataWatchResponse.class::cast);
     }
 
-    private void connect(MetadataWatchResponse told) {
-        clusterId = told.clusterId();
-        told.brokers()
+    private void connect(MetadataWatchResponse listing) {
+        clusterId = listing.clusterId();
+        listing.brokers()
                 .forEach(at -> tried.add(links.make(new BrokerNode(at.id(), at.host(), at.port(), at.rack()), this)));
         List.copyOf(tried).forEach(link -> link.ensure(System.nanoTime()));
     }

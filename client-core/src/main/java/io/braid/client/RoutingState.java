@@ -49,11 +49,11 @@ final class RoutingState {
 
     /** Starts tracking a topic. Returns false if it was already in use. */
     boolean use(String topic) {
-        boolean news = inUse.add(topic);
-        if (news) {
+        boolean added = inUse.add(topic);
+        if (added) {
             unasked.add(topic);
         }
-        return news;
+        return added;
     }
 
     /** Stops tracking topics and removes them from the table. */

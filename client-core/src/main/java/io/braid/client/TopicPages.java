@@ -1,5 +1,6 @@
 package io.braid.client;
 
+import io.braid.client.annotation.Internal;
 import io.braid.client.network.BrokerLink;
 import java.time.Duration;
 import java.util.Collection;

@@ -324,8 +324,8 @@ final class WatchDuty implements MetadataDuty {
     private long create(long nowNs) {
         List<String> missing = new ArrayList<>();
         for (String topic : state.waiting()) {
-            boolean told = watched.contains(topic) || others.contains(topic);
-            if (told && state.table().topic(topic).isEmpty() && missing.size() < CREATED_AT_ONCE) {
+            boolean tracked = watched.contains(topic) || others.contains(topic);
+            if (tracked && state.table().topic(topic).isEmpty() && missing.size() < CREATED_AT_ONCE) {
                 missing.add(topic);
             }
         }

@@ -23,9 +23,7 @@ class BehindGatewayTest {
 
     private static String leaderOf(ClusterClient client, String topic) throws Exception {
         var route = client.use(topic).get(60, TimeUnit.SECONDS);
-        while (client.routing().leader(route, 0) < 0) {
-            Thread.onSpinWait();
-        }
+        ConsumerFixture.await(() -> client.routing().leader(route, 0) >= 0, () -> "no leader");
         BrokerNode leader = client.routing().brokers().get(client.routing().leader(route, 0));
         return leader.address();
     }
@@ -43,9 +41,7 @@ class BehindGatewayTest {
                 ClusterClient client = ClusterClient.open(
                         ClientConfig.builder(server.address(1)).build())) {
             assertThat(leaderOf(client, "t")).isIn(server.address(0), server.address(1));
-            while (!client.watching() || client.routing().version() == 0) {
-                TimeUnit.MILLISECONDS.sleep(5);
-            }
+            ConsumerFixture.await(() -> client.watching() && client.routing().version() > 0, () -> "no metadata watch");
             assertThat(leaderOf(client, "t")).isEqualTo(server.address(0));
         }
     }

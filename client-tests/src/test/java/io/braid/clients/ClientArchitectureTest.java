@@ -1,7 +1,12 @@
 package io.braid.clients;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -9,6 +14,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.braid.client.ClientConfig;
+import io.braid.client.consumer.PartitionSet;
 import java.util.Set;
 
 /** Checks the dependencies of the client modules, and that their cores use no threads, sockets or clocks. */
@@ -24,8 +31,8 @@ class ClientArchitectureTest {
             "Fetcher",
             "FetchSession",
             "FetchSessions",
-            "FetchAnswers",
-            "LookupAnswers",
+            "FetchResponseHandler",
+            "LookupResponseHandler",
             "Positions",
             "Delays",
             "ReadFailures",
@@ -49,7 +56,7 @@ class ClientArchitectureTest {
             "Lanes",
             "Pending",
             "Appender",
-            "Pauses",
+            "RetryBackoffs",
             "RecordSpace",
             "Batch",
             "BatchList",
@@ -110,6 +117,18 @@ class ClientArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage(CONSUMER);
+
+    /**
+     * Two cycles are fixed by released signatures: {@code ClientConfig} and the network package refer to each other,
+     * and the group package uses {@code PartitionSet}.
+     */
+    @ArchTest
+    static final ArchRule packagesHaveNoOtherCycles = slices().matching("io.braid.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(resideOutsideOfPackages(CLIENT, "io.braid.protocol.."), alwaysTrue())
+            .ignoreDependency(resideInAPackage("io.braid.client.network"), belongToAnyOf(ClientConfig.class))
+            .ignoreDependency(resideInAPackage("io.braid.client.consumer.group"), belongToAnyOf(PartitionSet.class));
 
     @ArchTest
     static final ArchRule routingIsPure = classes()

@@ -12,7 +12,6 @@ import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.RecordMetadata;
 import io.braid.client.producer.Serializer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,20 +66,16 @@ class ConditionalAppendTest {
     }
 
     private static List<String> values(String topic, int count) {
-        List<String> values = new ArrayList<>();
         try (Consumer<String, String> consumer = Consumer.builder(
                         server.bootstrap(), Deserializer.string(), Deserializer.string())
                 .build()) {
             TopicPartition only = new TopicPartition(topic, 0);
             consumer.assign(List.of(only));
             consumer.seekToBeginning(List.of(only));
-            while (values.size() < count) {
-                for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
-                    values.add(record.value());
-                }
-            }
+            return ConsumerFixture.read(consumer, count).stream()
+                    .map(ConsumerRecord::value)
+                    .toList();
         }
-        return values;
     }
 
     @Test

@@ -19,16 +19,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Creates topics whose record values identify their position, and consumers that read them. */
 abstract class ConsumerFixture {
     static final Duration SOON = Duration.ofMillis(100);
-    private static final long PATIENCE_NS = 60_000_000_000L;
 
     abstract String bootstrap();
 
@@ -83,12 +83,14 @@ abstract class ConsumerFixture {
     }
 
     static void await(BooleanSupplier condition, Supplier<String> otherwise) {
-        long startNs = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNs > PATIENCE_NS) {
-                throw new AssertionError(otherwise.get());
-            }
-            LockSupport.parkNanos(1_000_000);
+        try {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofMinutes(2))
+                    .until(condition::getAsBoolean);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(otherwise.get(), e);
         }
     }
 

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ConsumerLeaderChangeTest {
     private static final int PARTITIONS = 12;
-    private static final long PATIENCE_NS = 60_000_000_000L;
 
     @TempDir
     Path directory;
@@ -149,12 +148,7 @@ class ConsumerLeaderChangeTest {
     }
 
     private void await(BooleanSupplier condition) {
-        long startNs = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - startNs)
-                    .as("sent %d polled %d handled %d", sent.get(), polledCount.get(), handledCount.get())
-                    .isLessThan(PATIENCE_NS);
-            LockSupport.parkNanos(2_000_000);
-        }
+        ConsumerFixture.await(
+                condition, () -> "sent " + sent + ", polled " + polledCount + ", handled " + handledCount);
     }
 }

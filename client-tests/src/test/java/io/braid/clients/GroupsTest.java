@@ -24,6 +24,7 @@ import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,14 +55,12 @@ abstract class GroupsTest {
         return topic;
     }
 
-    static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long startNs = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNs > PATIENCE.toNanos()) {
-                throw new AssertionError("never: " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
+    static void await(String what, BooleanSupplier condition) {
+        Awaitility.await(what)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(PATIENCE)
+                .until(condition::getAsBoolean);
     }
 
     /** Returns whether each partition is owned by exactly one of the members, and each member owns at least one. */

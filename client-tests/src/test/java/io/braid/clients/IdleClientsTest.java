@@ -15,8 +15,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,11 +85,13 @@ class IdleClientsTest {
                 .toList();
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        for (int read = 0; read < RECORDS; ) {
-            read += consumer.poll(Duration.ofMillis(100)).count();
-            assertThat(System.nanoTime()).isLessThan(deadlineNs);
-        }
+        AtomicInteger read = new AtomicInteger();
+        Awaitility.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(PATIENCE)
+                .until(() ->
+                        read.addAndGet(consumer.poll(Duration.ofMillis(100)).count()) >= RECORDS);
         return consumer;
     }
 

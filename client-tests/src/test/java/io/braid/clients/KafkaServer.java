@@ -11,15 +11,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 
 /**
  * One Apache Kafka 4.3.1 node in a separate process. It uses the jars listed in src/test/kafka/pom.xml, or those in the
  * directory named by the environment variable KAFKA_LIB.
  */
 final class KafkaServer implements AutoCloseable {
-    private static final long START_NS = TimeUnit.SECONDS.toNanos(120);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final Path directory;
     private final Path lib;
@@ -74,12 +78,15 @@ final class KafkaServer implements AutoCloseable {
     /** Starts the node, reusing its data after {@link #kill}. */
     void run() throws Exception {
         process = java("kafka.Kafka", directory.resolve("server.properties").toString());
-        long startNs = System.nanoTime();
-        while (!accepts()) {
-            if (!process.isAlive() || System.nanoTime() - startNs > START_NS) {
-                throw new IOException("did not start:\n" + Files.readString(directory.resolve("kafka.log")));
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
+        try {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(50))
+                    .atMost(START_TIMEOUT)
+                    .failFast(() -> !process.isAlive())
+                    .until(this::accepts);
+        } catch (ConditionTimeoutException | TerminalFailureException e) {
+            throw new IOException("Kafka did not start:\n" + Files.readString(directory.resolve("kafka.log")), e);
         }
     }
 

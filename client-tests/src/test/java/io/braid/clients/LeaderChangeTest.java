@@ -78,12 +78,8 @@ class LeaderChangeTest {
         }
     }
 
-    private static void awaitMore(AtomicInteger sent) throws InterruptedException {
+    private static void awaitMore(AtomicInteger sent) {
         int from = sent.get();
-        long deadlineNs = System.nanoTime() + 60_000_000_000L;
-        while (sent.get() < from + 5_000) {
-            assertThat(System.nanoTime()).as("records go on").isLessThan(deadlineNs);
-            Thread.sleep(5);
-        }
+        ConsumerFixture.await(() -> sent.get() >= from + 5_000, () -> "sending stalled at " + sent);
     }
 }

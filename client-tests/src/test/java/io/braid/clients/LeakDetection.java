@@ -8,10 +8,11 @@ import ch.qos.logback.core.AppenderBase;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -24,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class LeakDetection implements BeforeAllCallback, AfterAllCallback {
     private static final String SENTINEL = "dropped-on-purpose-";
     private static final Queue<String> REPORTS = new ConcurrentLinkedQueue<>();
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
     private static int sentinels;
 
     static {
@@ -65,14 +65,15 @@ public final class LeakDetection implements BeforeAllCallback, AfterAllCallback 
     private static void awaitSentinel() {
         String mark = SENTINEL + sentinels++ + ".";
         drop(mark);
-        long deadlineNs = System.nanoTime() + PATIENCE_NS;
-        while (REPORTS.stream().noneMatch(report -> report.contains(mark))) {
-            assertThat(System.nanoTime())
-                    .as("the marker leak is detected in time")
-                    .isLessThan(deadlineNs);
-            System.gc();
-            ByteBufAllocator.DEFAULT.heapBuffer(1).release(); // an allocation triggers the leak reports
-        }
+        Awaitility.await("the marker leak")
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> {
+                    System.gc();
+                    ByteBufAllocator.DEFAULT.heapBuffer(1).release(); // an allocation triggers the leak reports
+                    return REPORTS.stream().anyMatch(report -> report.contains(mark));
+                });
     }
 
     /** A separate method, so that no stack frame references the buffer. */

@@ -10,12 +10,14 @@ import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.RecordMetadata;
 import io.braid.client.producer.Serializer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -64,10 +66,14 @@ abstract class ProducerContract {
             assertThat(acknowledged.offset()).isEqualTo(100);
             assertThat(written.offset()).isEqualTo(RecordMetadata.UNKNOWN_OFFSET);
         }
-        Map<Integer, List<ConsumerRecord<byte[], byte[]>>> read = RoundTrips.readAll(bootstrap(), "fewer-acks");
-        while (read.getOrDefault(1, List.of()).size() < 101) { // with acks=0, the records may still be in flight
-            read = RoundTrips.readAll(bootstrap(), "fewer-acks");
-        }
+        // With acks=0, the records may still be in flight.
+        Map<Integer, List<ConsumerRecord<byte[], byte[]>>> read = Awaitility.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> RoundTrips.readAll(bootstrap(), "fewer-acks"),
+                        all -> all.getOrDefault(1, List.of()).size() >= 101);
         for (int partition = 0; partition < 2; partition++) {
             assertThat(read.get(partition))
                     .extracting(record -> new String(record.value(), StandardCharsets.UTF_8))

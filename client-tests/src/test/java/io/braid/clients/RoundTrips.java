@@ -1,5 +1,7 @@
 package io.braid.clients;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.awaitility.Awaitility;
 
 /** Creates topics and reads records with Kafka's clients, as a reference. */
 final class RoundTrips {
@@ -46,17 +49,18 @@ final class RoundTrips {
                     .toList();
             consumer.assign(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-            long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
             Collection<TopicPartition> left = new ArrayList<>(partitions);
-            while (!left.isEmpty()) {
-                consumer.poll(Duration.ofMillis(100))
-                        .forEach(record -> all.computeIfAbsent(record.partition(), n -> new ArrayList<>())
-                                .add(record));
-                left.removeIf(partition -> consumer.position(partition) >= ends.get(partition));
-                if (System.nanoTime() - deadlineNs > 0) {
-                    throw new AssertionError("not read to the end: " + left);
-                }
-            }
+            Awaitility.await()
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> {
+                        consumer.poll(Duration.ofMillis(100))
+                                .forEach(record -> all.computeIfAbsent(record.partition(), n -> new ArrayList<>())
+                                        .add(record));
+                        left.removeIf(partition -> consumer.position(partition) >= ends.get(partition));
+                        assertThat(left).as("partitions not read to the end").isEmpty();
+                    });
         }
         return all;
     }

@@ -168,10 +168,7 @@ class SecurityTest {
                 .group("secured-readers")
                 .build()) {
             consumer.subscribe(List.of("secured"));
-            long startNs = System.nanoTime();
-            while (read.size() < values.size() && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(60)) {
-                consumer.poll(Duration.ofMillis(200)).forEach(record -> read.add(record.value()));
-            }
+            ConsumerFixture.read(consumer, values.size()).forEach(record -> read.add(record.value()));
             consumer.commit();
         }
         assertThat(read).isEqualTo(values);

@@ -24,9 +24,9 @@ final class AssignedTopics {
 
     /** Extends the assignment and returns the new partitions. The caller must then call {@link #add} for each. */
     PartitionSet extend(PartitionSet added) {
-        PartitionSet news = added.withoutIds().minus(set);
-        set = set.union(news);
-        return news;
+        PartitionSet fresh = added.withoutIds().minus(set);
+        set = set.union(fresh);
+        return fresh;
     }
 
     AssignedPartition add(AssignedTopic topic, int number) {

@@ -61,8 +61,8 @@ final class Closing {
 
     /** Waits for a future while running the application's tasks. */
     private boolean reached(CompletableFuture<Void> future, long endNs) throws InterruptedException {
-        CompletableFuture<Void> told = future.whenComplete((done, failure) -> parts.shared.signal());
-        while (!told.isDone() && endNs - System.nanoTime() > 0) {
+        CompletableFuture<Void> signaled = future.whenComplete((done, failure) -> parts.shared.signal());
+        while (!signaled.isDone() && endNs - System.nanoTime() > 0) {
             long seen = parts.shared.signals();
             parts.rebalances.checkIdle();
             try {
@@ -70,11 +70,11 @@ final class Closing {
             } catch (RuntimeException e) {
                 log.warn("a rebalance listener failed", e);
             }
-            if (!told.isDone()) {
+            if (!signaled.isDone()) {
                 parts.shared.await(seen, Math.min(endNs - System.nanoTime(), LOOK_AGAIN_NS));
             }
         }
-        return told.isDone() && !told.isCompletedExceptionally();
+        return signaled.isDone() && !signaled.isCompletedExceptionally();
     }
 
     /** Releases all resources. */

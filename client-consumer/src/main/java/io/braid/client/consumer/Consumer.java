@@ -33,7 +33,9 @@ import org.apache.kafka.common.errors.TimeoutException;
  * <p><b>Errors.</b> The consumer retries retriable errors indefinitely, so an unreachable cluster results in empty
  * polls. Other errors are thrown by {@link #poll} or passed to {@link RecordHandler#onError}. None of them loses
  * records.
- * <table> <caption>How consuming can fail</caption>
+ *
+ * <table>
+ * <caption>How consuming can fail</caption>
  * <tr><th>Exception</th><th>Cause</th><th>What to do</th></tr>
  * <tr><td>NoOffsetForPartitionException</td><td>There is no committed offset, and the reset policy is
  * {@link OffsetReset#none}.</td><td>Seek. Until you do, it is thrown whenever there are no other records to

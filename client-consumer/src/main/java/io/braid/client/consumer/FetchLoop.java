@@ -50,7 +50,7 @@ final class FetchLoop implements ClusterClient.Listener {
     /** Fetches committed offsets. Called on the event loop. */
     interface CommittedSource {
         /**
-         * Completes each partition with {@link LookupAnswers#onCommitted} or {@link LookupAnswers#onLookupFailed}, and
+         * Completes each partition with {@link LookupResponseHandler#onCommitted} or {@link LookupResponseHandler#onLookupFailed}, and
          * wakes the loop.
          */
         void look(List<AssignedPartition> partitions);
@@ -219,14 +219,14 @@ final class FetchLoop implements ClusterClient.Listener {
         long first = ask(
                 Stage.NEEDS_OFFSET,
                 partition -> timestamp(partition.reset, wallMs),
-                (link, questions) -> OffsetRequests.offsets(
-                        link, questions, config.isolation(), config.client().requestTimeout()),
+                (link, queries) -> OffsetRequests.offsets(
+                        link, queries, config.isolation(), config.client().requestTimeout()),
                 nowNs);
         long second = ask(
                 Stage.NEEDS_VALIDATION,
                 partition -> partition.fetchEpoch,
-                (link, questions) -> OffsetRequests.epochEnds(
-                        link, questions, config.client().requestTimeout()),
+                (link, queries) ->
+                        OffsetRequests.epochEnds(link, queries, config.client().requestTimeout()),
                 nowNs);
         return Math.min(first, second);
     }
@@ -248,30 +248,30 @@ final class FetchLoop implements ClusterClient.Listener {
                     Map<TopicPartition, Question>,
                     java.util.concurrent.CompletableFuture<Map<TopicPartition, Answer>>> {}
 
-    private long ask(Stage stage, ToLongFunction<AssignedPartition> what, Asking asking, long nowNs) {
+    private long ask(Stage stage, ToLongFunction<AssignedPartition> what, Asking sender, long nowNs) {
         Map<Integer, Map<TopicPartition, Question>> byLeader = new HashMap<>();
-        Map<TopicPartition, Asked> asked = new HashMap<>();
+        Map<TopicPartition, Asked> pending = new HashMap<>();
         shared.change(fetcher -> {
             for (AssignedPartition partition : fetcher.positions().takeUnsettled(stage)) {
-                asked.put(partition.name, new Asked(partition, partition.lookups));
+                pending.put(partition.name, new Asked(partition, partition.lookups));
                 byLeader.computeIfAbsent(partition.leader, id -> new HashMap<>())
                         .put(partition.name, new Question(partition.leaderEpoch, what.applyAsLong(partition)));
             }
         });
-        byLeader.forEach((leader, questions) -> {
+        byLeader.forEach((leader, queries) -> {
             Optional<BrokerLink> link = cluster.link(leader, nowNs);
             if (link.isEmpty()) {
                 cluster.refresh(); // the routing table has no address for the leader
             }
             if (link.filter(BrokerLink::ready).isEmpty()) {
-                shared.change(fetcher -> questions.keySet().forEach(at -> {
-                    Asked one = asked.get(at);
+                shared.change(fetcher -> queries.keySet().forEach(at -> {
+                    Asked one = pending.get(at);
                     fetcher.lookups().onUnreachable(one.partition(), one.lookup(), nowNs);
                 }));
                 return;
             }
-            asking.apply(link.get(), questions).whenComplete((answers, never) -> {
-                answers.forEach((at, answer) -> take(stage, asked.get(at), answer));
+            sender.apply(link.get(), queries).whenComplete((answers, never) -> {
+                answers.forEach((at, answer) -> take(stage, pending.get(at), answer));
                 shared.signal();
                 wake();
             });
@@ -279,27 +279,27 @@ final class FetchLoop implements ClusterClient.Listener {
         return shared.get(fetcher -> fetcher.tick(nowNs));
     }
 
-    private void take(Stage stage, Asked asked, Answer answer) {
+    private void take(Stage stage, Asked pending, Answer answer) {
         long nowNs = System.nanoTime();
-        AssignedPartition partition = asked.partition();
+        AssignedPartition partition = pending.partition();
         if (answer.failure() != null) {
             log.debug(
                     "lookup failed partition={} cause={}",
                     partition.name,
                     answer.failure().toString());
             boolean stale = shared.get(
-                    fetcher -> fetcher.lookups().onLookupFailed(partition, asked.lookup(), answer.failure(), nowNs));
+                    fetcher -> fetcher.lookups().onLookupFailed(partition, pending.lookup(), answer.failure(), nowNs));
             if (stale) {
                 cluster.refresh();
             }
             return;
         }
         shared.change(fetcher -> {
-            LookupAnswers lookups = fetcher.lookups();
+            LookupResponseHandler lookups = fetcher.lookups();
             if (stage == Stage.NEEDS_OFFSET) {
-                lookups.onOffset(partition, asked.lookup(), answer.offset(), answer.leaderEpoch(), nowNs);
+                lookups.onOffset(partition, pending.lookup(), answer.offset(), answer.leaderEpoch(), nowNs);
             } else {
-                lookups.onEpochEnd(partition, asked.lookup(), answer.leaderEpoch(), answer.offset(), nowNs);
+                lookups.onEpochEnd(partition, pending.lookup(), answer.leaderEpoch(), answer.offset(), nowNs);
             }
         });
     }

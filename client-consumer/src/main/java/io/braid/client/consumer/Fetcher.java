@@ -12,16 +12,16 @@ import org.apache.kafka.common.message.FetchResponseData;
  * Decides what the consumer fetches from which broker, and buffers the data until it is read. It does no I/O: time and
  * responses are passed in, and requests are returned. This class coordinates the following components:
  *
- * <pre>
- * {@link AssignedTopics}   the assigned partitions
- * {@link ReceivedChunks}   unread data and its memory
- * {@link FetchSessions}    the fetch session of each broker, and its requests
- * {@link FetchAnswers}     fetch responses
- * {@link Positions}        positions, and which need a lookup or a commit
- * {@link LookupAnswers}    offset lookup responses
- * {@link Delays}           partitions that are backing off after an error
- * {@link ReadFailures}     errors to report to the application
- * </pre>
+ * <ul>
+ *   <li>{@link AssignedTopics}: the assigned partitions
+ *   <li>{@link ReceivedChunks}: unread data and its memory
+ *   <li>{@link FetchSessions}: the fetch session of each broker, and its requests
+ *   <li>{@link FetchResponseHandler}: fetch responses
+ *   <li>{@link Positions}: positions, and which need a lookup or a commit
+ *   <li>{@link LookupResponseHandler}: offset lookup responses
+ *   <li>{@link Delays}: partitions that are backing off after an error
+ *   <li>{@link ReadFailures}: errors to report to the application
+ * </ul>
  *
  * <p>Not thread-safe; {@link SharedFetcher} provides the lock. The work is proportional to the partitions that have
  * data or state changes. Only a new assignment, a new routing table and the first request to a broker visit all
@@ -34,8 +34,8 @@ final class Fetcher {
     private final FetchSessions sessions;
     private final Delays delays;
     private final Positions positions;
-    private final LookupAnswers lookups;
-    private final FetchAnswers answers;
+    private final LookupResponseHandler lookups;
+    private final FetchResponseHandler answers;
     private RoutingTable table = RoutingTable.EMPTY;
 
     Fetcher(FetchSettings settings) {
@@ -43,8 +43,8 @@ final class Fetcher {
         sessions = new FetchSessions(settings, received);
         delays = new Delays(settings, sessions);
         positions = new Positions(settings, assigned, received, sessions, failures);
-        lookups = new LookupAnswers(settings, positions, received, sessions, delays, failures);
-        answers = new FetchAnswers(settings, assigned, received, sessions, positions, delays, failures);
+        lookups = new LookupResponseHandler(settings, positions, received, sessions, delays, failures);
+        answers = new FetchResponseHandler(settings, assigned, received, sessions, positions, delays, failures);
     }
 
     FetchSessions sessions() {
@@ -56,7 +56,7 @@ final class Fetcher {
     }
 
     /** Returns the handler for the lookups of partitions from {@link Positions#takeUnsettled}. */
-    LookupAnswers lookups() {
+    LookupResponseHandler lookups() {
         return lookups;
     }
 

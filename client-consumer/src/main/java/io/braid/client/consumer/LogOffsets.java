@@ -20,10 +20,10 @@ final class LogOffsets {
 
     /** @param which {@link OffsetRequests#EARLIEST} or {@link OffsetRequests#LATEST} */
     Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions, long which) {
-        Map<TopicPartition, Long> questions = new HashMap<>();
-        partitions.forEach(partition -> questions.put(partition, which));
+        Map<TopicPartition, Long> queries = new HashMap<>();
+        partitions.forEach(partition -> queries.put(partition, which));
         Map<TopicPartition, Long> ends = new HashMap<>();
-        search(questions).forEach((partition, answer) -> ends.put(partition, answer.offset()));
+        search(queries).forEach((partition, answer) -> ends.put(partition, answer.offset()));
         return ends;
     }
 
@@ -46,12 +46,12 @@ final class LogOffsets {
         return found;
     }
 
-    private Map<TopicPartition, Answer> search(Map<TopicPartition, Long> questions) {
+    private Map<TopicPartition, Answer> search(Map<TopicPartition, Long> queries) {
         parts.checkMayWait();
         return waits.await(OffsetSearch.begin(
                 parts.cluster,
                 parts.config.isolation(),
-                questions,
+                queries,
                 parts.config.apiTimeout().toNanos()));
     }
 }

@@ -60,11 +60,11 @@ final class OffsetRequests {
 
     /** Looks up offsets. The future always completes normally, with a result for each query. */
     static CompletableFuture<Map<TopicPartition, Answer>> offsets(
-            BrokerLink link, Map<TopicPartition, Question> questions, IsolationLevel isolation, Duration timeout) {
+            BrokerLink link, Map<TopicPartition, Question> queries, IsolationLevel isolation, Duration timeout) {
         ListOffsetsRequestData request =
                 new ListOffsetsRequestData().setReplicaId(CONSUMER).setIsolationLevel(isolation.id());
         Map<String, ListOffsetsTopic> topics = new HashMap<>();
-        questions.forEach((at, question) -> topics.computeIfAbsent(at.topic(), name -> {
+        queries.forEach((at, query) -> topics.computeIfAbsent(at.topic(), name -> {
                     ListOffsetsTopic topic = new ListOffsetsTopic().setName(name);
                     request.topics().add(topic);
                     return topic;
@@ -72,9 +72,9 @@ final class OffsetRequests {
                 .partitions()
                 .add(new ListOffsetsPartition()
                         .setPartitionIndex(at.partition())
-                        .setCurrentLeaderEpoch(question.leaderEpoch())
-                        .setTimestamp(question.what())));
-        return send(link, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS, request, timeout, questions, answer -> {
+                        .setCurrentLeaderEpoch(query.leaderEpoch())
+                        .setTimestamp(query.what())));
+        return send(link, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS, request, timeout, queries, answer -> {
             Map<TopicPartition, Answer> found = new HashMap<>();
             ((ListOffsetsResponseData) answer).topics().forEach(topic -> topic.partitions()
                     .forEach(p -> found.put(
@@ -89,16 +89,16 @@ final class OffsetRequests {
      * result indicates no truncation.
      */
     static CompletableFuture<Map<TopicPartition, Answer>> epochEnds(
-            BrokerLink link, Map<TopicPartition, Question> questions, Duration timeout) {
+            BrokerLink link, Map<TopicPartition, Question> queries, Duration timeout) {
         if (!link.versions().speaks(ApiKeys.OFFSET_FOR_LEADER_EPOCH.id)
                 || link.versions().version(ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_VERSIONS)
                         < FIRST_EPOCH_VERSION_FOR_CONSUMERS) {
             Map<TopicPartition, Answer> all = new HashMap<>();
-            questions.keySet().forEach(at -> all.put(at, new Answer(Long.MAX_VALUE, -1, -1, null)));
+            queries.keySet().forEach(at -> all.put(at, new Answer(Long.MAX_VALUE, -1, -1, null)));
             return CompletableFuture.completedFuture(all);
         }
         OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData().setReplicaId(CONSUMER);
-        questions.forEach((at, question) -> {
+        queries.forEach((at, query) -> {
             OffsetForLeaderTopic topic = request.topics().find(at.topic());
             if (topic == null) {
                 topic = new OffsetForLeaderTopic().setTopic(at.topic());
@@ -107,10 +107,10 @@ final class OffsetRequests {
             topic.partitions()
                     .add(new OffsetForLeaderPartition()
                             .setPartition(at.partition())
-                            .setCurrentLeaderEpoch(question.leaderEpoch())
-                            .setLeaderEpoch((int) question.what()));
+                            .setCurrentLeaderEpoch(query.leaderEpoch())
+                            .setLeaderEpoch((int) query.what()));
         });
-        return send(link, ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_VERSIONS, request, timeout, questions, answer -> {
+        return send(link, ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_VERSIONS, request, timeout, queries, answer -> {
             Map<TopicPartition, Answer> found = new HashMap<>();
             ((OffsetForLeaderEpochResponseData) answer).topics().forEach(topic -> topic.partitions()
                     .forEach(p -> found.put(
@@ -137,7 +137,7 @@ final class OffsetRequests {
             int versions,
             ApiMessage request,
             Duration timeout,
-            Map<TopicPartition, Question> questions,
+            Map<TopicPartition, Question> queries,
             Reading reading) {
         CompletableFuture<ApiMessage> sent;
         try {
@@ -150,8 +150,8 @@ final class OffsetRequests {
             RuntimeException failure = thrown == null
                     ? new ApiException("the broker's response omits a partition")
                     : failure(Failures.cause(thrown));
-            questions.keySet().forEach(at -> answers.putIfAbsent(at, Answer.failed(failure)));
-            answers.keySet().retainAll(questions.keySet());
+            queries.keySet().forEach(at -> answers.putIfAbsent(at, Answer.failed(failure)));
+            answers.keySet().retainAll(queries.keySet());
             return answers;
         });
     }

@@ -42,19 +42,19 @@ final class OffsetSearch {
     private RuntimeException last = new TimeoutException("no leader is known");
 
     private OffsetSearch(
-            ClusterClient cluster, IsolationLevel isolation, Map<TopicPartition, Long> questions, long deadlineNs) {
+            ClusterClient cluster, IsolationLevel isolation, Map<TopicPartition, Long> queries, long deadlineNs) {
         this.cluster = cluster;
         this.isolation = isolation;
         this.deadlineNs = deadlineNs;
-        this.left = new HashMap<>(questions);
+        this.left = new HashMap<>(queries);
         this.backoff = new Backoff(
                 cluster.config().retryBackoff(), cluster.config().retryBackoffMax(), new Random()::nextDouble);
     }
 
     /** Starts a search from any thread. The future fails with a TimeoutException or a non-retriable broker error. */
     static CompletableFuture<Map<TopicPartition, Answer>> begin(
-            ClusterClient cluster, IsolationLevel isolation, Map<TopicPartition, Long> questions, long limitNs) {
-        OffsetSearch search = new OffsetSearch(cluster, isolation, questions, System.nanoTime() + limitNs);
+            ClusterClient cluster, IsolationLevel isolation, Map<TopicPartition, Long> queries, long limitNs) {
+        OffsetSearch search = new OffsetSearch(cluster, isolation, queries, System.nanoTime() + limitNs);
         cluster.eventLoop().execute(search::learn);
         return search.result;
     }
@@ -99,15 +99,12 @@ final class OffsetSearch {
             }
         });
         AtomicInteger open = new AtomicInteger(1);
-        byLeader.forEach((leader, questions) -> {
+        byLeader.forEach((leader, queries) -> {
             Optional<BrokerLink> link = cluster.link(leader, nowNs).filter(BrokerLink::ready);
             if (link.isPresent()) {
                 open.incrementAndGet();
                 OffsetRequests.offsets(
-                                link.get(),
-                                questions,
-                                isolation,
-                                cluster.config().requestTimeout())
+                                link.get(), queries, isolation, cluster.config().requestTimeout())
                         .whenComplete((answers, never) -> {
                             answers.forEach(this::take);
                             settle(open);

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 /**
  * Tracks the consumed and fetch positions of partitions, and which are unknown or uncommitted. The fetch position is at
  * or ahead of the consumed position. A partition is unsettled while it needs a lookup and none is in flight;
- * {@link LookupAnswers} applies the results. Guarded by the {@link Fetcher}'s lock.
+ * {@link LookupResponseHandler} applies the results. Guarded by the {@link Fetcher}'s lock.
  */
 final class Positions {
     private final FetchSettings settings;
@@ -207,7 +207,7 @@ final class Positions {
 
     /**
      * Returns the partitions in this stage that can be looked up now. Each must be completed through
-     * {@link LookupAnswers}.
+     * {@link LookupResponseHandler}.
      */
     List<AssignedPartition> takeUnsettled(Stage stage) {
         List<AssignedPartition> taken = new ArrayList<>();

@@ -161,13 +161,13 @@ final class Rebalances implements GroupMember.Listener {
         }
         metrics.onRebalance();
         long nowNs = System.nanoTime();
-        boolean tells = listened;
+        boolean notifies = listened;
         List<AssignedPartition> partitions = shared.get(fetcher -> {
-            fetcher.add(added, tells, nowNs);
-            return tells ? fetcher.find(added) : List.of();
+            fetcher.add(added, notifies, nowNs);
+            return notifies ? fetcher.find(added) : List.of();
         });
         onAdded.accept(added);
-        if (tells) {
+        if (notifies) {
             tasks.add(() -> tell(added, partitions));
         }
     }

@@ -170,7 +170,7 @@ class FetcherPropertyTest {
         /** Returns the delayed completion of a lookup: either the result as of now, or a failure. */
         Runnable lookup(Stage stage, AssignedPartition partition, int number) {
             SimulatedLog log = logs.get(partition.partition);
-            LookupAnswers to = fetcher.lookups();
+            LookupResponseHandler to = fetcher.lookups();
             int outcome = random.nextInt(8);
             if (outcome == 0) {
                 return () -> to.onUnreachable(partition, number, nowNs);

@@ -39,14 +39,14 @@ final class PlainLogin implements SaslLogin {
         return client;
     }
 
-    private void answer(Callback[] questions) throws IOException, UnsupportedCallbackException {
-        for (Callback question : questions) {
-            if (question instanceof NameCallback named) {
+    private void answer(Callback[] callbacks) throws IOException, UnsupportedCallbackException {
+        for (Callback callback : callbacks) {
+            if (callback instanceof NameCallback named) {
                 named.setName(name);
-            } else if (question instanceof PasswordCallback secret) {
+            } else if (callback instanceof PasswordCallback secret) {
                 secret.setPassword(password.toCharArray());
             } else {
-                throw new UnsupportedCallbackException(question);
+                throw new UnsupportedCallbackException(callback);
             }
         }
     }

@@ -6,4 +6,4 @@
 @Internal(except = {ClientSecurity.class, EventLoops.class, SaslLogin.class})
 package io.braid.client.network;
 
-import io.braid.client.Internal;
+import io.braid.client.annotation.Internal;

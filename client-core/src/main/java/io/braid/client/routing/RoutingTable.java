@@ -168,7 +168,7 @@ public final class RoutingTable {
                 changed(delta.topics(), delta.gone()));
     }
 
-    private HashTrie<String, TopicRoute> changed(Collection<? extends TopicRoute> told, Collection<String> gone) {
+    private HashTrie<String, TopicRoute> changed(Collection<? extends TopicRoute> updated, Collection<String> gone) {
         HashTrie.Edit<String, TopicRoute> edit = topics.edit();
         for (String name : gone) {
             TopicRoute known = edit.get(name);
@@ -176,7 +176,7 @@ public final class RoutingTable {
                 edit.remove(known);
             }
         }
-        told.forEach(edit::put);
+        updated.forEach(edit::put);
         return edit.done();
     }
 

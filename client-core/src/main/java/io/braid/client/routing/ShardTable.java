@@ -63,9 +63,9 @@ public final class ShardTable {
     }
 
     /** Returns the updated table, or this table if nothing changes. */
-    public ShardTable with(Collection<Entry> news) {
+    public ShardTable with(Collection<Entry> updates) {
         Edit edit = new Edit(this);
-        for (Entry entry : news) {
+        for (Entry entry : updates) {
             int known = edit.table.leaderEpoch(entry.shard());
             boolean older = entry.leaderEpoch() < known;
             boolean same = entry.leaderEpoch() == known && entry.leader() == edit.table.leader(entry.shard());

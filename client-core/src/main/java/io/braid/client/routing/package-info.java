@@ -5,4 +5,4 @@
 @Internal(except = {BrokerNode.class, RoutingTable.class, TopicRoute.class})
 package io.braid.client.routing;
 
-import io.braid.client.Internal;
+import io.braid.client.annotation.Internal;

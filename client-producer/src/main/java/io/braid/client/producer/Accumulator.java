@@ -37,7 +37,7 @@ final class Accumulator {
     private final BatchList batches;
     private final Pending pending;
     private final Appender appender;
-    private final Pauses pauses;
+    private final RetryBackoffs pauses;
     private final Map<String, TopicState> topics = new HashMap<>();
     private final List<Finished> finished = new ArrayList<>();
     private RoutingTable table = RoutingTable.EMPTY;
@@ -55,7 +55,7 @@ final class Accumulator {
         this.lanes = pending.lanes;
         this.batches = pending.batches;
         this.appender = new Appender(settings, this::leader, pending);
-        this.pauses = new Pauses(settings, random);
+        this.pauses = new RetryBackoffs(settings, random);
     }
 
     // ---- appending
@@ -219,8 +219,8 @@ final class Accumulator {
 
     /** Returns the nanoseconds until the next deadline, or Long.MAX_VALUE if there is none. */
     long nextInNs(long nowNs) {
-        Batch untold = batches.oldestUntold();
-        long next = untold == null ? Long.MAX_VALUE : untold.createdNs + settings.deliveryNs() - nowNs;
+        Batch unreported = batches.oldestUntold();
+        long next = unreported == null ? Long.MAX_VALUE : unreported.createdNs + settings.deliveryNs() - nowNs;
         next = Math.min(next, pauses.nextInNs(nowNs));
         next = Math.min(next, lanes.nextInNs(nowNs));
         return Math.max(0, next);

@@ -204,7 +204,7 @@ final class Appender {
     }
 
     private Accumulator.Appended added(
-            PartitionState state, Batch batch, long timestamp, int size, Object listener, boolean news) {
+            PartitionState state, Batch batch, long timestamp, int size, Object listener, boolean newWork) {
         Lane lane = state.lane;
         batch.added(timestamp, size, listener);
         if (settings.plain() && batch.bytes - batch.coveredBytes() >= RunningCrc.STEP_BYTES) {
@@ -215,7 +215,7 @@ final class Appender {
         int openBefore = lane.openBytes;
         lane.openBytes += size;
         boolean filled = openBefore < settings.requestBytes() && lane.openBytes >= settings.requestBytes();
-        return (news || filled) && lane.requestsInFlight < settings.maxRequestsInFlight()
+        return (newWork || filled) && lane.requestsInFlight < settings.maxRequestsInFlight()
                 ? Accumulator.Appended.SEND
                 : Accumulator.Appended.DONE;
     }

@@ -152,11 +152,11 @@ final class CoordinatorCalls {
     private void onAnswer(Call call, ApiMessage answer, Throwable lost) {
         Errors error = lost == null ? call.error().apply(answer) : Errors.NETWORK_EXCEPTION;
         boolean moved = lost != null || error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE;
-        boolean passes = moved || error.exception() instanceof RetriableException;
-        if (passes && lastTry) {
+        boolean retriable = moved || error.exception() instanceof RetriableException;
+        if (retriable && lastTry) {
             lastTry = false;
             abandon(calls.remove());
-        } else if (passes) {
+        } else if (retriable) {
             log.debug(
                     "retrying coordinator request api={} cause={}",
                     call.api(),

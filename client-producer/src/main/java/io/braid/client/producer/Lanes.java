@@ -35,8 +35,8 @@ final class Lanes {
 
     /** Returns whether any batch has no known leader. */
     boolean hasHomeless() {
-        Lane homeless = lanes.get(Lane.NO_BROKER);
-        return homeless != null && homeless.hasWork();
+        Lane leaderless = lanes.get(Lane.NO_BROKER);
+        return leaderless != null && leaderless.hasWork();
     }
 
     /** Removes the lanes of brokers that have left the cluster, unless they have open batches or requests in flight. */

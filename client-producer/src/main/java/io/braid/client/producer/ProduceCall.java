@@ -90,12 +90,14 @@ final class ProduceCall {
             byPartition.put(batch.partition.key(), batch);
         }
         List<Answer> answers = new ArrayList<>(batches.size());
-        for (TopicProduceResponse answered : response.responses()) {
-            TopicState topic = answered.name().isEmpty() ? named.get(answered.topicId()) : byName.get(answered.name());
+        for (TopicProduceResponse topicResponse : response.responses()) {
+            TopicState topic = topicResponse.name().isEmpty()
+                    ? named.get(topicResponse.topicId())
+                    : byName.get(topicResponse.name());
             if (topic == null) {
                 continue;
             }
-            for (PartitionProduceResponse partition : answered.partitionResponses()) {
+            for (PartitionProduceResponse partition : topicResponse.partitionResponses()) {
                 Batch batch = byPartition.remove(PartitionState.key(topic.index, partition.index()));
                 if (batch != null) {
                     answers.add(new Answer(batch, partition));

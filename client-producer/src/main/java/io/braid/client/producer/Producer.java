@@ -37,7 +37,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Errors.</b> The producer retries retriable errors until {@code deliveryTimeout} expires. It does not retry an
  * error that it has reported to you:
- * <table> <caption>How a send can fail</caption>
+ *
+ * <table>
+ * <caption>How a send can fail</caption>
  * <tr><th>Exception</th><th>Cause</th><th>Safe to resend?</th></tr>
  * <tr><td>{@link BufferFullException}</td><td>No buffer memory became available within {@code maxBlock}.</td><td>Yes.
  * Nothing was sent.</td></tr>

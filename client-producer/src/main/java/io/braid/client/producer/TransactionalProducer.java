@@ -32,7 +32,9 @@ import org.slf4j.LoggerFactory;
  * <p>The producer is thread-safe, but has only one transaction at a time. One thread begins and ends the transaction,
  * and any number of threads may send within it. Sends behave as in {@link Producer}, except that a failed send fails
  * the entire transaction. {@code begin}, {@code sendOffsets}, {@code commit} and {@code abort} block.
- * <table> <caption>Exceptions thrown by begin, sendOffsets, commit and abort</caption>
+ *
+ * <table>
+ * <caption>Exceptions thrown by begin, sendOffsets, commit and abort</caption>
  * <tr><th>Exception</th><th>Cause</th><th>What to do</th></tr>
  * <tr><td>TransactionAbortableException</td><td>A record or offset could not be written; see the exception's
  * cause.</td><td>Abort, and repeat the work in a new transaction.</td></tr>

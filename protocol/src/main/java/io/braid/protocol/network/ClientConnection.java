@@ -226,10 +226,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     }
 
     @Override
-    public void onMemory(Runnable goOn) {
+    public void onMemory(Runnable resume) {
         try {
             context.executor().execute(() -> {
-                goOn.run();
+                resume.run();
                 context.channel().config().setAutoRead(!reader.waitsForMemory());
             });
         } catch (RejectedExecutionException e) {

@@ -57,7 +57,7 @@ final class FrameReader {
          * Called on any thread when the memory is available. The handler must run the task on the event loop and then
          * resume reading.
          */
-        void onMemory(Runnable goOn);
+        void onMemory(Runnable resume);
 
         /** Called when reading has stopped because of invalid framing or a lack of memory. */
         void onViolation(String reason);

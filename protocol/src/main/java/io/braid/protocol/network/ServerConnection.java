@@ -60,7 +60,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     private final FrameReader reader;
     private final RequestMemory requestMemory;
     private final UnsentResponses unsent;
-    private final IntPredicate roomForResponse = bytes -> this.memoryWaits.tryChargeResponse(bytes);
+    private final IntPredicate roomForResponse = this::tryChargeResponse;
     private final ArrayDeque<RequestContext> requests = new ArrayDeque<>(4);
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
     /** Completed requests whose responses may be sent out of order. */
@@ -335,10 +335,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void onMemory(Runnable goOn) {
+    public void onMemory(Runnable resume) {
         later(() -> {
             lastActivityNs = System.nanoTime(); // the delay was not the peer's fault
-            goOn.run();
+            resume.run();
             continueReading();
         });
     }
@@ -479,6 +479,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     /** Returns whether all responses have been written. */
     private boolean idle() {
         return requests.isEmpty() && looseRequests == 0;
+    }
+
+    private boolean tryChargeResponse(int bytes) {
+        return memoryWaits.tryChargeResponse(bytes);
     }
 
     private void release(RequestContext request) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import org.apache.kafka.common.compress.Compression;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,9 +98,11 @@ class DecompressionTest {
         try (InputStream in = open(zstd(2000), Source.LOG)) {
             assertThat(in.read()).isZero();
             thread.start();
-            while (thread.getState() != Thread.State.WAITING && !other.isDone()) {
-                Thread.sleep(1);
-            }
+            Awaitility.await()
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> thread.getState() == Thread.State.WAITING || other.isDone());
             assertThat(other).isNotDone();
         }
         assertThat(other.get()).isZero();

@@ -7,4 +7,4 @@
 @Internal(except = {ClassicAssignor.class, GroupConfig.class, GroupProtocol.class})
 package io.braid.client.consumer.group;
 
-import io.braid.client.Internal;
+import io.braid.client.annotation.Internal;

@@ -15,7 +15,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * Handles fetch responses: buffers their records, and reacts to top-level and partition errors. Guarded by the
  * {@link Fetcher}'s lock.
  */
-final class FetchAnswers {
+final class FetchResponseHandler {
     private final FetchSettings settings;
     private final AssignedTopics assigned;
     private final ReceivedChunks received;
@@ -25,7 +25,7 @@ final class FetchAnswers {
     private final ReadFailures failures;
     private long touched;
 
-    FetchAnswers(
+    FetchResponseHandler(
             FetchSettings settings,
             AssignedTopics assigned,
             ReceivedChunks received,

@@ -1,4 +1,4 @@
-package io.braid.client;
+package io.braid.client.annotation;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;

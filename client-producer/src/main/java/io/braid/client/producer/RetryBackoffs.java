@@ -8,7 +8,7 @@ import java.util.function.IntUnaryOperator;
  * Tracks partitions that are backing off before a retry. The backoff grows with each failure. Guarded by the producer's
  * lock.
  */
-final class Pauses {
+final class RetryBackoffs {
     private static final int MAX_DOUBLINGS = 20;
 
     private final PriorityQueue<PartitionState> waiting =
@@ -17,7 +17,7 @@ final class Pauses {
     private final IntUnaryOperator jitter;
 
     /** @param jitter returns a random number from 0 (inclusive) to its argument (exclusive) */
-    Pauses(AccumulatorSettings settings, IntUnaryOperator jitter) {
+    RetryBackoffs(AccumulatorSettings settings, IntUnaryOperator jitter) {
         this.settings = settings;
         this.jitter = jitter;
     }

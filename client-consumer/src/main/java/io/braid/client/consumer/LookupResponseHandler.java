@@ -11,7 +11,7 @@ import org.apache.kafka.common.errors.RetriableException;
  * {@link AssignedPartition#lookups} when {@link Positions#takeUnsettled} returned it, and ignores obsolete results.
  * Guarded by the {@link Fetcher}'s lock.
  */
-final class LookupAnswers {
+final class LookupResponseHandler {
     private final FetchSettings settings;
     private final Positions positions;
     private final ReceivedChunks received;
@@ -19,7 +19,7 @@ final class LookupAnswers {
     private final Delays delays;
     private final ReadFailures failures;
 
-    LookupAnswers(
+    LookupResponseHandler(
             FetchSettings settings,
             Positions positions,
             ReceivedChunks received,
@@ -118,12 +118,12 @@ final class LookupAnswers {
             return false;
         }
         positions.unsettle(partition);
-        boolean passes = reason instanceof RetriableException;
-        if (!passes) {
+        boolean retriable = reason instanceof RetriableException;
+        if (!retriable) {
             failures.put(partition, reason);
         }
         delays.delay(partition, nowNs);
-        return passes;
+        return retriable;
     }
 
     /** Schedules a retry of a lookup whose leader is unreachable. */

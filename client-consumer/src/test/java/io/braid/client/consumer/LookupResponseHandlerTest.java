@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests partitions that change while their lookup is in flight. */
-class LookupAnswersTest {
+class LookupResponseHandlerTest {
     private static final TopicPartition AT = new TopicPartition("t", 0);
 
     private final Fetcher fetcher = new Fetcher(new FetchSettings(
