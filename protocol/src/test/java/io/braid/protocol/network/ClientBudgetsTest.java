@@ -20,7 +20,8 @@ class ClientBudgetsTest {
     private final SharedBudget frames = new SharedBudget("frames", 1 << 20, false);
     private final SharedBudget requests = new SharedBudget("requests", 1 << 20, false);
     private final SharedBudget responses = new SharedBudget("responses", 24 << 20, false);
-    private final ServerConfig config = TestServer.CONFIG.withBudgets(new ClientBudgets(frames, requests, responses));
+    private final ServerConfig config =
+            TestServer.defaultConfig().withBudgets(new ClientBudgets(frames, requests, responses));
     private final BlockingQueue<RequestContext> parked = new LinkedBlockingQueue<>();
 
     /** The first size exhausts the budget for decoded requests, the second one that for frames. */

@@ -22,7 +22,8 @@ class ConnectionLimitsTest {
 
     @Test
     void peerThatReadsNothingIsNoLongerRead() throws Exception {
-        ServerConfig config = TestServer.CONFIG.withInFlight(64, 1 << 20, 64 << 10, new InFlightBytes(1 << 20));
+        ServerConfig config =
+                TestServer.defaultConfig().withInFlight(64, 1 << 20, 64 << 10, new InFlightBytes(1 << 20));
         try (TestServer server = new TestServer(config, Frames.everything(), TestRequests::answerAtOnce);
                 RawClient client = new RawClient(server.server.localAddress(), 4096)) {
             ByteBuffer frames = ByteBuffer.allocate(1000 * (4 + TestRequests.apiVersions(0).length));
@@ -60,7 +61,7 @@ class ConnectionLimitsTest {
     @Test
     void readingPausesAtTheInFlightRequestLimit() throws Exception {
         List<RequestContext> held = Collections.synchronizedList(new ArrayList<>());
-        ServerConfig config = TestServer.CONFIG.withInFlight(10, 1 << 20, 1 << 20, new InFlightBytes(1 << 20));
+        ServerConfig config = TestServer.defaultConfig().withInFlight(10, 1 << 20, 1 << 20, new InFlightBytes(1 << 20));
         try (TestServer server = new TestServer(config, Frames.everything(), held::add);
                 RawClient client = server.connect()) {
             for (int i = 0; i < 35; i++) {
@@ -108,7 +109,7 @@ class ConnectionLimitsTest {
     void bytesInFlightOfAllConnectionsAreCapped() throws Exception {
         List<RequestContext> held = Collections.synchronizedList(new ArrayList<>());
         InFlightBytes inFlight = new InFlightBytes(100_000);
-        ServerConfig config = TestServer.CONFIG.withInFlight(64, 1 << 20, 1 << 20, inFlight);
+        ServerConfig config = TestServer.defaultConfig().withInFlight(64, 1 << 20, 1 << 20, inFlight);
         try (TestServer server = new TestServer(config, Frames.everything(), held::add)) {
             List<RawClient> clients = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
@@ -132,7 +133,7 @@ class ConnectionLimitsTest {
 
     @Test
     void idleConnectionsAndStuckFramesAreClosed() throws Exception {
-        ServerConfig config = TestServer.CONFIG.withTimeouts(Duration.ofMillis(200), Duration.ofMillis(100));
+        ServerConfig config = TestServer.defaultConfig().withTimeouts(Duration.ofMillis(200), Duration.ofMillis(100));
         List<RequestContext> held = Collections.synchronizedList(new ArrayList<>());
         try (TestServer server = new TestServer(config, Frames.everything(), held::add);
                 RawClient idle = server.connect();
@@ -151,7 +152,7 @@ class ConnectionLimitsTest {
 
     @Test
     void idleConnectionsAreFoundAmongManyActiveOnes() throws Exception {
-        ServerConfig config = TestServer.CONFIG.withTimeouts(Duration.ofSeconds(1), Duration.ofMinutes(1));
+        ServerConfig config = TestServer.defaultConfig().withTimeouts(Duration.ofSeconds(1), Duration.ofMinutes(1));
         List<RequestContext> held = Collections.synchronizedList(new ArrayList<>());
         List<RawClient> clients = new ArrayList<>();
         try (TestServer server = new TestServer(config, Frames.everything(), held::add)) {
@@ -176,8 +177,9 @@ class ConnectionLimitsTest {
     @Test
     void connectionsBeyondTheLimitAreRejected() throws Exception {
         try (TestServer server = new TestServer(
-                        TestServer.CONFIG.withConnections(
-                                new ConnectionQuota(new ConnectionQuota.Limits(2, Integer.MAX_VALUE, Map.of()))),
+                        TestServer.defaultConfig()
+                                .withConnections(new ConnectionQuota(
+                                        new ConnectionQuota.Limits(2, Integer.MAX_VALUE, Map.of()))),
                         Frames.everything(),
                         TestRequests::answerAtOnce);
                 RawClient first = server.connect();
@@ -203,7 +205,7 @@ class ConnectionLimitsTest {
     void perAddressLimitsCanChangeAtRuntime() throws Exception {
         ConnectionQuota quota = new ConnectionQuota(new ConnectionQuota.Limits(10, 0, Map.of()));
         try (TestServer server = new TestServer(
-                TestServer.CONFIG.withConnections(quota), Frames.everything(), TestRequests::answerAtOnce)) {
+                TestServer.defaultConfig().withConnections(quota), Frames.everything(), TestRequests::answerAtOnce)) {
             try (RawClient none = server.connect()) {
                 assertThat(none.isClosedByServer()).isTrue();
             }

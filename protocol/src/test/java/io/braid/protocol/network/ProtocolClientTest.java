@@ -35,7 +35,7 @@ class ProtocolClientTest {
     }
 
     private static TestServer server(RequestHandler handler) throws IOException {
-        return new TestServer(TestServer.CONFIG, EchoMessage.CATALOG, handler);
+        return new TestServer(TestServer.defaultConfig(), EchoMessage.CATALOG, handler);
     }
 
     private static ProtocolClient connect(TestServer server) throws Exception {

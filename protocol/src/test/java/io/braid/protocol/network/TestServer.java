@@ -16,8 +16,6 @@ import org.awaitility.Awaitility;
 
 /** A server on a free port that uses a test's handler and counts its events. */
 final class TestServer implements AutoCloseable, NetworkListener {
-    static final ServerConfig CONFIG = ServerConfig.of("TEST", "127.0.0.1", 0);
-
     final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
     final List<String> violations = new CopyOnWriteArrayList<>();
     final AtomicInteger opened = new AtomicInteger();
@@ -30,12 +28,17 @@ final class TestServer implements AutoCloseable, NetworkListener {
     final ProtocolServer server;
 
     TestServer(RequestHandler handler) throws IOException {
-        this(CONFIG, Frames.everything(), handler);
+        this(defaultConfig(), Frames.everything(), handler);
     }
 
     TestServer(ServerConfig config, ApiCatalog catalog, RequestHandler handler) throws IOException {
         this.config = config;
         this.server = ProtocolServer.bind(config, catalog, group, handler, this);
+    }
+
+    /** Returns new settings, so that a request that one test never completes is not charged to another test. */
+    static ServerConfig defaultConfig() {
+        return ServerConfig.of("TEST", "127.0.0.1", 0);
     }
 
     RawClient connect() throws IOException {
