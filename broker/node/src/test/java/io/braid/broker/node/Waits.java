@@ -2,7 +2,10 @@ package io.braid.broker.node;
 
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionEvaluationListener;
 import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.EvaluatedCondition;
+import org.awaitility.core.IgnoredException;
 
 /**
  * Awaitility settings for tests of nodes. A condition runs on the calling thread, so it may use a consumer or a connection, and
@@ -21,11 +24,33 @@ final class Waits {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .pollInSameThread()
+                .conditionEvaluationListener(new FailOnInterrupt(description))
                 .dontCatchUncaughtExceptions(); // the handler is global, and nodes run in this JVM
     }
 
     /** Waits for as long as the longest test may run, so the test's own {@code @Timeout} usually ends the wait. */
     static ConditionFactory awaitLong(String description) {
         return await(description).atMost(Duration.ofMinutes(15));
+    }
+
+    /** Ends a wait when {@code @Timeout} interrupts the test. Awaitility itself ignores interrupts. */
+    private record FailOnInterrupt(String description) implements ConditionEvaluationListener<Object> {
+        @Override
+        public void conditionEvaluated(EvaluatedCondition<Object> condition) {
+            if (!condition.isSatisfied()) {
+                check();
+            }
+        }
+
+        @Override
+        public void exceptionIgnored(IgnoredException ignored) {
+            check();
+        }
+
+        private void check() {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new AssertionError("interrupted while waiting until " + description);
+            }
+        }
     }
 }
