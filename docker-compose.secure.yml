@@ -1,10 +1,10 @@
-# The nodes of docker-compose.yml with TLS everywhere and logins for clients:
+# Adds TLS on all connections and client authentication to the nodes of docker-compose.yml:
 #   bin/braid secure --installed /etc/braid braid-1 braid-2 braid-3
 #   sudo chown -R 10001 braid-secure/braid-?      (the user in the containers)
 #   docker compose -f docker-compose.yml -f docker-compose.secure.yml up -d
 #   bin/braid topics list --bootstrap 127.0.0.1:19092 --command-config braid-secure/client.properties
-# The console, for admin with the password in that file: https://127.0.0.1:19644
-# Only for new clusters: nodes that already know each other without TLS must all be stopped first.
+# The console is at https://127.0.0.1:19644; sign in as admin with the password from that file.
+# Intended for new clusters. If the nodes already run without TLS, stop all of them first.
 
 x-secure: &secure
   BRAID_LISTENERS: SASL_SSL://0.0.0.0:9092,HOST://0.0.0.0:9192

@@ -1,11 +1,11 @@
 # Three nodes, each a controller and a broker. Build the image first, then start:
 #   deploy/docker/build.sh
 #   docker compose up -d
-# Kafka clients on this machine: 127.0.0.1:19092,127.0.0.1:29092,127.0.0.1:39092; in the network of the containers:
+# Bootstrap servers from the host: 127.0.0.1:19092,127.0.0.1:29092,127.0.0.1:39092; from the container network:
 # braid-1:9092,braid-2:9092,braid-3:9092. Metrics and probes: 127.0.0.1:19644, 29644, 39644.
 # With Prometheus (127.0.0.1:9090) and Grafana (127.0.0.1:3000):
 #   docker compose --profile monitoring up -d
-# docs/guides/deploy.md says more.
+# See docs/guides/deploy.md for details.
 
 x-node: &node
   image: ${BRAID_IMAGE:-braid:latest}
@@ -13,7 +13,7 @@ x-node: &node
     context: .
   restart: unless-stopped
   stop_grace_period: 30s
-  # The heap, as much again for buffers and code, and the page cache of what is being written; more memory caches more.
+  # Covers the heap, the same amount for buffers and code, and the page cache for recent writes. Extra memory enlarges the cache.
   mem_limit: ${NODE_MEMORY:-1g}
   security_opt: ["no-new-privileges:true"]
   cap_drop: [ALL]

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>braid-client-tests</artifactId>
   <name>Braid :: client-tests</name>
-  <description>Tests of the clients against live brokers: nodes of Braid in this JVM, and Apache Kafka in a process of its own</description>
+  <description>Client tests against live brokers: Braid nodes in the test JVM, and Apache Kafka in a separate process</description>
 
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId><scope>test</scope></dependency>
@@ -16,7 +16,7 @@
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
-    <!-- People's client: the console in a browser. -->
+    <!-- Tests the web console in a browser. -->
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>braid-command-line</artifactId>
   <name>Braid :: command line</name>
-  <description>The command `braid`: starts nodes and talks to them. The only module that knows both the server and the clients</description>
+  <description>The braid command, which starts and administers nodes and depends on both the server and the clients</description>
 
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-protocol</artifactId></dependency>
@@ -19,7 +19,7 @@
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-consumer</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <!-- Kafka's clients read tokens with it, and do not bring it. -->
+    <!-- kafka-clients needs this to parse tokens, but does not depend on it. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
@@ -34,7 +34,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The distribution: broker/target/dist/{bin,lib,conf}. The jar names its class path, so that `java -jar` needs no other. -->
+      <!-- Builds the distribution in broker/target/dist/{bin,lib,conf}. The manifest lists the class path, so `java -jar` works. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -43,7 +43,7 @@
               <mainClass>io.braid.cli.Main</mainClass>
               <addClasspath>true</addClasspath>
             </manifest>
-            <!-- What Chronicle Queue and Netty need of the JVM. Here, not on the command line, it does not spoil class-data sharing. -->
+            <!-- JDK access for Chronicle Queue and Netty. As command-line options, these would disable parts of class-data sharing. -->
             <manifestEntries>
               <Add-Opens>java.base/java.lang.reflect java.base/sun.nio.ch java.base/java.nio</Add-Opens>
               <Add-Exports>java.base/jdk.internal.ref java.base/jdk.internal.misc</Add-Exports>
@@ -92,7 +92,7 @@
   </build>
 
   <profiles>
-    <!-- With -Dmaven.test.skip=true the broker's tests are not packed, and nothing here asks for them. -->
+    <!-- With -Dmaven.test.skip=true the test jars are not built, so nothing may depend on them. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>braid-containers</artifactId>
   <name>Braid :: containers</name>
-  <description>Tests of the image, seen from outside: real containers, real faults, real clients</description>
+  <description>Black-box tests of the container image, with injected faults and real clients</description>
 
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>

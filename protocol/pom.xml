@@ -12,7 +12,7 @@
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
-    <!-- TLS by BoringSSL, which Netty prefers to the JDK's where it loads. -->
+    <!-- BoringSSL, which Netty prefers to the JDK's TLS implementation if the native library loads. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
     <!-- Needed only by io.braid.protocol.json, which the clients do not use. Modules that use it declare Jackson themselves. -->

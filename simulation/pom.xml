@@ -10,9 +10,9 @@
   <name>Braid :: simulation</name>
 
   <properties>
-    <!-- Seeds that the build runs; CI takes 10000 (-Dsimulation.seeds=10000). -->
+    <!-- The number of seeds that the build runs; CI runs 10000 (-Dsimulation.seeds=10000). -->
     <simulation.seeds>500</simulation.seeds>
-    <!-- It computes for minutes, which pays for the compilers. -->
+    <!-- The simulation runs for minutes, so full JIT compilation pays off. -->
     <braid.test.jit>-XX:+UseSerialGC</braid.test.jit>
   </properties>
 
@@ -29,7 +29,7 @@
 
   <build>
     <plugins>
-      <!-- Into the distribution that the command line made, beside what its class path names: `braid simulate` runs it from there. -->
+      <!-- Adds the jar to the distribution built by command-line, outside its class path. `braid simulate` runs it from there. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

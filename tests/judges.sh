@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Runs the checks against Apache Kafka's behaviour that are kept beside this checkout, not in it: tests/judges.sh [WORD ...]
-#   answers   every case of SHARED/differ: does a node answer as Apache Kafka does?
-#   reports   every script of SHARED/reports: one for each public report of a problem
-#   clients   Apache Kafka's own client tests, SHARED/kafka-suite; those that wait for a feature are skipped and listed there.
-#             CLIENTS limits them to those whose Class.method matches a regular expression: all take their time
-# Without words all three run. What fails is tried once more: these are tests with real time-outs on a machine that does other
-# things too. Where another answer is kept on purpose stands in judges-kept.tsv. SHARED is the folder (default: ../shared); what it lacks is skipped, with a line that says so.
+# Runs the Apache Kafka compatibility suites that are stored outside this repository: tests/judges.sh [SUITE ...]
+#   answers   SHARED/differ: compares a node's responses with Apache Kafka's
+#   reports   SHARED/reports: one script for each publicly reported problem
+#   clients   SHARED/kafka-suite: Apache Kafka's client tests, except those listed there as needing an unimplemented feature.
+#             The full suite is slow; CLIENTS selects tests by a regular expression on Class.method.
+# Runs all three by default. Failures are retried once, because the tests use real timeouts and the machine may be busy.
+# judges-kept.tsv lists the intentional differences from Kafka. SHARED defaults to ../shared; missing suites are reported as skipped.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/.." && pwd)
@@ -17,14 +17,14 @@ trap cleanup EXIT
 only=" $* "
 failed=()
 
-wanted() { # WORD FILE
+selected() { # SUITE FILE
   case $only in "  " | *" $1 "*) ;; *) return 1 ;; esac
   [ -e "$shared/$2" ] || { echo "skipped: $1: no $2 in ${SHARED:-../shared}"; return 1; }
 }
-# The names on standard input, but for those whose other answer is kept, as alternatives of a regular expression.
+# Joins the test names on standard input into one regular expression, omitting the intentional differences.
 failures() { grep -vxF -f <(sed '/^#/d; s/\t.*//' "$here/judges-kept.tsv") | sort -u | sed 's/.*/^&( |$)/' | paste -sd'|' - || true; }
 
-ended() { # WORD STATUS SECONDS
+report_result() { # SUITE STATUS SECONDS
   if [ "$2" -eq 0 ]; then echo "ok: $1, $3 s"; else
     echo "FAIL $1"
     failed+=("$1")
@@ -45,26 +45,26 @@ start() {
   [ -n "$boot" ] || { cat "$work/out"; exit 1; }
 }
 
-if wanted answers differ/differ.py; then
-  began=$SECONDS
-  # The schemas of Apache Kafka's messages, as that version has them.
+if selected answers differ/differ.py; then
+  started=$SECONDS
+  # This jar provides the schemas of Apache Kafka's messages.
   mvn -B -ntp -q dependency:get -Dartifact=org.apache.kafka:kafka-clients:4.3.1 -Dtransitive=false
   [ -n "$pid" ] || start
   status=0
   python3 -B "$shared/differ/differ.py" "$boot" > "$work/answers" 2>&1 || status=$?
   if [ "$status" -eq 1 ]; then
     grep -v '^PASS' "$work/answers"
-    again=$(sed -n 's/^FAIL \([^ ]*\).*/\1/p' "$work/answers" | failures)
+    retry=$(sed -n 's/^FAIL \([^ ]*\).*/\1/p' "$work/answers" | failures)
     status=0
-    [ -z "$again" ] || python3 -B "$shared/differ/differ.py" "$boot" "$again" || status=$?
+    [ -z "$retry" ] || python3 -B "$shared/differ/differ.py" "$boot" "$retry" || status=$?
   fi
-  ended answers "$status" $((SECONDS - began))
+  report_result answers "$status" $((SECONDS - started))
 fi
 
-if wanted reports reports; then
-  began=$SECONDS
+if selected reports reports; then
+  started=$SECONDS
   [ -n "$pid" ] || start
-  # Newer clients than those of a distribution: the scripts name what they need.
+  # The scripts require newer clients than Linux distributions ship.
   python3 -m venv "$work/venv"
   "$work/venv/bin/pip" -q --disable-pip-version-check install kafka-python confluent-kafka
   status=0
@@ -75,7 +75,7 @@ if wanted reports reports; then
     status=1
     echo "$(basename "$script"): $(tail -n 3 "$work/report")"
   done
-  ended reports "$status" $((SECONDS - began))
+  report_result reports "$status" $((SECONDS - started))
 fi
 if [ -n "$pid" ]; then
   kill "$pid"
@@ -83,23 +83,23 @@ if [ -n "$pid" ]; then
   pid=
 fi
 
-if wanted clients kafka-suite/run.sh; then
-  began=$SECONDS
+if selected clients kafka-suite/run.sh; then
+  started=$SECONDS
   status=0
   export BRAID=$root OUT=$work/suite
   "$shared/kafka-suite/run.sh" ${CLIENTS:+"$CLIENTS"} > "$work/clients" 2>&1 || status=$?
   grep -vE '^(PASS|SKIP)' "$work/clients" || true
-  # Built since the list there was made.
+  # Braid now supports these tests, although the suite still lists them as skipped.
   ALL=1 "$shared/kafka-suite/run.sh" DescribeProducersWithBrokerId testProducerIdExpirationWithNoTransactions \
     'ClientTelemetryTest\.(testMetrics|testIntervalMsParser)' > "$work/built" 2>&1 || status=$?
   grep -vE '^(PASS|SKIP)' "$work/built" || true
   cat "$work/built" >> "$work/clients"
   if [ "$status" -eq 1 ]; then
-    again=$(sed -n 's/^FAIL \([A-Za-z0-9_]*\.[A-Za-z0-9_]*\).*/\1/p' "$work/clients" | failures)
+    retry=$(sed -n 's/^FAIL \([A-Za-z0-9_]*\.[A-Za-z0-9_]*\).*/\1/p' "$work/clients" | failures)
     status=0
-    [ -z "$again" ] || ALL=1 "$shared/kafka-suite/run.sh" "$again" || status=$?
+    [ -z "$retry" ] || ALL=1 "$shared/kafka-suite/run.sh" "$retry" || status=$?
   fi
-  ended clients "$status" $((SECONDS - began))
+  report_result clients "$status" $((SECONDS - started))
 fi
 
 [ "${#failed[@]}" -eq 0 ] || { echo "FAIL judges: ${failed[*]}" >&2; exit 1; }

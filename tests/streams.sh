@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Kafka Streams counts words exactly once while brokers and the application are killed (kill -9): tests/streams.sh [TIMES]
-# So often (3) with each of RUNS, which are VERSION:processing.guarantee. Older versions speak the first protocol of
-# transactions, which announces what it writes to; newer ones the second, with an epoch for each transaction.
-# CLIENTS_BUILD keeps what Maven fetched. Exits with 1 when a count is wrong, and leaves the output in braid-streams-failed.
+# Checks that Kafka Streams counts words exactly once while brokers and the application are killed: tests/streams.sh [TIMES]
+# Sends SIGKILL TIMES times (default 3) for each VERSION:processing.guarantee in RUNS. Older versions use transaction protocol 1,
+# which adds partitions explicitly; newer ones use protocol 2, which bumps the epoch for each transaction.
+# CLIENTS_BUILD caches the downloaded jars. If a count is wrong, exits with 1 and saves the output in braid-streams-failed.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 times=${1:-3}
@@ -25,7 +25,7 @@ cleanup() {
 }
 trap cleanup EXIT
 
-fetch() { # version: its jars, and the programs compiled against them
+fetch() { # VERSION: downloads Kafka Streams and compiles the test programs against it
   lib=$build/kafka-streams-$1
   if [ ! -f "$lib/.done" ]; then
     mkdir -p "$lib"
@@ -45,14 +45,14 @@ start_app() {
   java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$classes" WordCount "$boot" "$1" "$work/state" > "$work/app.out" 2>&1 &
   app=$!
 }
-await_counting() {
+await_running() {
   for _ in $(seq 1200); do
     ! grep -q '^state RUNNING' "$work/app.out" || return 0
     kill -0 "$app" 2> /dev/null || break
     sleep 0.1
   done
   tail -n 5 "$work/app.out" >&2
-  echo "the application does not come to count" >&2
+  echo "the application did not reach the RUNNING state" >&2
   exit 1
 }
 
@@ -63,11 +63,11 @@ for run in ${RUNS:-4.4.0:exactly_once_v2 2.8.2:exactly_once}; do
   boot=$("$here/cluster.sh" start 3 | tail -n 1)
   for topic in lines counts; do "$here/../bin/braid" topics create "$topic" --partitions 4 --bootstrap "$boot" > /dev/null; done
   start_app "$guarantee"
-  rm -f "$work/enough"
-  java_small Words write "$boot" "$work/enough" "$work/written" > "$work/write.out" 2>&1 &
+  rm -f "$work/stop"
+  java_small Words write "$boot" "$work/stop" "$work/written" > "$work/write.out" 2>&1 &
   writer=$!
   for i in $(seq "$times"); do
-    await_counting
+    await_running
     sleep 2
     id=$((i % 3 + 1))
     "$here/cluster.sh" kill "$id"
@@ -77,7 +77,7 @@ for run in ${RUNS:-4.4.0:exactly_once_v2 2.8.2:exactly_once}; do
     start_app "$guarantee"
     "$here/cluster.sh" start-node "$id" > /dev/null
   done
-  touch "$work/enough"
+  touch "$work/stop"
   wait "$writer"
   java_small Words check "$boot" 120 "$work/written" > "$work/check.out" 2>&1 || { tail -n 5 "$work/check.out" >&2; exit 1; }
   kill -9 "$app"

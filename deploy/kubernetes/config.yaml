@@ -1,4 +1,4 @@
-# Every key of docs/reference/configuration.md can stand here as BRAID_<KEY>. A change takes effect when the pods are restarted.
+# You can set any key of docs/reference/configuration.md here as BRAID_<KEY>. Changes take effect when the pods restart.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -6,11 +6,11 @@ metadata:
   labels:
     app.kubernetes.io/name: braid
 data:
-  # Half of the memory limit or less: the rest is for buffers, and the page cache of what is written.
+  # At most half of the memory limit. The rest is for buffers and the page cache.
   BRAID_HEAP: 1g
-  # What the listener for clients speaks; it is in their addresses.
+  # The security protocol of the client listener, used in the advertised addresses.
   CLIENT_PROTOCOL: PLAINTEXT
-  # Write here who is a controller, in every pod the same; docs/guides/deploy.md tells how to grow.
+  # The controllers. Every pod must have the same list; see docs/guides/deploy.md to expand the cluster.
   BRAID_CONTROLLER_QUORUM_VOTERS: 1@braid-1.braid-nodes:9093,2@braid-2.braid-nodes:9093,3@braid-3.braid-nodes:9093
   BRAID_DEFAULT_REPLICATION_FACTOR: "3"
   BRAID_MIN_INSYNC_REPLICAS: "2"

@@ -1,4 +1,4 @@
-# One pod at a time may be taken away on purpose: with min.insync.replicas=2 of 3, writes go on.
+# Allows one voluntary disruption at a time, so writes continue with 3 replicas and min.insync.replicas=2.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

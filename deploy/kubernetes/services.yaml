@@ -1,4 +1,4 @@
-# Names for the pods, also before they are ready: they look for each other first of all.
+# DNS names for the pods. They are published before the pods are ready, because the nodes must find each other to start.
 apiVersion: v1
 kind: Service
 metadata:
@@ -27,7 +27,7 @@ spec:
       port: 9644
       targetPort: admin
 ---
-# Where clients begin: any pod that serves tells them of all. bootstrap.servers=braid:9092
+# The bootstrap address for clients (bootstrap.servers=braid:9092). Any ready pod returns the addresses of all brokers.
 apiVersion: v1
 kind: Service
 metadata:

@@ -11,7 +11,7 @@ spec:
   # Pod braid-1 is node 1.
   ordinals:
     start: 1
-  # All at once: a quorum does not come up one by one.
+  # Start the pods in parallel, because no pod is ready until a quorum forms.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -28,7 +28,7 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9644"
     spec:
-      # A service named braid would otherwise become variables BRAID_PORT and so on, which are no keys.
+      # Otherwise the braid service injects variables such as BRAID_PORT, which are not valid configuration keys.
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
@@ -61,7 +61,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: braid
-            # Only a secured cluster has it: secure/config.yaml. It is stronger than the one above.
+            # Exists only in a secured cluster (secure/config.yaml), and overrides the ConfigMap above.
             - configMapRef:
                 name: braid-secure
                 optional: true
@@ -93,7 +93,7 @@ spec:
               containerPort: 9095
             - name: admin
               containerPort: 9644
-          # Ready: recovered, registered, serving. A node that waits for a majority of controllers is not ready, and alive.
+          # A ready node has recovered, registered and started serving. A node waiting for a controller majority is live but not ready.
           readinessProbe:
             httpGet:
               path: /readyz
@@ -126,11 +126,11 @@ spec:
             - name: secure
               mountPath: /etc/braid
               readOnly: true
-            # Native libraries of the compression codecs are unpacked there.
+            # Native libraries of the compression codecs are unpacked here.
             - name: tmp
               mountPath: /tmp
       volumes:
-        # Keys and certificates. A node takes new ones as they come.
+        # Keys and certificates. A node reloads them when they change.
         - name: secure
           secret:
             secretName: braid-secure

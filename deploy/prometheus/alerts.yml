@@ -1,4 +1,4 @@
-# What an operator is called for. Each alert has its page in docs/guides/troubleshoot.md; tests/monitoring/run.sh checks the rules.
+# Alert rules for Braid. Each alert has a runbook in docs/guides/troubleshoot.md; tests/monitoring/run.sh tests the rules.
 groups:
   - name: braid-cluster
     rules:
@@ -8,7 +8,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} does not answer.'
+          summary: '{{ $labels.instance }} is unreachable.'
           runbook: docs/guides/troubleshoot.md#braidnodedown
 
       - alert: BraidShardsOffline
@@ -17,7 +17,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $value }} shards have no leader: their partitions take no writes and no reads.'
+          summary: '{{ $value }} shards have no leader, so their partitions are unavailable for reads and writes.'
           runbook: docs/guides/troubleshoot.md#braidshardsoffline
 
       - alert: BraidShardsUnderReplicated
@@ -26,7 +26,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} shards have fewer replicas in sync than they should.'
+          summary: '{{ $value }} shards are under-replicated.'
           runbook: docs/guides/troubleshoot.md#braidshardsunderreplicated
 
       - alert: BraidNoControllerLeader
@@ -35,7 +35,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'No controller leads: data flows on, but nothing can be created and no leader changes.'
+          summary: 'There is no active controller. Produce and fetch continue, but metadata changes and leader elections are blocked.'
           runbook: docs/guides/troubleshoot.md#braidnocontrollerleader
 
       - alert: BraidBrokerFenced
@@ -53,7 +53,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} is {{ $value }} changes of the metadata behind.'
+          summary: '{{ $labels.instance }} is {{ $value }} metadata changes behind the most current node.'
           runbook: docs/guides/troubleshoot.md#braidmetadatabehind
 
   - name: braid-clients
@@ -64,7 +64,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Group {{ $labels.group }} is {{ $value }} records behind in {{ $labels.topic }}, and falls further behind.'
+          summary: 'Group {{ $labels.group }} has a growing lag of {{ $value }} records on topic {{ $labels.topic }}.'
           runbook: docs/guides/troubleshoot.md#braidgrouplaggrows
 
       - alert: BraidPrefixNearlyFull
@@ -73,7 +73,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.holder }} has {{ $value | humanizePercentage }} of the {{ $labels.quota }} that it may have.'
+          summary: '{{ $labels.holder }} uses {{ $value | humanizePercentage }} of its {{ $labels.quota }} quota.'
           runbook: docs/guides/troubleshoot.md#braidprefixnearlyfull
 
       - alert: BraidInternalErrors
@@ -82,7 +82,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} answers {{ $labels.api }} with UNKNOWN_SERVER_ERROR.'
+          summary: '{{ $labels.instance }} is failing {{ $labels.api }} requests with UNKNOWN_SERVER_ERROR.'
           runbook: docs/guides/troubleshoot.md#braidinternalerrors
 
       - alert: BraidConnectionsRefused
@@ -91,7 +91,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} has as many connections as it may have.'
+          summary: '{{ $labels.instance }} has reached a connection limit and is rejecting connections.'
           runbook: docs/guides/troubleshoot.md#braidconnectionsrefused
 
   - name: braid-storage
@@ -102,7 +102,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} takes no writes in {{ $value }} of its log directories.'
+          summary: '{{ $labels.instance }} has {{ $value }} read-only log directories.'
           runbook: docs/guides/troubleshoot.md#braidlogdirectoryreadonly
 
       - alert: BraidDiskLow
@@ -111,7 +111,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of {{ $labels.directory }} left.'
+          summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} free disk space in {{ $labels.directory }}.'
           runbook: docs/guides/troubleshoot.md#braiddisklow
 
       - alert: BraidDiskFillsUp
@@ -120,7 +120,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'At the rate of the last hour {{ $labels.directory }} of {{ $labels.instance }} is full within four hours.'
+          summary: '{{ $labels.directory }} on {{ $labels.instance }} will be full within four hours at the rate of the last hour.'
           runbook: docs/guides/troubleshoot.md#braiddiskfillsup
 
       - alert: BraidLogDamaged
@@ -129,7 +129,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} found damage in entries that had been forced to disk.'
+          summary: '{{ $labels.instance }} found corruption in log entries that had been fsynced.'
           runbook: docs/guides/troubleshoot.md#braidlogdamaged
 
       - alert: BraidUnsyncedTailLost
@@ -138,7 +138,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} lost the end of a log in a power cut; it is copied from the other replicas.'
+          summary: '{{ $labels.instance }} lost the unsynced tail of a log in a power failure; it restores the tail from the other replicas.'
           runbook: docs/guides/troubleshoot.md#braidunsyncedtaillost
 
       - alert: BraidFsyncSlow
@@ -147,7 +147,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'One in a hundred forces of {{ $labels.instance }} takes more than {{ $value }} s.'
+          summary: 'The p99 fsync latency on {{ $labels.instance }} is {{ $value }} s.'
           runbook: docs/guides/troubleshoot.md#braidfsyncslow
 
       - alert: BraidDeadBytes
@@ -156,7 +156,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the logs of {{ $labels.instance }} are dead, and rewriting does not take them out.'
+          summary: '{{ $value | humanizePercentage }} of the log bytes on {{ $labels.instance }} are dead, and segment rewriting is not reclaiming them.'
           runbook: docs/guides/troubleshoot.md#braiddeadbytes
 
   - name: braid-process
@@ -167,7 +167,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time in pauses of the collector.'
+          summary: '{{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time in garbage collection pauses.'
           runbook: docs/guides/troubleshoot.md#braidcollectsgarbage
 
       - alert: BraidCoordinatorMemoryLow
@@ -176,7 +176,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'The coordinators of {{ $labels.instance }} use {{ $value | humanizePercentage }} of their memory budget.'
+          summary: 'The coordinators on {{ $labels.instance }} use {{ $value | humanizePercentage }} of their memory budget.'
           runbook: docs/guides/troubleshoot.md#braidcoordinatormemorylow
 
       - alert: BraidCoordinatorNotLoaded
@@ -185,7 +185,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $value }} coordinator partitions of {{ $labels.instance }} do not fit in memory.'
+          summary: '{{ $value }} coordinator partitions on {{ $labels.instance }} do not fit in memory.'
           runbook: docs/guides/troubleshoot.md#braidcoordinatornotloaded
 
       - alert: BraidFilesRunOut

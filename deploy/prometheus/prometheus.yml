@@ -1,4 +1,4 @@
-# Scrapes the nodes of docker-compose.yml. Elsewhere, list your nodes' admin.listener; the rules expect the job's name.
+# Scrapes the nodes of docker-compose.yml. For another cluster, list each node's admin.listener. The alert rules depend on the job name.
 global:
   scrape_interval: 10s
   evaluation_interval: 10s

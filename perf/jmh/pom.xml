@@ -10,7 +10,7 @@
   <artifactId>braid-perf-jmh</artifactId>
   <name>Braid :: perf :: JMH</name>
 
-  <!-- Benchmarks of hot parts know all modules; nothing knows them, and they are in no distribution. -->
+  <!-- The benchmarks may use any module. No module depends on them, and they are not distributed. -->
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId></dependency>

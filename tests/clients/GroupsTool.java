@@ -28,7 +28,7 @@ import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.tools.consumer.group.ConsumerGroupCommand;
 
 /**
- * Apache Kafka's kafka-consumer-groups, every action of it, against a broker and live members of both protocols:
+ * Runs every action of Apache Kafka's kafka-consumer-groups against a broker, with live members of both group protocols:
  * java -cp 'LIB/*' GroupsTool.java HOST:PORT
  */
 public final class GroupsTool {
@@ -38,7 +38,7 @@ public final class GroupsTool {
     private final String bootstrap;
     private final String run = Long.toString(System.nanoTime(), 36);
     private final String topic = "gt-" + run;
-    /** Ten records a partition: offsets 0-4 are two hours old, 5-9 ten minutes. */
+    /** The reference time for each partition's ten records: offsets 0-4 are two hours older, 5-9 ten minutes older. */
     private final long nowMs = System.currentTimeMillis();
 
     private GroupsTool(String bootstrap) {
@@ -63,16 +63,16 @@ public final class GroupsTool {
             Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
             member.assignment().forEach(partition -> commits.put(partition, new OffsetAndMetadata(4)));
             member.commitSync(commits);
-            live(group, type, member);
+            checkActiveGroup(group, type, member);
         }
-        // A member of either protocol leaves as it is closed.
+        // With either protocol, closing the consumer leaves the group.
         await(() -> has(tool("--list", "--state", "Empty"), group), "the group is empty: " + tool("--list", "--state"));
         resets(group);
         deletions(group);
     }
 
-    /** What lists and descriptions say of a group with a member. */
-    private void live(String group, String type, KafkaConsumer<String, String> member) {
+    /** Checks the tool's actions on a group with an active member. */
+    private void checkActiveGroup(String group, String type, KafkaConsumer<String, String> member) {
         check(has(tool("--list"), group), "--list");
         List<String> listed = line(tool("--list", "--state", "--type"), group);
         check(listed.contains(type) && listed.contains("Stable"), "--list --state --type: " + listed);
@@ -98,11 +98,11 @@ public final class GroupsTool {
         check(has(tool("--describe", "--group", group, "--state", "--verbose"), group), "--state --verbose");
         check(has(tool("--describe", "--all-groups"), group), "--describe --all-groups");
 
-        String refused = tool(with(group, "--to-earliest", "--all-topics", "--execute"));
-        check(refused.contains("inactive"), "a reset while a member lives is refused: " + refused);
+        String rejected = tool(resetArguments(group, "--to-earliest", "--all-topics", "--execute"));
+        check(rejected.contains("inactive"), "a reset of an active group is rejected: " + rejected);
         check(tool("--delete", "--group", group).contains("GroupNotEmptyException"), "a group with a member is not deleted");
-        String notNow = tool("--delete-offsets", "--group", group, "--topic", topic);
-        check(notNow.contains("subscribed"), "offsets in use are not deleted: " + notNow);
+        String inUse = tool("--delete-offsets", "--group", group, "--topic", topic);
+        check(inUse.contains("subscribed"), "offsets in use are not deleted: " + inUse);
     }
 
     private void resets(String group) throws Exception {
@@ -120,11 +120,11 @@ public final class GroupsTool {
                 .format(LocalDateTime.ofInstant(Instant.ofEpochMilli(nowMs - HOUR_MS), ZoneId.systemDefault()));
         reset(group, 5, "--to-datetime", past, "--topic", topic);
         reset(group, 5, "--to-current", "--topic", topic);
-        // One partition only: the others stay.
-        tool(with(group, "--to-offset", "7", "--topic", topic + ":1", "--execute"));
+        // Resetting one partition leaves the others unchanged.
+        tool(resetArguments(group, "--to-offset", "7", "--topic", topic + ":1", "--execute"));
         check(committed(group).equals(Map.of(0, "5", 1, "7", 2, "5")), "a reset of one partition: " + committed(group));
-        // A plan made with --export is what --from-file carries out.
-        String plan = tool(with(group, "--to-offset", "2", "--topic", topic, "--export", "--dry-run"));
+        // --from-file applies a plan created by --export.
+        String plan = tool(resetArguments(group, "--to-offset", "2", "--topic", topic, "--export", "--dry-run"));
         Path file = Files.createTempFile("offsets", ".csv");
         List<String> rows = plan.lines().filter(row -> row.contains(topic)).toList();
         check(rows.size() == PARTITIONS, "--export: " + plan);
@@ -136,36 +136,36 @@ public final class GroupsTool {
     private void deletions(String group) {
         String deleted = tool("--delete-offsets", "--group", group, "--topic", topic + ":0");
         check(deleted.contains("Successful"), "--delete-offsets: " + deleted);
-        check(committed(group).equals(Map.of(1, "2", 2, "2")), "one offset is gone: " + committed(group));
+        check(committed(group).equals(Map.of(1, "2", 2, "2")), "one offset is deleted: " + committed(group));
         tool("--delete-offsets", "--group", group, "--topic", topic);
-        check(committed(group).isEmpty(), "all offsets are gone: " + committed(group));
-        // A group lives on as long as it has members or offsets, as in Kafka.
-        tool(with(group, "--to-earliest", "--topic", topic, "--execute"));
-        String gone = tool("--delete", "--group", group);
-        check(gone.contains("was successful"), "--delete: " + gone);
+        check(committed(group).isEmpty(), "all offsets are deleted: " + committed(group));
+        // A group exists as long as it has members or offsets, as in Kafka.
+        tool(resetArguments(group, "--to-earliest", "--topic", topic, "--execute"));
+        String groupDeleted = tool("--delete", "--group", group);
+        check(groupDeleted.contains("was successful"), "--delete: " + groupDeleted);
         check(!has(tool("--list"), group), "a deleted group is not listed");
-        check(tool("--delete", "--group", group).contains("GroupIdNotFoundException"), "a group that is not there is not deleted");
+        check(tool("--delete", "--group", group).contains("GroupIdNotFoundException"), "deleting an unknown group fails");
         String missing = tool("--describe", "--group", group);
-        check(missing.contains("does not exist") || missing.contains("GroupIdNotFoundException"), "--describe of no group: " + missing);
+        check(missing.contains("does not exist") || missing.contains("GroupIdNotFoundException"), "--describe of an unknown group: " + missing);
     }
 
-    /** Plans a reset and then carries it out: every partition is at an offset afterwards. */
-    private void reset(String group, long offset, String... how) {
+    /** Runs a reset as a dry run, then executes it, and checks that every partition is at the given offset. */
+    private void reset(String group, long offset, String... options) {
         Map<Integer, String> before = committed(group);
-        String planned = tool(with(group, add(how, "--dry-run")));
+        String planned = tool(resetArguments(group, add(options, "--dry-run")));
         for (int partition = 0; partition < PARTITIONS; partition++) {
             List<String> row = row(planned, partition);
-            check(row.get(3).equals(Long.toString(offset)), Arrays.toString(how) + " planned " + row);
+            check(row.get(3).equals(Long.toString(offset)), Arrays.toString(options) + " planned " + row);
         }
         check(committed(group).equals(before), "a dry run changes nothing");
-        tool(with(group, add(how, "--execute")));
+        tool(resetArguments(group, add(options, "--execute")));
         for (String now : committed(group).values()) {
-            check(now.equals(Long.toString(offset)), Arrays.toString(how) + " led to " + committed(group));
+            check(now.equals(Long.toString(offset)), Arrays.toString(options) + " led to " + committed(group));
         }
-        check(committed(group).size() == PARTITIONS, Arrays.toString(how) + " set every partition");
+        check(committed(group).size() == PARTITIONS, Arrays.toString(options) + " set every partition");
     }
 
-    // ---- the broker's contents
+    // ---- test data
 
     private void fill() throws Exception {
         try (Admin admin = Admin.create(properties())) {
@@ -179,12 +179,12 @@ public final class GroupsTool {
                 for (int partition = 0; partition < PARTITIONS; partition++) {
                     producer.send(new ProducerRecord<>(topic, partition, timeMs, "k" + i, "v"));
                 }
-                producer.flush(); // each record in a batch of its own
+                producer.flush(); // one batch per record
             }
         }
     }
 
-    /** A member that has all partitions. */
+    /** Returns a group member once it has been assigned all partitions. */
     private KafkaConsumer<String, String> member(String group, String protocol) {
         Properties p = properties();
         p.put("group.id", group);
@@ -204,16 +204,16 @@ public final class GroupsTool {
     private Properties properties() {
         Properties p = new Properties();
         p.put("bootstrap.servers", bootstrap);
-        for (String of : List.of("key", "value")) {
-            p.put(of + ".serializer", "org.apache.kafka.common.serialization.StringSerializer");
-            p.put(of + ".deserializer", "org.apache.kafka.common.serialization.StringDeserializer");
+        for (String part : List.of("key", "value")) {
+            p.put(part + ".serializer", "org.apache.kafka.common.serialization.StringSerializer");
+            p.put(part + ".deserializer", "org.apache.kafka.common.serialization.StringDeserializer");
         }
         return p;
     }
 
     // ---- the tool
 
-    /** Runs the tool in this process: what it printed, or the error that it ended with. */
+    /** Runs the tool in this process and returns its output, including any exit error. */
     private String tool(String... arguments) {
         List<String> all = new ArrayList<>(List.of("--bootstrap-server", bootstrap));
         all.addAll(List.of(arguments));
@@ -234,9 +234,9 @@ public final class GroupsTool {
         return printed.toString(StandardCharsets.UTF_8);
     }
 
-    private static String[] with(String group, String... how) {
+    private static String[] resetArguments(String group, String... options) {
         List<String> all = new ArrayList<>(List.of("--reset-offsets", "--group", group));
-        all.addAll(List.of(how));
+        all.addAll(List.of(options));
         return all.toArray(String[]::new);
     }
 
@@ -255,10 +255,10 @@ public final class GroupsTool {
                 .map(line -> Arrays.asList(line.trim().split("\\s+")))
                 .filter(words -> words.contains(group))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("nothing of " + group + " in: " + output));
+                .orElseThrow(() -> new AssertionError("no line for " + group + " in: " + output));
     }
 
-    /** The row of a partition: group, topic, partition, then what the table says. */
+    /** Returns the columns of a partition's row, which starts with group, topic and partition. */
     private List<String> row(String output, int partition) {
         return output.lines()
                 .map(line -> Arrays.asList(line.trim().split("\\s+")))
@@ -269,7 +269,7 @@ public final class GroupsTool {
                 .orElseThrow(() -> new AssertionError("no partition " + partition + " in: " + output));
     }
 
-    /** Committed offsets as --describe shows them. */
+    /** Returns the committed offsets as --describe shows them. */
     private Map<Integer, String> committed(String group) {
         Map<Integer, String> offsets = new TreeMap<>();
         tool("--describe", "--group", group).lines()
@@ -279,16 +279,16 @@ public final class GroupsTool {
         return offsets;
     }
 
-    private static void await(java.util.function.BooleanSupplier condition, String what) {
+    private static void await(java.util.function.BooleanSupplier condition, String description) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (!condition.getAsBoolean()) {
-            check(System.nanoTime() < end, what);
+            check(System.nanoTime() < end, description);
         }
     }
 
-    private static void check(boolean ok, String what) {
+    private static void check(boolean ok, String description) {
         if (!ok) {
-            throw new AssertionError(what);
+            throw new AssertionError(description);
         }
     }
 }

@@ -16,7 +16,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** 1,000 records a codec through kafka-clients: java -cp 'LIB/*' RoundTrip.java HOST:PORT */
+/** Produces and consumes 1,000 records per codec with kafka-clients: java -cp 'LIB/*' RoundTrip.java HOST:PORT */
 public final class RoundTrip {
     public static void main(String[] args) throws Exception {
         for (String codec : List.of("none", "gzip", "snappy", "lz4", "zstd")) {
@@ -32,9 +32,9 @@ public final class RoundTrip {
         p.put("enable.idempotence", "true");
         p.put("compression.type", codec);
         p.put("linger.ms", "5");
-        for (String of : List.of("key", "value")) {
-            p.put(of + ".serializer", "org.apache.kafka.common.serialization.StringSerializer");
-            p.put(of + ".deserializer", "org.apache.kafka.common.serialization.StringDeserializer");
+        for (String part : List.of("key", "value")) {
+            p.put(part + ".serializer", "org.apache.kafka.common.serialization.StringSerializer");
+            p.put(part + ".deserializer", "org.apache.kafka.common.serialization.StringDeserializer");
         }
         try (Admin admin = Admin.create(p)) {
             admin.createTopics(List.of(new NewTopic(topic, Optional.of(3), Optional.empty()))).all().get(20, TimeUnit.SECONDS);

@@ -1,5 +1,8 @@
-"""1,000 records through librdkafka's Python binding: confluent_roundtrip.py HOST:PORT"""
-import sys, time, uuid
+"""Produces and consumes 1,000 records with librdkafka's Python binding: confluent_roundtrip.py HOST:PORT"""
+import sys
+import time
+import uuid
+
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
@@ -20,4 +23,4 @@ while sum(map(len, got.values())) < 1000 and time.time() < end:
 consumer.close()
 for p in range(3):
     want = [(n, b'k%d' % i, b'value \xff\x00 %d' % i) for n, i in enumerate(range(p, 1000, 3))]
-    assert got[p] == want, 'partition %d: %d records' % (p, len(got[p]))
+    assert got[p] == want, f'partition {p}: {len(got[p])} records'

@@ -1,5 +1,8 @@
-"""1,000 records through the pure Python client: kafkapy_roundtrip.py HOST:PORT"""
-import sys, time, uuid
+"""Produces and consumes 1,000 records with kafka-python: kafkapy_roundtrip.py HOST:PORT"""
+import sys
+import time
+import uuid
+
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import NewTopic
 
@@ -22,4 +25,4 @@ while sum(map(len, got.values())) < 1000 and time.time() < end:
 consumer.close()
 for p in range(3):
     want = [(n, b'k%d' % i, b'value \xff\x00 %d' % i) for n, i in enumerate(range(p, 1000, 3))]
-    assert got[p] == want, 'partition %d: %d records' % (p, len(got[p]))
+    assert got[p] == want, f'partition {p}: {len(got[p])} records'

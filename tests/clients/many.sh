@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# What clients do with very many partitions and topics: many.sh HOST:PORT
-# Each client writes 100 records, lists what there is, and reads 100 records in a group, with its own defaults, on one topic of
-# 10,000, 100,000 and 1,000,000 partitions and on 10,000 and 100,000 topics of one. Prints a table in Markdown.
-# What it needs it installs in CLIENTS_BUILD (a temporary directory). What it makes in the cluster begins with "many-", and is
-# deleted in the end. From the environment:
-#   CLIENTS  some of: kafka-clients librdkafka kafka-python kafkajs sarama franz-go
-#   SHAPES   some of: partitions:10000 partitions:100000 partitions:1000000 topics:10000 topics:100000
-#   LIMIT_S, LIMIT_MB  what a case may take (60 seconds of the processors, and 5 times as long by the clock; 2048 MB); a client
-#            that fails at something is spared the larger cases
-# The table has the processors' time, which a busy machine does not change much.
+# Measures how clients cope with very many partitions and topics: many.sh HOST:PORT
+# With its default settings, each client produces 100 records, lists the metadata, and consumes 100 records in a group. The cases are
+# one topic with 10,000, 100,000 or 1,000,000 partitions, and 10,000 or 100,000 single-partition topics. Prints a Markdown table.
+# Installs the clients in CLIENTS_BUILD (default: a temporary directory). The topics have the prefix "many-" and are deleted
+# afterwards. Environment:
+#   CLIENTS  any of: kafka-clients librdkafka kafka-python kafkajs sarama franz-go
+#   SHAPES   any of: partitions:10000 partitions:100000 partitions:1000000 topics:10000 topics:100000
+#   LIMIT_S, LIMIT_MB  the limits per case (60 s of CPU time, with 5 times as much wall-clock time; 2048 MB). After a client
+#            fails an action, the larger cases of that action are skipped.
+# The table shows CPU time, which depends little on the machine's load.
 set -euo pipefail
 [ $# -eq 1 ] || { sed -n '2,/^set /{/^set /d;p}' "$0"; exit 2; }
 boot=$1
@@ -21,7 +21,7 @@ limit_mb=${LIMIT_MB:-2048}
 java=4.4.0 confluent=2.16.2 kafkapy=3.0.13 kafkajs=2.2.4 sarama=v1.62.0 franz=v1.22.4
 log=$build/many.log
 
-# ---- what the clients need
+# ---- client installation
 
 install_java() {
   local lib=$build/kafka-clients-$java
@@ -76,9 +76,9 @@ run() { # client, action, kind, count
     franz-go) exec "$build/many/franz/franz" "$boot" "$@" ;;
   esac
 }
-# Runs a case within the limits, and leaves in $outcome what came of it.
-bounded() {
-  local pid start=$SECONDS peak=0 used=0 now why=
+# Runs a case within the limits and stores the result in $outcome.
+run_with_limits() {
+  local pid start=$SECONDS peak=0 used=0 now reason=
   run "$@" > "$log" 2>&1 &
   pid=$!
   while kill -0 $pid 2>/dev/null; do
@@ -86,15 +86,15 @@ bounded() {
     peak=$((${now:-0} > peak ? ${now:-0} : peak))
     now=$(sed 's/.*) //' /proc/$pid/stat 2>/dev/null | awk '{ print $12 + $13 }') || true # hundredths of a second
     used=$((${now:-0} > used ? ${now:-0} : used))
-    [ $peak -le "$limit_mb" ] || why="more than $limit_mb MB"
-    [ $used -lt $((limit_s * 100)) ] && [ $((SECONDS - start)) -lt $((limit_s * 5)) ] || why="not in $limit_s s"
-    [ -z "$why" ] || { kill -9 $pid; break; }
+    [ $peak -le "$limit_mb" ] || reason="more than $limit_mb MB"
+    [ $used -lt $((limit_s * 100)) ] && [ $((SECONDS - start)) -lt $((limit_s * 5)) ] || reason="not in $limit_s s"
+    [ -z "$reason" ] || { kill -9 $pid; break; }
     sleep 0.1
   done
   if wait $pid 2>/dev/null; then
     outcome="$((used / 100)).$((used / 10 % 10)) s, $peak MB"
   else
-    outcome="no: ${why:-$(grep -v '^\s*at \|^\s*$' "$log" | tail -n 1 | tr '|' '/' | cut -c 1-100)}"
+    outcome="no: ${reason:-$(grep -v '^\s*at \|^\s*$' "$log" | tail -n 1 | tr '|' '/' | cut -c 1-100)}"
     return 1
   fi
 }
@@ -113,7 +113,7 @@ mkdir -p "$build/many"
 install_java
 for client in $clients; do install "$client"; done
 trap '"$here/../../bin/braid" topics delete --prefix many- --yes --bootstrap "$boot" >&2' EXIT
-declare -A spared
+declare -A skipped
 echo "| client | topics | writes | lists | reads in a group |"
 echo "|---|---|---|---|---|"
 for shape in $shapes; do
@@ -122,10 +122,10 @@ for shape in $shapes; do
   for client in $clients; do
     row="| $client $(version "$client") | $(printf "%'d" "$count") $kind |"
     for action in write list read; do
-      if [ -n "${spared[$client $kind $action]:-}" ]; then
+      if [ -n "${skipped[$client $kind $action]:-}" ]; then
         outcome="no"
       else
-        bounded "$client" $action "$kind" "$count" || spared["$client $kind $action"]=1
+        run_with_limits "$client" $action "$kind" "$count" || skipped["$client $kind $action"]=1
       fi
       row+=" $outcome |"
     done

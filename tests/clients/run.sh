@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Round trips of real clients against a broker: run.sh HOST:PORT     RUN='kcat confluent ...' chooses, REQUIRE=1 fails what is missing
+# Produces and consumes with real clients: run.sh HOST:PORT     RUN='kcat confluent ...' selects clients; REQUIRE=1 fails if one is missing
 set -u
 [ $# -eq 1 ] || { sed -n 2p "$0"; exit 2; }
 boot=$1
@@ -16,7 +16,7 @@ result() { # name status
     *) echo "FAIL $1 (see $build/$1.log)"; tail -5 "$build/$1.log"; failed=$((failed + 1)) ;;
   esac
 }
-wanted() { [ -z "${RUN:-}" ] || [[ " $RUN " == *" $1 "* ]]; }
+selected() { [ -z "${RUN:-}" ] || [[ " $RUN " == *" $1 "* ]]; }
 
 java_clients() { # version
   command -v mvn >/dev/null && command -v java >/dev/null || return 77
@@ -32,19 +32,19 @@ P
   fi
   java -cp "$lib/*" "$here/RoundTrip.java" "$boot"
 }
-# kafka-tools alone with what its groups command loads: all that it names is 150 MB.
+# Downloads only the jars that the groups command loads, because all dependencies of kafka-tools total 150 MB.
 groups_tool() {
   command -v mvn >/dev/null && command -v java >/dev/null || return 77
-  local lib=$build/kafka-tools of
+  local lib=$build/kafka-tools coordinates
   if [ ! -f "$lib/.done" ]; then
     mkdir -p "$lib"
     {
       echo '<project><modelVersion>4.0.0</modelVersion><groupId>x</groupId><artifactId>x</artifactId><version>1</version><dependencies>'
-      for of in org.apache.kafka:kafka-tools:4.3.1 org.apache.kafka:kafka-server-common:4.3.1 org.apache.kafka:kafka-clients:4.3.1 \
+      for coordinates in org.apache.kafka:kafka-tools:4.3.1 org.apache.kafka:kafka-server-common:4.3.1 org.apache.kafka:kafka-clients:4.3.1 \
         net.sf.jopt-simple:jopt-simple:5.0.4 com.fasterxml.jackson.core:jackson-databind:2.21.2 com.fasterxml.jackson.core:jackson-core:2.21.2 \
         com.fasterxml.jackson.core:jackson-annotations:2.21 com.fasterxml.jackson.dataformat:jackson-dataformat-csv:2.21.2 \
         com.google.re2j:re2j:1.8 org.slf4j:slf4j-api:2.0.20 org.slf4j:slf4j-nop:2.0.20; do
-        IFS=: read -r group artifact version <<< "$of"
+        IFS=: read -r group artifact version <<< "$coordinates"
         echo "<dependency><groupId>$group</groupId><artifactId>$artifact</artifactId><version>$version</version>"
         echo '<exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>'
       done
@@ -70,13 +70,13 @@ kcat_codecs() {
   "$here/kcat.sh" "$boot"
 }
 
-wanted kcat && { kcat_codecs > "$build/kcat.log" 2>&1; result kcat $?; }
-wanted confluent && { python_client confluent_kafka confluent_roundtrip.py > "$build/confluent.log" 2>&1; result confluent $?; }
-wanted kafkapy && { python_client kafka kafkapy_roundtrip.py > "$build/kafkapy.log" 2>&1; result kafkapy $?; }
-wanted kafkajs && { kafkajs > "$build/kafkajs.log" 2>&1; result kafkajs $?; }
+selected kcat && { kcat_codecs > "$build/kcat.log" 2>&1; result kcat $?; }
+selected confluent && { python_client confluent_kafka confluent_roundtrip.py > "$build/confluent.log" 2>&1; result confluent $?; }
+selected kafkapy && { python_client kafka kafkapy_roundtrip.py > "$build/kafkapy.log" 2>&1; result kafkapy $?; }
+selected kafkajs && { kafkajs > "$build/kafkajs.log" 2>&1; result kafkajs $?; }
 for version in 4.4.0 2.8.2; do
-  wanted "kafka-clients-$version" && { java_clients $version > "$build/kafka-clients-$version.log" 2>&1; result "kafka-clients-$version" $?; }
+  selected "kafka-clients-$version" && { java_clients $version > "$build/kafka-clients-$version.log" 2>&1; result "kafka-clients-$version" $?; }
 done
-wanted kafka-consumer-groups && { groups_tool > "$build/kafka-consumer-groups.log" 2>&1; result kafka-consumer-groups $?; }
+selected kafka-consumer-groups && { groups_tool > "$build/kafka-consumer-groups.log" 2>&1; result kafka-consumer-groups $?; }
 echo "$passed passed, $failed failed, $skipped skipped"
 [ $failed = 0 ]

@@ -37,7 +37,7 @@ def write(producer: Producer, group: Consumer, topic: str, stop_file: str) -> li
             for partition in range(PARTITIONS):
                 producer.produce(topic, str(number), partition=partition)
             offsets = [TopicPartition(topic, 0, number)]
-            retry(lambda t: producer.send_offsets_to_transaction(offsets, group.consumer_group_metadata(), t))
+            retry(lambda t, offsets=offsets: producer.send_offsets_to_transaction(offsets, group.consumer_group_metadata(), t))
             producer.flush(TIMEOUT_S)
             if number % 4 == 0:
                 retry(producer.abort_transaction)
@@ -53,7 +53,7 @@ def write(producer: Producer, group: Consumer, topic: str, stop_file: str) -> li
 
 
 def read(consumer: Consumer, topic: str, count: int) -> list[int]:
-    """Reads at least count records, and on to the end of every partition."""
+    """Reads at least count records and continues to the end of every partition."""
     partitions = set(consumer.list_topics(topic, TIMEOUT_S).topics[topic].partitions)
     consumer.assign([TopicPartition(topic, p, OFFSET_BEGINNING) for p in partitions])
     numbers: list[int] = []

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# A Docker engine of our own for tests, with its own directories, and a base image made without any registry:
-#   tests/docker/engine.sh start     start the engine (needs root, dockerd and iptables); prints DOCKER_HOST=...
-#   tests/docker/engine.sh base TAG  make an image of Debian and a Java runtime (needs debootstrap and JDK 17 in JAVA_HOME)
-#   tests/docker/engine.sh clean     remove containers, networks and volumes that a killed test left
+# Manages a private Docker engine for tests, and builds a base image without a registry:
+#   tests/docker/engine.sh start     start the engine (needs root, dockerd and iptables) and print DOCKER_HOST=...
+#   tests/docker/engine.sh base TAG  build a Debian image with a Java runtime (needs debootstrap and JDK 17 in JAVA_HOME)
+#   tests/docker/engine.sh clean     remove the containers, networks and volumes left by a killed test
 #   tests/docker/engine.sh stop      stop the engine; purge also removes its data
-# From the environment: ENGINE_DIR, its directories (/var/tmp/braid-engine; kept, so that the next start has the images).
+# ENGINE_DIR is the engine's directory (default /var/tmp/braid-engine). It is kept between runs to cache the images.
 set -euo pipefail
 dir=${ENGINE_DIR:-/var/tmp/braid-engine}
 host=unix://$dir/docker.sock
@@ -12,7 +12,7 @@ log=$dir/dockerd.log
 
 die() { echo "engine: $*" >&2; exit 1; }
 engine() { DOCKER_HOST=$host docker "$@"; }
-# The engine of this directory, and no other process that has come by its pid since.
+# Checks the command line too, because another process may have reused the pid.
 running() {
   local pid
   pid=$(cat "$dir/dockerd.pid" 2>/dev/null) && [ -n "$pid" ] && tr '\0' ' ' 2>/dev/null < "/proc/$pid/cmdline" | grep -qF -- "--data-root $dir/data"
@@ -22,7 +22,7 @@ start() {
   mkdir -p "$dir"
   if ! running; then
     rm -f "$dir/dockerd.pid" "$dir/docker.sock" "$dir/exec/containerd/containerd.pid"
-    # No bridge of its own: another engine may have docker0. Networks are made where no route is yet.
+    # No default bridge, because another engine may own docker0. Networks use an address range that has no route yet.
     setsid dockerd --data-root "$dir/data" --exec-root "$dir/exec" --pidfile "$dir/dockerd.pid" -H "$host" \
       --bridge none --default-address-pool base=10.213.0.0/16,size=24 > "$log" 2>&1 < /dev/null &
   fi
@@ -34,12 +34,12 @@ start() {
     sleep 0.1
   done
   tail -n 20 "$log" >&2
-  die "no engine after 30 s"
+  die "the engine did not start within 30 s"
 }
 
 base() {
   local tag=$1 root work suite=${SUITE:-bookworm}
-  [ -x "${JAVA_HOME:-}/bin/jlink" ] || die "JAVA_HOME names no JDK with jlink"
+  [ -x "${JAVA_HOME:-}/bin/jlink" ] || die "jlink not found; set JAVA_HOME to a JDK"
   root=$dir/rootfs-$suite
   if [ ! -f "$root/.complete" ]; then
     rm -rf "$root"
@@ -50,7 +50,7 @@ base() {
   work=$root/opt/java
   rm -rf "$work"
   mkdir -p "$root/opt"
-  # The modules of a JRE: what the class files name does not show what is found by name at run time.
+  # Lists a JRE's modules explicitly, because the class files do not reveal modules that are loaded by name at run time.
   "$JAVA_HOME/bin/jlink" --add-modules java.se,jdk.unsupported,jdk.crypto.ec,jdk.management,jdk.httpserver,jdk.zipfs,jdk.jfr,jdk.naming.dns,jdk.net,jdk.attach,jdk.jcmd \
     --strip-debug --no-header-files --no-man-pages --compress=1 --output "$work"
   tar -C "$root" -c . | engine import --change "ENV JAVA_HOME=/opt/java" --change "ENV LANG=C.UTF-8" \
@@ -75,12 +75,12 @@ stop() {
     kill -0 "$pid" 2>/dev/null || return 0
     sleep 0.1
   done
-  die "the engine, pid $pid, does not stop"
+  die "the engine (pid $pid) did not stop within 30 s"
 }
 
 case ${1:-} in
   start) start ;;
-  base) [ $# -eq 2 ] || die "which tag?"; base "$2" ;;
+  base) [ $# -eq 2 ] || die "base requires an image tag"; base "$2" ;;
   clean) clean ;;
   stop) stop ;;
   purge) stop; rm -rf "$dir" ;;

@@ -1,8 +1,8 @@
-"""Checks deploy/kubernetes: each object against the schemas of Kubernetes, and the objects against each other.
+"""Validates the objects in deploy/kubernetes against the Kubernetes schemas and against each other.
 
     check.py DIRECTORY
 
-Plants mistakes afterwards, each of which must be found: a check that finds nothing is worth nothing.
+Then tests the checks themselves by injecting mistakes, each of which must be detected.
 """
 
 import copy
@@ -39,7 +39,7 @@ def includes(labels, selector):
 
 
 def reference_problems(objects):
-    """What the schemas do not see: names and labels that must agree."""
+    """Checks that names and labels match across objects, which the schemas cannot do."""
     pods = objects["StatefulSet/braid"]["spec"]["template"]
     labels = pods["metadata"]["labels"]
     container = pods["spec"]["containers"][0]
@@ -53,7 +53,7 @@ def reference_problems(objects):
             selectors[name] = item["spec"]["selector"]
             for port in item["spec"]["ports"]:
                 if ports.get(port["targetPort"]) != port["port"]:
-                    yield f"{name}: port {port['name']} is none of the container's"
+                    yield f"{name}: port {port['name']} does not match a container port"
     for term in pods["spec"]["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]:
         selectors["podAntiAffinity"] = term["labelSelector"]["matchLabels"]
     for name, selector in selectors.items():
@@ -64,7 +64,7 @@ def reference_problems(objects):
             yield f"{probe}: unknown port {container[probe]['httpGet']['port']}"
     headless = objects["StatefulSet/braid"]["spec"]["serviceName"]
     if objects.get(f"Service/{headless}", {}).get("spec", {}).get("clusterIP") != "None":
-        yield f"serviceName {headless} is no headless service"
+        yield f"serviceName {headless} is not a headless service"
     maps = [source["configMapRef"]["name"] for source in container["envFrom"]]
     variables = {}
     for name in maps:
@@ -74,7 +74,7 @@ def reference_problems(objects):
             variables |= objects[f"ConfigMap/{name}"]["data"]
     for name in [key for key, item in objects.items() if item["kind"] == "ConfigMap"]:
         if name.removeprefix("ConfigMap/") not in maps:
-            yield f"{name}: no pod reads it"
+            yield f"{name}: not used by any pod"
     for variable in container["env"]:
         for used in re.findall(r"\$\((\w+)\)", variable.get("value", "")):
             if used not in variables and used not in [v["name"] for v in container["env"]]:
@@ -82,7 +82,7 @@ def reference_problems(objects):
     mounted = {mount["mountPath"] for mount in container["volumeMounts"]}
     for name, value in variables.items():
         if name.endswith("_FILE") and str(pathlib.PurePath(value).parent) not in mounted:
-            yield f"{name}: no volume has {value}"
+            yield f"{name}: no mounted volume contains {value}"
     volumes = {v["name"] for v in pods["spec"].get("volumes", [])}
     volumes |= {v["metadata"]["name"] for v in objects["StatefulSet/braid"]["spec"]["volumeClaimTemplates"]}
     for mount in container["volumeMounts"]:
@@ -91,56 +91,58 @@ def reference_problems(objects):
     voters = objects["ConfigMap/braid"]["data"]["BRAID_CONTROLLER_QUORUM_VOTERS"].split(",")
     spec = objects["StatefulSet/braid"]["spec"]
     first = spec["ordinals"]["start"]
-    wanted = [f"{i}@braid-{i}.{headless}:{ports['controller']}" for i in range(first, first + spec["replicas"])]
-    if voters != wanted:
-        yield f"the voters are {voters}, the pods {wanted}"
+    expected = [f"{i}@braid-{i}.{headless}:{ports['controller']}" for i in range(first, first + spec["replicas"])]
+    if voters != expected:
+        yield f"the voters {voters} do not match the pods {expected}"
 
 
 def problems(objects):
     return list(schema_problems(objects)) or list(reference_problems(objects))
 
 
-def plant(objects):
-    """Copies of the objects with one mistake each."""
+def inject_mistakes(objects):
+    """Yields copies of the objects with one mistake each."""
 
-    def broken(what, change):
+    def broken(description, change):
         copied = copy.deepcopy(objects)
         change(copied)
-        return what, copied
+        return description, copied
 
-    container = lambda o: o["StatefulSet/braid"]["spec"]["template"]["spec"]["containers"][0]
-    yield broken("a number as text", lambda o: o["StatefulSet/braid"]["spec"].update(replicas="three"))
-    yield broken("a misspelt field", lambda o: container(o).update(readynessProbe={}))
+    def container(o):
+        return o["StatefulSet/braid"]["spec"]["template"]["spec"]["containers"][0]
+
+    yield broken("a string instead of a number", lambda o: o["StatefulSet/braid"]["spec"].update(replicas="three"))
+    yield broken("a misspelled field", lambda o: container(o).update(readynessProbe={}))
     yield broken("a number in a ConfigMap", lambda o: o["ConfigMap/braid"]["data"].update(BRAID_NODE_ID=1))
     yield broken("a missing field", lambda o: o["Service/braid"]["spec"]["ports"][0].pop("port") and
                  o["Service/braid"]["spec"]["ports"][0].pop("targetPort"))
-    yield broken("a selector of nobody", lambda o: o["PodDisruptionBudget/braid"]["spec"]["selector"].update(
+    yield broken("a selector that matches no pod", lambda o: o["PodDisruptionBudget/braid"]["spec"]["selector"].update(
         matchLabels={"app": "braid"}))
-    yield broken("a pod that is no voter", lambda o: o["StatefulSet/braid"]["spec"].update(replicas=5))
-    yield broken("a ConfigMap that is read by nobody", lambda o: container(o)["envFrom"].pop())
-    yield broken("a variable of no ConfigMap", lambda o: o["ConfigMap/braid"]["data"].pop("CLIENT_PROTOCOL") and
+    yield broken("a pod that is not a voter", lambda o: o["StatefulSet/braid"]["spec"].update(replicas=5))
+    yield broken("an unused ConfigMap", lambda o: container(o)["envFrom"].pop())
+    yield broken("an undefined variable", lambda o: o["ConfigMap/braid"]["data"].pop("CLIENT_PROTOCOL") and
                  o["ConfigMap/braid-secure"]["data"].pop("CLIENT_PROTOCOL"))
     yield broken("keys that are not mounted", lambda o: container(o)["volumeMounts"][1].update(mountPath="/etc/keys"))
-    yield broken("a volume that is not there", lambda o: container(o)["volumeMounts"][0].update(name="dta"))
+    yield broken("an undefined volume", lambda o: container(o)["volumeMounts"][0].update(name="dta"))
 
 
-def found(objects):
+def find_problems(objects):
     try:
         return problems(objects)
     except KeyError as e:
-        return [f"no {e}"]
+        return [f"missing key {e}"]
 
 
 def main(directory):
     objects = load(directory)
-    all_problems = found(objects)
+    all_problems = find_problems(objects)
     for problem in all_problems:
         print(f"kubernetes: {problem}")
     if all_problems:
         return 1
-    for what, mistaken in plant(objects):
-        if not found(mistaken):
-            print(f"kubernetes: {what} was planted and not found")
+    for description, mutated in inject_mistakes(objects):
+        if not find_problems(mutated):
+            print(f"kubernetes: an injected mistake was not detected: {description}")
             return 1
     print(f"ok: {len(objects)} Kubernetes objects are valid in {', '.join(VERSIONS)}")
     return 0

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks deploy/kubernetes with the schemas of Kubernetes, which the package kubernetes-validate brings: tests/kubernetes/run.sh
-# Installs it into a directory of its own (VENV); needs python3 with venv.
+# Validates deploy/kubernetes against the schemas in the kubernetes-validate package: tests/kubernetes/run.sh
+# Installs the package into a virtual environment (VENV); requires python3 with venv.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 venv=${VENV:-/var/tmp/braid-kubernetes-validate-1.37}

@@ -1,10 +1,10 @@
-# What the rules of deploy/prometheus say of made-up series: promtool test rules, by tests/monitoring/run.sh
+# Tests the alert rules in deploy/prometheus on synthetic series. tests/monitoring/run.sh runs them with promtool.
 rule_files:
   - ../../deploy/prometheus/alerts.yml
 evaluation_interval: 10s
 
 tests:
-  - name: a healthy cluster calls nobody
+  - name: a healthy cluster fires no alerts
     interval: 10s
     input_series:
       - {series: 'up{job="braid", instance="a"}', values: '1x180'}
@@ -32,7 +32,7 @@ tests:
       - {eval_time: 20m, alertname: BraidDiskFillsUp, exp_alerts: []}
       - {eval_time: 20m, alertname: BraidLogDamaged, exp_alerts: []}
 
-  - name: a node that restarts calls nobody
+  - name: a node restart fires no alerts
     interval: 10s
     input_series:
       - {series: 'up{job="braid", instance="a"}', values: '1x60 0x3 1x60'}
@@ -43,7 +43,7 @@ tests:
       - {eval_time: 11m, alertname: BraidShardsOffline, exp_alerts: []}
       - {eval_time: 11m, alertname: BraidShardsUnderReplicated, exp_alerts: []}
 
-  - name: nodes that are gone, shards without leader, a quorum without leader
+  - name: unreachable nodes, offline shards and a leaderless quorum fire alerts
     interval: 10s
     input_series:
       - {series: 'up{job="braid", instance="a"}', values: '1x30 0x60'}
@@ -56,25 +56,25 @@ tests:
         alertname: BraidNodeDown
         exp_alerts:
           - exp_labels: {severity: critical, job: braid, instance: a}
-            exp_annotations: {summary: a does not answer., runbook: docs/guides/troubleshoot.md#braidnodedown}
+            exp_annotations: {summary: a is unreachable., runbook: docs/guides/troubleshoot.md#braidnodedown}
       - eval_time: 8m
         alertname: BraidShardsOffline
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: '7 shards have no leader: their partitions take no writes and no reads.', runbook: docs/guides/troubleshoot.md#braidshardsoffline}
+            exp_annotations: {summary: '7 shards have no leader, so their partitions are unavailable for reads and writes.', runbook: docs/guides/troubleshoot.md#braidshardsoffline}
       - eval_time: 8m
         alertname: BraidNoControllerLeader
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: 'No controller leads: data flows on, but nothing can be created and no leader changes.', runbook: docs/guides/troubleshoot.md#braidnocontrollerleader}
+            exp_annotations: {summary: 'There is no active controller. Produce and fetch continue, but metadata changes and leader elections are blocked.', runbook: docs/guides/troubleshoot.md#braidnocontrollerleader}
       - {eval_time: 9m, alertname: BraidShardsUnderReplicated, exp_alerts: []}
       - eval_time: 12m
         alertname: BraidShardsUnderReplicated
         exp_alerts:
           - exp_labels: {severity: warning}
-            exp_annotations: {summary: 40 shards have fewer replicas in sync than they should., runbook: docs/guides/troubleshoot.md#braidshardsunderreplicated}
+            exp_annotations: {summary: 40 shards are under-replicated., runbook: docs/guides/troubleshoot.md#braidshardsunderreplicated}
 
-  - name: a group falls behind, a disk fills up
+  - name: growing lag and a filling disk fire alerts
     interval: 1m
     input_series:
       - {series: 'braid_groups_lag{job="braid", instance="a", group="g", topic="t"}', values: '20000+100x60'}
@@ -85,10 +85,10 @@ tests:
         alertname: BraidGroupLagGrows
         exp_alerts:
           - exp_labels: {severity: warning, group: g, topic: t}
-            exp_annotations: {summary: 'Group g is 24000 records behind in t, and falls further behind.', runbook: docs/guides/troubleshoot.md#braidgrouplaggrows}
+            exp_annotations: {summary: 'Group g has a growing lag of 24000 records on topic t.', runbook: docs/guides/troubleshoot.md#braidgrouplaggrows}
       - {eval_time: 1h, alertname: BraidDiskFillsUp, exp_alerts: []}
       - eval_time: 3h
         alertname: BraidDiskFillsUp
         exp_alerts:
           - exp_labels: {severity: warning, job: braid, instance: a, directory: /d}
-            exp_annotations: {summary: At the rate of the last hour /d of a is full within four hours., runbook: docs/guides/troubleshoot.md#braiddiskfillsup}
+            exp_annotations: {summary: /d on a will be full within four hours at the rate of the last hour., runbook: docs/guides/troubleshoot.md#braiddiskfillsup}

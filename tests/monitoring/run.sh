@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Checks deploy/prometheus with Prometheus' own tool, and what the rules say of made-up series: tests/monitoring/run.sh
-# Takes promtool from PROMTOOL or the PATH; else unpacks Debian's package of Prometheus, which it does not install, so that
-# nothing is started. Then asks for the expressions of the dashboards, which promtool must be able to parse.
+# Validates deploy/prometheus, tests the alert rules on synthetic series, and parses the dashboard queries: tests/monitoring/run.sh
+# Uses promtool from PROMTOOL or the PATH. Otherwise unpacks Debian's Prometheus package without installing it, so that no
+# service starts.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$here/../..
@@ -21,7 +21,7 @@ fi
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-# Each expression of a dashboard as a recording rule: that is how promtool parses one.
+# Wrap each dashboard query in a recording rule, so that promtool can parse it.
 python3 - "$root"/deploy/grafana/dashboards/*.json > "$work/panels.yml" <<'PY'
 import json, sys
 print("groups: [{name: panels, rules: [")
@@ -32,7 +32,7 @@ for file in sys.argv[1:]:
 print("]}]")
 PY
 "$promtool" check rules "$work/panels.yml" > "$work/out" 2>&1 || { cat "$work/out"; exit 1; }
-# A rule that is wrong must be found.
+# Verify that promtool detects an invalid rule.
 sed 's/ == 0$/ === 0/' "$root/deploy/prometheus/alerts.yml" > "$work/wrong.yml"
-if "$promtool" check rules "$work/wrong.yml" > /dev/null 2>&1; then echo "monitoring: a wrong rule was planted and not found"; exit 1; fi
-echo "ok: $(grep -c 'alert:' "$root/deploy/prometheus/alerts.yml") alert rules, $(grep -c '"record"' "$work/panels.yml") panels' queries"
+if "$promtool" check rules "$work/wrong.yml" > /dev/null 2>&1; then echo "monitoring: an injected invalid rule was not detected"; exit 1; fi
+echo "ok: $(grep -c 'alert:' "$root/deploy/prometheus/alerts.yml") alert rules, $(grep -c '"record"' "$work/panels.yml") panel queries"

@@ -9,7 +9,10 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.Stores;
 
-/** Counts the words of the topic "lines" into "counts", each new count a record: WordCount BOOTSTRAP GUARANTEE STATE-DIRECTORY. Runs until it is killed. */
+/**
+ * Counts the words in the topic "lines" and writes every updated count to "counts". Runs until it is killed.
+ * Usage: WordCount BOOTSTRAP GUARANTEE STATE-DIRECTORY
+ */
 final class WordCount {
     public static void main(String[] args) {
         Properties settings = new Properties();
@@ -20,11 +23,11 @@ final class WordCount {
         settings.put("replication.factor", "3");
         settings.put("commit.interval.ms", "100");
         settings.put("num.stream.threads", "2");
-        // Each count is written, not only the last one before a commit.
+        // Disable caching to emit every count, not only the last one before a commit.
         settings.put("cache.max.bytes.buffering", "0");
         settings.put("statestore.cache.max.bytes", "0");
         settings.put("producer.transaction.timeout.ms", "10000");
-        // Who was killed and comes back takes its old place, and the group does not wait for its session to end.
+        // Static membership lets a restarted instance rejoin without waiting for its old session to expire.
         settings.put("main.consumer.group.instance.id", "counter");
         settings.put("main.consumer.session.timeout.ms", "10000");
 

@@ -19,15 +19,15 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Writes lines of words, and checks how they were counted.
+ * Produces lines of words and verifies their counts.
  *
  * <pre>
- * Words write BOOTSTRAP ENOUGH FILE     some lines a second to the topic "lines", until there is a file ENOUGH; how often each word was in them goes to FILE
- * Words check BOOTSTRAP SECONDS FILE    readers of committed transactions must find 1, 2, 3 and so on up to that number for each word in "counts"
+ * Words write BOOTSTRAP STOP-FILE FILE  produces to "lines" until STOP-FILE exists, then saves each word's total in FILE
+ * Words check BOOTSTRAP SECONDS FILE    checks that a read_committed consumer of "counts" sees 1, 2, 3, ... up to each total
  * </pre>
  */
 final class Words {
-    private static final int LINES_A_SECOND = 40;
+    private static final int LINES_PER_SECOND = 40;
 
     public static void main(String[] args) throws Exception {
         Path file = Path.of(args[3]);
@@ -38,7 +38,7 @@ final class Words {
         }
     }
 
-    private static void write(String bootstrap, Path enough, Path file) throws Exception {
+    private static void write(String bootstrap, Path stopFile, Path file) throws Exception {
         Map<String, Long> written = new TreeMap<>();
         Random random = new Random(1);
         Properties settings = new Properties();
@@ -51,7 +51,7 @@ final class Words {
         List<Exception> failures = new ArrayList<>();
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            for (int line = 0; !Files.exists(enough); line++) {
+            for (int line = 0; !Files.exists(stopFile); line++) {
                 List<String> words =
                         random.ints(3, 0, 20).mapToObj(i -> "word" + i).collect(Collectors.toList());
                 words.forEach(word -> written.merge(word, 1L, Long::sum));
@@ -61,7 +61,7 @@ final class Words {
                                 failures.add(error);
                             }
                         });
-                Thread.sleep(1000 / LINES_A_SECOND);
+                Thread.sleep(1000 / LINES_PER_SECOND);
             }
         }
         if (!failures.isEmpty()) {
@@ -75,9 +75,9 @@ final class Words {
     }
 
     private static void check(String bootstrap, long deadlineMs, Path file) throws Exception {
-        Map<String, Long> wanted = new TreeMap<>();
+        Map<String, Long> expected = new TreeMap<>();
         for (String line : Files.readAllLines(file)) {
-            wanted.put(line.split(" ")[0], Long.parseLong(line.split(" ")[1]));
+            expected.put(line.split(" ")[0], Long.parseLong(line.split(" ")[1]));
         }
         Map<String, Long> counted = new TreeMap<>();
         Properties settings = new Properties();
@@ -90,21 +90,21 @@ final class Words {
                     .collect(Collectors.toList());
             consumer.assign(all);
             consumer.seekToBeginning(all);
-            while (!counted.equals(wanted)) {
+            while (!counted.equals(expected)) {
                 if (System.currentTimeMillis() > deadlineMs) {
-                    throw new IllegalStateException("not counted in time: wanted " + wanted + ", counted " + counted);
+                    throw new IllegalStateException("timed out waiting for the counts: expected " + expected + ", counted " + counted);
                 }
                 for (ConsumerRecord<String, Long> record : consumer.poll(Duration.ofMillis(200))) {
                     long next = counted.merge(record.key(), 1L, Long::sum);
                     if (record.value() != next) {
-                        throw new IllegalStateException(record.key() + " was counted " + record.value() + " where "
-                                + next + " is next, at offset " + record.offset() + " of " + record.partition());
+                        throw new IllegalStateException(record.key() + " has count " + record.value() + " instead of "
+                                + next + " at offset " + record.offset() + " of partition " + record.partition());
                     }
                 }
             }
         } catch (KafkaException e) {
-            throw new IllegalStateException("the counts cannot be read", e);
+            throw new IllegalStateException("cannot read the counts", e);
         }
-        System.out.println(wanted.values().stream().mapToLong(n -> n).sum() + " words, each counted once");
+        System.out.println(expected.values().stream().mapToLong(n -> n).sum() + " words, each counted once");
     }
 }

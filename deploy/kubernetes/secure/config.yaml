@@ -1,9 +1,9 @@
-# TLS everywhere and logins for clients, for a new cluster. All pods have one certificate, which names each of them:
+# Enables TLS on all connections and client authentication for a new cluster. The pods share a certificate that lists all their names:
 #   bin/braid secure --installed /etc/braid braid --name=braid-{1,2,3}.braid-nodes{,.default.svc}
 #   kubectl create secret generic braid-secure --from-file=braid-secure/braid
 #   kubectl apply -f deploy/kubernetes/secure -f deploy/kubernetes
-# default is the namespace. braid-secure/client.properties lets the administrator in, at braid:9092, and into
-# the console: kubectl port-forward braid-1 9644, https://localhost:9644
+# Replace "default" with your namespace. braid-secure/client.properties has the administrator's credentials for braid:9092 and
+# for the console: run kubectl port-forward braid-1 9644, then open https://localhost:9644
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -12,10 +12,13 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicExistsException;
 
-/** kafka-clients: Many HOST:PORT create|write|list|read partitions|topics COUNT. For all clients it creates the topics, and writes to them. */
+/**
+ * kafka-clients: Many HOST:PORT create|write|list|read partitions|topics COUNT.
+ * The create action creates and fills the topics that all clients use.
+ */
 public final class Many {
     private static final int RECORDS = 100;
-    private static final int TOPICS_AT_ONCE = 5_000;
+    private static final int TOPICS_PER_REQUEST = 5_000;
 
     private final Properties settings = new Properties();
     private final boolean wide;
@@ -25,9 +28,9 @@ public final class Many {
         this.wide = wide;
         this.count = count;
         settings.put("bootstrap.servers", bootstrap);
-        for (String of : List.of("key", "value")) {
-            settings.put(of + ".serializer", "org.apache.kafka.common.serialization.StringSerializer");
-            settings.put(of + ".deserializer", "org.apache.kafka.common.serialization.StringDeserializer");
+        for (String part : List.of("key", "value")) {
+            settings.put(part + ".serializer", "org.apache.kafka.common.serialization.StringSerializer");
+            settings.put(part + ".deserializer", "org.apache.kafka.common.serialization.StringDeserializer");
         }
     }
 
@@ -52,12 +55,12 @@ public final class Many {
     private void create() throws Exception {
         try (Admin admin = Admin.create(settings)) {
             int topics = wide ? 1 : count;
-            for (int from = 0; from < topics; from += TOPICS_AT_ONCE) {
-                List<NewTopic> some = new ArrayList<>();
-                for (int i = from; i < Math.min(topics, from + TOPICS_AT_ONCE); i++) {
-                    some.add(new NewTopic(topic(i), Optional.of(wide ? count : 1), Optional.empty()));
+            for (int from = 0; from < topics; from += TOPICS_PER_REQUEST) {
+                List<NewTopic> batch = new ArrayList<>();
+                for (int i = from; i < Math.min(topics, from + TOPICS_PER_REQUEST); i++) {
+                    batch.add(new NewTopic(topic(i), Optional.of(wide ? count : 1), Optional.empty()));
                 }
-                for (var created : admin.createTopics(some).values().values()) {
+                for (var created : admin.createTopics(batch).values().values()) {
                     try {
                         created.get();
                     } catch (java.util.concurrent.ExecutionException e) {
@@ -77,8 +80,8 @@ public final class Many {
                 int at = i * (count / RECORDS);
                 sent.add(producer.send(new ProducerRecord<>(topic(at), wide ? at : 0, null, "value " + i)));
             }
-            for (Future<?> one : sent) {
-                one.get();
+            for (Future<?> future : sent) {
+                future.get();
             }
         }
     }
@@ -108,7 +111,7 @@ public final class Many {
             for (int read = 0; read < RECORDS; ) {
                 read += consumer.poll(Duration.ofMillis(500)).count();
             }
-            Runtime.getRuntime().halt(0); // what leaving the group takes is not asked
+            Runtime.getRuntime().halt(0); // exclude leaving the group from the measurement
         }
     }
 }

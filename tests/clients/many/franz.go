@@ -58,10 +58,10 @@ func main() {
 			topic.Topic = &prefix
 			request.Topics = append(request.Topics, topic)
 		}
-		answer, err := request.RequestWith(ctx, client)
+		response, err := request.RequestWith(ctx, client)
 		check(err)
 		found := 0
-		for _, topic := range answer.Topics {
+		for _, topic := range response.Topics {
 			if wide {
 				found = len(topic.Partitions)
 			} else if strings.HasPrefix(*topic.Topic, prefix+"-") {

@@ -22,7 +22,7 @@ func check(err error) {
 	}
 }
 
-// reader ends the program when it has read enough.
+// reader exits the program once it has consumed the expected number of records.
 type reader struct{ left atomic.Int32 }
 
 func (r *reader) Setup(sarama.ConsumerGroupSession) error   { return nil }
@@ -47,7 +47,7 @@ func main() {
 	config.Consumer.Offsets.Initial = sarama.OffsetOldest
 	client, err := sarama.NewClient(boot, config)
 	check(err)
-	named := func() (names []string) {
+	matchingTopics := func() (names []string) {
 		all, err := client.Topics()
 		check(err)
 		for _, name := range all {
@@ -78,7 +78,7 @@ func main() {
 			check(err)
 			found = len(partitions)
 		} else {
-			found = len(named())
+			found = len(matchingTopics())
 		}
 		if found != count {
 			check(fmt.Errorf("found %d", found))
@@ -88,7 +88,7 @@ func main() {
 		check(err)
 		topics := []string{prefix}
 		if !wide {
-			topics = named()
+			topics = matchingTopics()
 		}
 		r := &reader{}
 		r.left.Store(records)

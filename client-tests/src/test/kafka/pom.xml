@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An Apache Kafka broker for tests, apart from the build: its kafka-clients is another version than ours. See KafkaServer. -->
+<!-- An Apache Kafka broker for tests. It is outside the main build because it uses a different kafka-clients version. See KafkaServer. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.braid</groupId>
