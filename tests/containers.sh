@@ -84,7 +84,7 @@ case " ${SKIP:-} " in *" secure "*) ;; *)
   bootstrap=127.0.0.1:19092,127.0.0.1:29092,127.0.0.1:39092
   bin/braid topics create secured --partitions 3 --bootstrap "$bootstrap" --command-config "$work/secure/braid-secure/client.properties"
   if bin/braid topics list --bootstrap "$bootstrap" > "$work/out" 2>&1; then echo "FAIL an unauthenticated client was accepted"; exit 1; fi
-  grep -q 'speaks TLS' "$work/out" || { cat "$work/out"; echo "FAIL the error does not mention TLS"; exit 1; }
+  grep -q 'uses TLS, but this client does not' "$work/out" || { cat "$work/out"; echo "FAIL the error does not mention TLS"; exit 1; }
   password=$(sed -n 's/.* password="\([^"]*\)".*/\1/p' "$work/secure/braid-secure/client.properties")
   curl -sf --cacert "$work/secure/braid-secure/authority.pem" -u "admin:$password" https://127.0.0.1:19644/v1/topics/secured > "$work/out" ||
     { echo "FAIL the administrator cannot access the console"; exit 1; }
