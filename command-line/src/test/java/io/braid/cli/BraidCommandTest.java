@@ -60,7 +60,7 @@ class BraidCommandTest {
                 "topics alter t                         | nothing to alter: specify --partitions,"
                         + " --replication-factor, --unclean-election, --config or --delete-config",
                 "topics list --bootstrap nowhere        | --bootstrap must be HOST:PORT, not nowhere",
-                "topics list --bootstrap h:99999        | --bootstrap=h:99999: port 99999 is not from 0 to 65535",
+                "topics list --bootstrap h:99999        | --bootstrap=h:99999: port 99999 is outside the range 0 to 65535",
                 "produce                                | Missing required parameter: 'TOPIC'; see braid produce"
                         + " --help",
                 "produce t --partition x                | Invalid value for option '--partition': 'x' is not an int;"
@@ -190,8 +190,8 @@ class BraidCommandTest {
                 .isEqualTo(
                         """
                         braid: flush=never: must be one of replicated, group
-                        braid: node.id=x: must be a whole number from 0 to 2147483647
-                        braid: num.partitions=0: must be a whole number from 1 to 1000000 (partitions)
+                        braid: node.id=x: must be an integer from 0 to 2147483647
+                        braid: num.partitions=0: must be an integer from 1 to 1000000 (partitions)
                         """);
     }
 

@@ -106,7 +106,7 @@ class KerberosLoginTest {
                         "kafka",
                         "listener.name.sasl_plaintext.gssapi.sasl.jaas.config",
                         jaas))
-                .hasMessageContaining("does not log the node in by Kerberos: ");
+                .hasMessageContaining("the Kerberos login of the node failed: ");
     }
 
     private static CommandLineRun run(String principal, String... arguments) throws Exception {

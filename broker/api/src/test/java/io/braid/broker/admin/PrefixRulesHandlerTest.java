@@ -84,7 +84,7 @@ class PrefixRulesHandlerTest {
         assertThat(refusal("*", "retention.ms", "1")).contains("needs a prefix");
         assertThat(refusal("a b*", "retention.ms", "1")).contains("Invalid topic prefix a b");
         assertThat(refusal("a*b*", "retention.ms", "1")).contains("Invalid topic prefix a*b");
-        assertThat(refusal("a*", "retention.ms", "soon")).contains("must be a whole number");
+        assertThat(refusal("a*", "retention.ms", "soon")).contains("must be an integer");
         assertThat(refusal("a*", "num.partition", "1")).contains("did you mean num.partitions?");
         assertThat(refusal("a*", "min.compaction.lag.ms", "9223372036854775807"))
                 .isEmpty();
