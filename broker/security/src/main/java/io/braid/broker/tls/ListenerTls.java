@@ -4,7 +4,10 @@ import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.SslKeys;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ListenerSecurity;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.OpenSslCertificateCompressionConfig;
@@ -21,6 +24,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -85,27 +89,48 @@ public final class ListenerTls {
         Optional<KeyStore> authorities = StoredKeys.authorities(config);
         TlsProfile profile = TlsProfile.of(config, keys);
         KeyManagerFactory managers = keyManagers(config, keys);
-        SslContextBuilder builder = profile.jdk().isPresent()
-                ? SslContextBuilder.forServer(managers)
-                        .sslProvider(SslProvider.JDK)
-                        .sslContextProvider(profile.jdk().get())
-                : SslContextBuilder.forServer(new OpenSslCachingX509KeyManagerFactory(managers))
-                        .sslProvider(SslProvider.OPENSSL)
-                        .option(OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS, NOT_COMPRESSED);
-        builder.clientAuth(clientAuth(config)).protocols(profile.protocols()).ciphers(profile.suites());
-        if (authorities.isPresent()) {
-            builder.trustManager(trustManagers(config, authorities.get()));
-        }
+        TrustManagerFactory trust = authorities.isPresent() ? trustManagers(config, authorities.get()) : null;
         try {
-            SslContext context = builder.build();
+            SslContext context = profile.jdk().isPresent()
+                    ? jdkContext(profile, managers, trust, clientAuth(config))
+                    : SslContextBuilder.forServer(new OpenSslCachingX509KeyManagerFactory(managers))
+                            .sslProvider(SslProvider.OPENSSL)
+                            .option(OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS, NOT_COMPRESSED)
+                            .clientAuth(clientAuth(config))
+                            .protocols(profile.protocols())
+                            .ciphers(profile.suites())
+                            .trustManager(trust)
+                            .build();
             LOG.info(
                     "event=listener_secured listener={} provider={}",
                     config.listener().name(),
                     profile.jdk().isPresent() ? "JDK reason=\"" + profile.reason() + '"' : OpenSsl.versionString());
             return context;
-        } catch (SSLException | RuntimeException e) {
+        } catch (SSLException | GeneralSecurityException | RuntimeException e) {
             throw StoredKeys.problem(config, SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
         }
+    }
+
+    /**
+     * Bypasses Netty's builder, whose self-test for JDK server contexts initializes the Bouncy Castle provider and slows
+     * down the start of a node.
+     *
+     * @param trust null for the JVM's trust store
+     */
+    private static SslContext jdkContext(
+            TlsProfile profile, KeyManagerFactory keys, TrustManagerFactory trust, ClientAuth clientAuth)
+            throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS", profile.jdk().orElseThrow());
+        context.init(keys.getKeyManagers(), trust == null ? null : trust.getTrustManagers(), null);
+        return new JdkSslContext(
+                context,
+                /* isClient= */ false,
+                profile.suites(),
+                IdentityCipherSuiteFilter.INSTANCE,
+                ApplicationProtocolConfig.DISABLED,
+                clientAuth,
+                profile.protocols().toArray(String[]::new),
+                /* startTls= */ false);
     }
 
     private static ClientAuth clientAuth(ListenerConfig config) {
