@@ -64,7 +64,7 @@ class SilentHostsTest {
         SocketControllerChannel channel = opened(new SocketControllerChannel("127.0.0.1", proxy.port(), group));
         assertThat(status(channel, 60_000)).isInstanceOf(QuorumStatusResponse.class);
         proxy.silence();
-        assertThatThrownBy(() -> status(channel, 100)).hasMessageContaining("not answered within");
+        assertThatThrownBy(() -> status(channel, 100)).hasMessageContaining("got no response within");
         assertThat(status(channel, 60_000)).isInstanceOf(QuorumStatusResponse.class);
         TestQuorum.await("the silent connection is still open", () -> proxy.open() == 1);
     }

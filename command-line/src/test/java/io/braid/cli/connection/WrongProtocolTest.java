@@ -66,17 +66,17 @@ class WrongProtocolTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "PLAINTEXT | SSL | speaks TLS, and this client does not: security.protocol must be SSL or SASL_SSL",
-                "PLAINTEXT | SASL_PLAINTEXT | wants a login, by one of [PLAIN]: security.protocol must be SASL_PLAINTEXT",
-                "PLAINTEXT | SASL_SSL | speaks TLS, and this client does not: security.protocol must be SSL or SASL_SSL",
-                "SSL | PLAINTEXT | speaks no TLS, and this client does: security.protocol must be PLAINTEXT",
-                "SSL | SASL_PLAINTEXT | speaks no TLS, and this client does: security.protocol must be SASL_PLAINTEXT",
-                "SSL | SASL_SSL | wants a login, by one of [PLAIN]: security.protocol must be SASL_SSL",
-                "SASL_PLAINTEXT | PLAINTEXT | takes no logins, and this client has one: security.protocol must be PLAINTEXT",
-                "SASL_PLAINTEXT | SSL | speaks TLS, and this client does not: security.protocol must be SASL_SSL",
-                "SASL_PLAINTEXT | SASL_SSL | speaks TLS, and this client does not: security.protocol must be SASL_SSL",
-                "SASL_SSL | PLAINTEXT | speaks no TLS, and this client does: security.protocol must be PLAINTEXT",
-                "SASL_SSL | SASL_PLAINTEXT | speaks no TLS, and this client does: security.protocol must be SASL_PLAINTEXT",
+                "PLAINTEXT | SSL | uses TLS, but this client does not: security.protocol must be SSL or SASL_SSL",
+                "PLAINTEXT | SASL_PLAINTEXT | requires SASL authentication with one of [PLAIN]: security.protocol must be SASL_PLAINTEXT",
+                "PLAINTEXT | SASL_SSL | uses TLS, but this client does not: security.protocol must be SSL or SASL_SSL",
+                "SSL | PLAINTEXT | does not use TLS, but this client does: security.protocol must be PLAINTEXT",
+                "SSL | SASL_PLAINTEXT | does not use TLS, but this client does: security.protocol must be SASL_PLAINTEXT",
+                "SSL | SASL_SSL | requires SASL authentication with one of [PLAIN]: security.protocol must be SASL_SSL",
+                "SASL_PLAINTEXT | PLAINTEXT | does not use SASL, but this client does: security.protocol must be PLAINTEXT",
+                "SASL_PLAINTEXT | SSL | uses TLS, but this client does not: security.protocol must be SASL_SSL",
+                "SASL_PLAINTEXT | SASL_SSL | uses TLS, but this client does not: security.protocol must be SASL_SSL",
+                "SASL_SSL | PLAINTEXT | does not use TLS, but this client does: security.protocol must be PLAINTEXT",
+                "SASL_SSL | SASL_PLAINTEXT | does not use TLS, but this client does: security.protocol must be SASL_PLAINTEXT",
             })
     void errorNamesTheMismatch(String client, String listener, String what) throws Exception {
         String at = node.bootstrap(PROTOCOLS.indexOf(listener));
@@ -107,7 +107,7 @@ class WrongProtocolTest {
         settings.put("sasl.mechanism", mechanism);
         String at = node.bootstrap(PROTOCOLS.indexOf("SASL_PLAINTEXT"));
         assertThat(run(settings, "topics", "list", "--bootstrap", at).err())
-                .isEqualTo("braid: " + at + " takes no login by " + mechanism + ", only by one of [PLAIN]\n");
+                .isEqualTo("braid: " + at + " does not support SASL mechanism " + mechanism + "; use one of [PLAIN]\n");
     }
 
     @ParameterizedTest

@@ -61,7 +61,7 @@ class SecuredDeploymentTest {
             assertThat(known.err()).isEmpty();
             CommandLineRun stranger = CommandLineRun.of("topics", "list", "--bootstrap", node.bootstrap());
             assertThat(stranger.code()).isEqualTo(ExitCode.FAILED);
-            assertThat(stranger.err()).contains("speaks TLS");
+            assertThat(stranger.err()).contains("uses TLS");
 
             SecuredConsole web = new SecuredConsole(node, made);
             assertThat(web.asAdministrator("/v1/topics/t")).isEqualTo(200);
