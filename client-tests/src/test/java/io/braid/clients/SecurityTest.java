@@ -190,7 +190,7 @@ class SecurityTest {
                         producer(c -> c.tls(trusting, true)).build()) {
             assertThat(failureOf(plain))
                     .isInstanceOf(SslAuthenticationException.class)
-                    .hasMessageContaining("speaks TLS");
+                    .hasMessageContaining("uses TLS");
             assertThat(failureOf(stranger))
                     .isInstanceOf(AuthenticationException.class)
                     .hasMessageContaining("[PLAIN]");

@@ -55,9 +55,9 @@ class ClusterCertificatesTest {
         assertThat(problem(key, key, authority)).isEqualTo(CERTIFICATE + "=" + key + ": contains no certificate");
         assertThat(problem(key, certificate, empty)).isEqualTo(AUTHORITY + "=" + empty + ": the file is empty");
         assertThat(problem(oldKey, certificate, authority))
-                .isEqualTo(CERTIFICATE + "=" + certificate + ": the private key is not that of the first certificate");
+                .isEqualTo(CERTIFICATE + "=" + certificate + ": the private key does not match the first certificate");
         assertThat(problem(oldKey, expired, authority))
-                .startsWith(CERTIFICATE + "=" + expired + ": the certificate of CN=old has expired on ");
+                .startsWith(CERTIFICATE + "=" + expired + ": the certificate of CN=old expired on ");
     }
 
     private Path write(String name, String text) throws IOException {

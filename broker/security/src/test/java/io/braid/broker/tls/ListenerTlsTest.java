@@ -124,11 +124,11 @@ class ListenerTlsTest {
         assertThat(problem(LOCATION, ownPassword, TYPE, "JKS", PASSWORD, TestStores.PASSWORD))
                 .isEqualTo("ssl.key.password=: does not decrypt the private key");
         assertThat(problem(LOCATION, expired, TYPE, "PEM"))
-                .startsWith(LOCATION + "=" + expired + ": the certificate of CN=old has expired on ");
+                .startsWith(LOCATION + "=" + expired + ": the certificate of CN=old expired on ");
         assertThat(problem(LOCATION, early, TYPE, "PEM"))
                 .startsWith(LOCATION + "=" + early + ": the certificate of CN=new is not valid before ");
         assertThat(problem(LOCATION, mixed, TYPE, "PEM"))
-                .isEqualTo(LOCATION + "=" + mixed + ": the private key is not that of the first certificate");
+                .isEqualTo(LOCATION + "=" + mixed + ": the private key does not match the first certificate");
         assertThat(problem(LOCATION, good, TYPE, "PEM", "ssl.truststore.location", "/no.jks"))
                 .isEqualTo("ssl.truststore.location=/no.jks: no such file");
         assertThat(problem(LOCATION, good, TYPE, "PEM", "ssl.cipher.suites", "TLS_NONE_AT_ALL"))
