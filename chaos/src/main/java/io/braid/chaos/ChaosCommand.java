@@ -23,14 +23,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code braid chaos}: breaks a cluster of its own while clients use it, and checks what they saw. */
+/** {@code braid chaos}: starts a cluster, injects faults while clients use it, and checks the clients' history. */
 @Command(
         name = "braid chaos",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Breaks a cluster of real nodes on this machine while clients write and read, and checks what they saw.",
-            "Ends with 0 if nothing was lost, repeated or reordered, else 1, and keeps the history then."
+            "Injects faults into a local cluster while clients produce and consume, then checks their history.",
+            "Exits with 0 if no record was lost, duplicated or reordered. Otherwise exits with 1 and" + " keeps the history."
         },
         subcommands = {CheckCommand.class})
 public final class ChaosCommand implements Callable<Integer> {
@@ -38,80 +38,78 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Gives the schedule of faults. Default: another one each time, which is printed.")
+            description = "Seed of the fault schedule (default: a new seed, which is printed).")
     private Long seed;
 
     @Option(
             names = "--minutes",
             paramLabel = "M",
             defaultValue = "1",
-            description = "How long things break (default: ${DEFAULT-VALUE}); a fraction is possible.")
+            description = "Duration of fault injection; fractions are allowed (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Nodes, of which three are controllers (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes; the first three are also controllers (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(
             names = "--faults",
             paramLabel = "NAME,...",
             defaultValue = "all",
-            description = "Which faults; a minus leaves one out; 'list' names them (default: ${DEFAULT-VALUE}).")
+            description = "Faults to inject. Prefix a name with '-' to exclude it; 'list' prints the names (default:" + " ${DEFAULT-VALUE}).")
     private String faults;
 
     @Option(
             names = "--partitions",
             paramLabel = "N",
             defaultValue = "12",
-            description = "Partitions written to (default: ${DEFAULT-VALUE}).")
+            description = "Number of partitions to write to (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "600",
-            description = "Records a second (default: ${DEFAULT-VALUE}).")
+            description = "Records per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "For data, outputs of nodes and the history; must be empty and is kept. Default: a temporary"
-                    + " directory, kept when something was wrong.")
+            description = "Empty directory for node data, node logs and the history; kept after the run (default: a" + " temporary directory, kept only on failure).")
     private Path data;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "A configuration key of every node. Can be given several times.")
+            description = "Sets a configuration key on every node. Repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
             defaultValue = "512m",
-            description = "Heap of a node (default: ${DEFAULT-VALUE}).")
+            description = "Heap size of each node (default: ${DEFAULT-VALUE}).")
     private String heap;
 
     @Option(
             names = "--plant",
             paramLabel = "NAME",
             defaultValue = "none",
-            description = "Runs the cluster in a way that loses or repeats records, to see that it is found; 'list'"
-                    + " names them.")
+            description = "Plants a bug that loses or duplicates records, to verify that the checker detects it; 'list'" + " prints the names.")
     private String plant;
 
     @Option(
             names = "--client",
             paramLabel = "kafka|braid",
             defaultValue = "kafka",
-            description = "The library of all clients: kafka-clients, or Braid's own (default: ${DEFAULT-VALUE}).")
+            description = "Client library: kafka-clients or Braid's native clients (default: ${DEFAULT-VALUE}).")
     private String client;
 
-    @Option(names = "--no-transactions", description = "Leaves out the transactions that are part of the load.")
+    @Option(names = "--no-transactions", description = "Omits transactions from the load.")
     private boolean noTransactions;
 
     @Option(
@@ -122,13 +120,13 @@ public final class ChaosCommand implements Callable<Integer> {
 
     @Option(
             names = "--gateways",
-            description = "All clients are behind gateways: each reaches one node, which passes on what others lead.")
+            description = "Connects each client to one gateway, which forwards requests to the leaders.")
     private boolean gateways;
 
     @Mixin
     private ScenarioOptions scenarios = new ScenarioOptions();
 
-    @Option(names = "--schedule", description = "Prints which faults a seed gives, and does nothing.")
+    @Option(names = "--schedule", description = "Prints the fault schedule of the seed without running it.")
     private boolean scheduleOnly;
 
     @Option(names = "--json", description = "Prints the result as one JSON object.")
@@ -206,14 +204,14 @@ public final class ChaosCommand implements Callable<Integer> {
         Scenarios.Outcome outcome = runs.rolling();
         print(outcome, out);
         boolean good = outcome.good();
-        say(progress, good ? "no error reached a client" : "NOT GOOD: clients saw errors, or worse");
+        say(progress, good ? "the clients saw no errors" : "FAILED: the clients saw errors or the history is invalid");
         if (scenarios.besideKafka != null) {
             Scenarios.Outcome kafka = runs.rollingKafka(scenarios.besideKafka);
             print(kafka, out);
             say(
                     progress,
                     String.format(
-                            "longest pause of a partition: %d ms, with Kafka %d ms",
+                            "longest partition pause: %d ms (Apache Kafka: %d ms)",
                             outcome.report().longestPauseOfAllMs(),
                             kafka.report().longestPauseOfAllMs()));
         }
@@ -265,10 +263,10 @@ public final class ChaosCommand implements Callable<Integer> {
         return report.valid() ? 0 : 1;
     }
 
-    /** What was right is removed, unless a directory was given for it. */
+    /** Keeps the run's directory if the run failed or the user chose it; otherwise deletes it. */
     private void keep(RunPlan plan, Path history, boolean good, PrintWriter progress) throws IOException {
         if (data != null || !good) {
-            say(progress, "kept: " + history + " (bin/braid chaos check), and the nodes' output beside it");
+            say(progress, "kept " + history + " and the node logs; recheck a history with bin/braid chaos check");
         } else {
             Directories.remove(plan.directory());
         }
@@ -286,26 +284,26 @@ public final class ChaosCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         if (!ScenarioOptions.ALL.contains(scenarios.scenario)) {
-            throw new ParameterException(spec.commandLine(), "no scenario '" + scenarios.scenario + "'");
+            throw new ParameterException(spec.commandLine(), "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling or grow");
         }
         if (scenarios.plans != null) {
             chosenPlans();
             if (nodes != 3 || !BraidMachines.networkCanBeCut()) {
-                throw new ParameterException(spec.commandLine(), "--plans are for 3 nodes, on Linux");
+                throw new ParameterException(spec.commandLine(), "--plans requires Linux and exactly 3 nodes");
             }
         }
         if (scenarios.bootstrap != null && (scenarios.stopCommand == null || scenarios.startCommand == null)) {
-            throw new ParameterException(spec.commandLine(), "--bootstrap needs --stop-command and --start-command");
+            throw new ParameterException(spec.commandLine(), "--bootstrap requires --stop-command and --start-command");
         }
         if (nodes < 1 || nodes > 9 || minutes <= 0 || partitions < 1 || rate < 3) {
             throw new ParameterException(
-                    spec.commandLine(), "1 to 9 nodes, more than 0 minutes, partitions and 3 records a second");
+                    spec.commandLine(), "--nodes must be 1 to 9, --minutes and --partitions must be positive, and --rate must be at least 3");
         }
         if (planted != PlantedBug.NONE && scenarios.kafkaHome.isPresent()) {
-            throw new ParameterException(spec.commandLine(), "--plant is for Braid's nodes");
+            throw new ParameterException(spec.commandLine(), "--plant cannot be combined with --kafka-home");
         }
         if (!planted.producerSettings().isEmpty() && library != ClientKind.KAFKA) {
-            throw new ParameterException(spec.commandLine(), "this --plant is a setting of kafka-clients");
+            throw new ParameterException(spec.commandLine(), "this planted bug is a kafka-clients setting; use --client kafka");
         }
         if (gateways
                 && (scenarios.kafkaHome.isPresent()
@@ -313,7 +311,7 @@ public final class ChaosCommand implements Callable<Integer> {
                         || !scenarios.scenario.equals(ScenarioOptions.CHAOS))) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--gateways is for Braid's nodes, and neither for --plans nor for a --scenario");
+                    "--gateways cannot be combined with --kafka-home, --plans or --scenario");
         }
         return new RunPlan(
                 seed == null ? System.currentTimeMillis() % 1_000_000 : seed,
@@ -345,7 +343,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private Path braid() {
         String command = System.getProperty("braid.command");
         if (command == null) {
-            throw new ParameterException(spec.commandLine(), "run it by bin/braid, which nodes are started with");
+            throw new ParameterException(spec.commandLine(), "cannot locate bin/braid to start the nodes; run this command as bin/braid chaos");
         }
         return Path.of(command).toAbsolutePath();
     }

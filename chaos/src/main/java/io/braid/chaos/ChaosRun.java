@@ -30,9 +30,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** One run: a cluster, clients, faults, mending, the last reading; leaves a history. Used by one thread. */
+/**
+ * One chaos run: starts a cluster and clients, injects faults, heals them and performs the final read. Writes a
+ * history. Used by one thread.
+ */
 final class ChaosRun {
-    /** Without these Apache Kafka's groups would wait longer than the faults last. */
+    /** Shortens Apache Kafka's group timeouts, which would otherwise outlast the faults. */
     static final Map<String, String> QUICK_GROUPS_OF_KAFKA = Map.of(
             "offsets.topic.num.partitions", "8",
             "group.initial.rebalance.delay.ms", "500",
@@ -58,9 +61,9 @@ final class ChaosRun {
     }
 
     /**
-     * Runs it to its end.
+     * Runs to completion.
      *
-     * @return how often each fault was done
+     * @return the number of injections of each fault
      */
     Map<Fault, Integer> run() throws IOException, InterruptedException {
         Files.createDirectories(plan.directory());
@@ -69,7 +72,7 @@ final class ChaosRun {
             Thread hook = new Thread(cluster::close);
             Runtime.getRuntime().addShutdownHook(hook);
             history.note(Op.Note.Kind.RUN, "chaos", plan.replay());
-            log.accept("starts " + plan.nodes() + " nodes in " + plan.directory());
+            log.accept("starting " + plan.nodes() + " nodes in " + plan.directory());
             Optional<NodeClocks> clocks = installClocks(cluster);
             cluster.start();
             try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers())) {
@@ -87,7 +90,7 @@ final class ChaosRun {
         }
         Optional<String> obstacle = NodeClocks.obstacle(plan.directory());
         if (obstacle.isPresent()) {
-            log.accept("no clock jumps: " + obstacle.get());
+            log.accept("skipping clock jumps: " + obstacle.get());
             return Optional.empty();
         }
         NodeClocks clocks = new NodeClocks(plan.directory(), cluster.size());
@@ -132,12 +135,12 @@ final class ChaosRun {
                     churn(load, history);
                 });
             }
-            log.accept("mends everything, and waits");
+            log.accept("healing all faults and waiting for recovery");
             nemesis.mendAll();
-            mix.stop(); // Leaves the processors to the recovery.
+            mix.stop(); // Frees the CPU for recovery.
             awaitWhole(cluster, admin, history);
             load.stopWriting();
-            log.accept("reads everything once more");
+            log.accept("performing the final read");
             load.readAll(RECOVERY);
             if (plan.transactions()) {
                 transactions.readAll(RECOVERY);
@@ -153,14 +156,14 @@ final class ChaosRun {
     private void awaitWhole(LocalCluster cluster, ClusterAdmin admin, HistoryFile history) throws InterruptedException {
         for (int node = 1; node <= cluster.size(); node++) {
             if (!cluster.awaitReady(node, RECOVERY)) {
-                history.note(Op.Note.Kind.STUCK, "chaos", "node " + node + " does not come to serve");
+                history.note(Op.Note.Kind.STUCK, "chaos", "node " + node + " did not become ready");
             }
         }
         Optional<String> missing = admin.awaitInSync(RECOVERY);
         missing.ifPresent(what -> history.note(Op.Note.Kind.STUCK, "chaos", what));
     }
 
-    /** Starts again what died by itself, which is an anomaly. */
+    /** Records each unexpected node exit as an anomaly. */
     private void lookAfter(LocalCluster cluster, HistoryFile history) {
         for (String death : cluster.diedUnasked()) {
             history.note(Op.Note.Kind.DIED, "chaos", death);
@@ -182,7 +185,7 @@ final class ChaosRun {
         return plan.plant() == PlantedBug.NONE ? plan.faults() : plan.plant().faults();
     }
 
-    /** Without those that cannot be done here, which are told. */
+    /** Returns the requested faults that this cluster and machine support. */
     private Set<Fault> possible(Optional<ShardMoves> moves, boolean clocks) throws IOException, InterruptedException {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : wantedFaults()) {
@@ -190,9 +193,9 @@ final class ChaosRun {
                 continue;
             }
             if (fault.ofTheNetwork() && !BraidMachines.networkCanBeCut()) {
-                log.accept("no " + fault.text() + ": whose a connection is cannot be told on this system");
+                log.accept("skipping " + fault.text() + ": cannot determine the owner of a connection on this system");
             } else if (fault == Fault.MOVE && !moves.get().available()) {
-                log.accept("no move: there is no command 'shards move'");
+                log.accept("skipping move: the command 'shards move' is not available");
             } else {
                 faults.add(fault);
             }
@@ -226,10 +229,10 @@ final class ChaosRun {
     }
 
     /**
-     * As many nodes of Apache Kafka.
+     * Creates an Apache Kafka cluster of the planned size.
      *
-     * @param home a distribution, or a directory of jars
-     * @param directory for their data and output
+     * @param home a distribution or a directory of jars
+     * @param directory the directory for node data and logs
      */
     static LocalCluster kafka(RunPlan plan, Path home, Path directory) throws IOException, InterruptedException {
         return KafkaNodes.cluster(
@@ -245,7 +248,10 @@ final class ChaosRun {
         return setup(plan, network, smallDisk ? Math.toIntExact(writtenMib * 2 + SMALL_DISK_SPARE_MIB) : 0);
     }
 
-    /** Few shards and small segments, so that a run of minutes has many partitions in a shard, rolls and checkpoints. */
+    /**
+     * Uses few shards and small segments, so that even a short run has many partitions per shard, segment rolls and
+     * checkpoints.
+     */
     static BraidMachines.Setup setup(RunPlan plan, BraidMachines.Network cuttable, int smallDiskMib) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("default.replication.factor", Integer.toString(plan.replicas()));

@@ -14,14 +14,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code braid chaos check FILE}: judges a history that was kept. */
+/** {@code braid chaos check FILE}: checks a saved history. */
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
-        description = "Checks a history once more. Ends with 0 if it is valid, else 1.")
+        description = "Checks a saved history. Exits with 0 if it is valid, otherwise with 1.")
 final class CheckCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "FILE", description = "history.jsonl of a run.")
+    @Parameters(paramLabel = "FILE", description = "The history.jsonl file of a run.")
     private Path file;
 
     @Option(names = "--json", description = "Prints one JSON object.")

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A broker joins three that have data and are under load, and gets its share: fill, a calm phase to compare with, the balance,
- * another calm phase. Leaves a history in which each phase is noted; used by one thread.
+ * Adds a fourth broker to a loaded three-broker cluster. The phases are fill, a quiet baseline, balancing and another
+ * quiet phase; the history notes the start of each. Used by one thread.
  */
 final class GrowRun {
     static final String FILL = "fill";
@@ -34,13 +34,13 @@ final class GrowRun {
     private final Consumer<String> log;
 
     /**
-     * What is done.
+     * Parameters of the run.
      *
-     * @param rate records a second
-     * @param recordBytes mean size of most of them
-     * @param fillSeconds of writing before anything is measured
-     * @param calmSeconds of each calm phase
-     * @param copyBytesPerSecond that the new broker may take
+     * @param rate records per second
+     * @param recordBytes the mean size of most records
+     * @param fillSeconds the time to write before measuring
+     * @param calmSeconds the duration of each quiet phase
+     * @param copyBytesPerSecond the copy rate limit of the new broker
      */
     record Settings(
             ClientKind client,
@@ -53,15 +53,15 @@ final class GrowRun {
             long seed) {}
 
     /**
-     * What came of it.
+     * Measurements of the run.
      *
-     * @param plan with the bound beside what it copies
-     * @param arrivedBytes what the new broker stores when all moves are done: what was copied, and written meanwhile
-     * @param balanceMs from the command to the end of the last move
+     * @param plan the balancing plan, with the bytes to copy and their lower bound
+     * @param arrivedBytes the bytes on the new broker after all moves, including concurrent writes
+     * @param balanceMs the time from the command to the end of the last move
      */
     record Result(Balance.Plan plan, long arrivedBytes, long balanceMs) {}
 
-    /** @param cluster of four nodes, started and closed by this run */
+    /** @param cluster a four-node cluster, which this run starts and closes */
     GrowRun(BraidMachines cluster, Path history, Settings settings, Consumer<String> log) {
         this.cluster = cluster;
         this.history = history;
@@ -75,7 +75,7 @@ final class GrowRun {
         Runtime.getRuntime().addShutdownHook(hook);
         try (HistoryFile file = new HistoryFile(history);
                 cluster) {
-            log.accept("starts " + FIRST + " nodes");
+            log.accept("starting " + FIRST + " nodes");
             cluster.start(FIRST);
             try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers())) {
                 admin.createTopic(RunPlan.TOPIC, settings.partitions(), FIRST, 2);
@@ -99,11 +99,11 @@ final class GrowRun {
         int joining = cluster.size();
         cluster.launch(joining);
         if (!cluster.awaitReady(joining, RECOVERY)) {
-            throw new IOException("node " + joining + " did not come to serve");
+            throw new IOException("node " + joining + " did not become ready");
         }
         Balance balance = new Balance(cluster);
         balance.throttle(settings.copyBytesPerSecond());
-        Thread.sleep(settings.calmSeconds() * 1000L); // its start has passed
+        Thread.sleep(settings.calmSeconds() * 1000L); // Let the new node settle.
         begin(file, BEFORE);
         Thread.sleep(settings.calmSeconds() * 1000L);
         begin(file, DURING);

@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A plan on a new cluster under load: round after round until its time is over, each on a cluster that is whole again. A node is
- * started once for each time that it was ended, and never again. Leaves a history; used by one thread.
+ * Runs a plan on a new cluster under load. Repeats rounds until the time is up, waiting for full recovery between them.
+ * A node is started exactly once after each termination. Writes a history. Used by one thread.
  */
 final class PlanRun {
     private static final Duration RECOVERY = Duration.ofMinutes(3);
-    /** Before the first round, and after each: the nodes compile what clients make them do. */
+    /** Time for JIT compilation on the nodes before the first round. */
     private static final long WARM_UP_MS = 20_000;
 
     private static final long CALM_MS = 8_000;
@@ -35,14 +35,15 @@ final class PlanRun {
     private final Consumer<String> log;
 
     /**
-     * What came of it.
+     * Measurements of the run.
      *
-     * @param rounds that could be done
-     * @param wholeAgainMs the longest time from the end of a fault until all replicas were in sync and all controllers up to date
+     * @param rounds the number of completed rounds
+     * @param wholeAgainMs the longest time from the end of a fault until all replicas were in sync and all
+     *     controllers had caught up
      */
     record Result(int rounds, long wholeAgainMs) {}
 
-    /** @param machines started and closed by this run; nodes beyond {@code members} are there to replace others */
+    /** @param machines the cluster, which this run starts and closes; nodes beyond {@code members} are spares */
     PlanRun(Machines machines, int members, Plan plan, RunPlan settings, Path history, Consumer<String> log) {
         this.machines = machines;
         this.members = members;
@@ -80,7 +81,7 @@ final class PlanRun {
         Course course = new Course(machines, members, ms -> pass(ms, load), what -> note(file, what));
         try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
             if (!admin.awaitWritten(RunPlan.TOPIC, settings.partitions(), RECOVERY)) {
-                stuck(file, "not every partition was written to before the first fault");
+                stuck(file, "some partitions had no records before the first fault");
             }
         }
         pass(WARM_UP_MS, load);
@@ -99,7 +100,7 @@ final class PlanRun {
             }
             lookAfter(file);
             for (int node : course.members()) {
-                machines.launch(node); // without effect but on one that died
+                machines.launch(node); // No effect unless the node died.
             }
             awaitWhole(course, file);
             wholeAgainMs = Math.max(wholeAgainMs, (System.nanoTime() - course.overNs()) / 1_000_000);
@@ -109,7 +110,7 @@ final class PlanRun {
         return new Result(rounds, wholeAgainMs);
     }
 
-    /** First the node whose controller leads, then the one after it, and so on in turn. */
+    /** Alternates between the active controller's node and the next node. */
     private int victim(Course course, int round) throws InterruptedException {
         try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
             int leader = admin.controllerLeader()
@@ -119,11 +120,11 @@ final class PlanRun {
         }
     }
 
-    /** By a client of its own, that has no connection from before. */
+    /** Waits for full recovery, using a new client that has no stale connections. */
     private void awaitWhole(Course course, HistoryFile file) throws InterruptedException {
         for (int node : course.members()) {
             if (!machines.awaitReady(node, RECOVERY)) {
-                stuck(file, "node " + node + " does not come to serve");
+                stuck(file, "node " + node + " did not become ready");
             }
         }
         try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
@@ -132,7 +133,7 @@ final class PlanRun {
             admin.awaitControllers(course.members(), missing.isPresent() ? Duration.ZERO : RECOVERY)
                     .ifPresent(what -> stuck(file, what));
         }
-        note(file, "whole again");
+        note(file, "recovered");
     }
 
     private void lookAfter(HistoryFile file) {

@@ -15,9 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Plans one after the other, each with a new cluster of Braid and then, if wanted, of Apache Kafka. Used by one thread. */
+/**
+ * Runs plans in sequence, each on a new Braid cluster and optionally on an Apache Kafka cluster. Used by one thread.
+ */
 final class PlanRuns {
-    /** So many nodes can be replaced in one run. */
+    /** The maximum number of nodes that one run can replace. */
     private static final int SPARES = 3;
 
     private final RunPlan settings;
@@ -25,13 +27,13 @@ final class PlanRuns {
     private final Consumer<Done> results;
 
     /**
-     * One run.
+     * A completed run.
      *
-     * @param about further figures, by name
+     * @param about additional measurements by name
      */
     record Done(PlanTable.Run run, CheckReport report, Map<String, Object> about) {}
 
-    /** @param results is told each run when it is over */
+    /** @param results receives each completed run */
     PlanRuns(RunPlan settings, Consumer<String> log, Consumer<Done> results) {
         this.settings = settings;
         this.log = log;
@@ -39,9 +41,9 @@ final class PlanRuns {
     }
 
     /**
-     * Runs them. Histories and outputs stay; so do the data of nodes where something was wrong.
+     * Runs the plans. Keeps histories and logs, and also the node data of failed runs.
      *
-     * @param besideKafka a distribution of Apache Kafka, or a directory of its jars
+     * @param besideKafka an Apache Kafka distribution or a directory of its jars
      */
     PlanTable run(Set<Plan> plans, Optional<Path> besideKafka) throws IOException, InterruptedException {
         PlanTable table = new PlanTable();
@@ -60,7 +62,7 @@ final class PlanRuns {
     private PlanTable.Run run(Plan plan, String broker, Optional<Path> kafka) throws IOException, InterruptedException {
         Path directory = settings.directory().resolve(plan.text() + "-" + broker);
         Path history = directory.resolve(RunPlan.HISTORY);
-        log.accept(plan.text() + " with nodes of " + broker + ": " + plan.description());
+        log.accept(plan.text() + " on " + broker + ": " + plan.description());
         int nodes = settings.nodes() + (plan == Plan.REPLACE ? SPARES : 0);
         int diskMib = plan == Plan.FULL_DISK ? ChaosRun.SMALL_DISK_SPARE_MIB : 0;
         Machines machines = kafka.isPresent()

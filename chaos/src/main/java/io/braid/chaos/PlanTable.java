@@ -9,20 +9,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What came of each plan, Braid and Apache Kafka side by side, as a table in Markdown. */
+/** A Markdown table that compares the results of Braid and Apache Kafka for each plan. */
 final class PlanTable {
     private static final String NONE = "-";
 
     private final Map<Plan, Map<String, Run>> runs = new EnumMap<>(Plan.class);
 
     /**
-     * One plan with one broker.
+     * The result of one plan on one broker implementation.
      *
      * @param broker braid or kafka
-     * @param rounds that could be done; 0 if the plan is not possible here
-     * @param longestPauseMs without an acknowledged write to some partition that was written to
-     * @param wholeAgainMs from the end of a fault until all replicas and controllers were up to date, at most
-     * @param anomalies in the history
+     * @param rounds the number of completed rounds, or 0 if this machine does not support the plan
+     * @param longestPauseMs the longest time for which a partition under load acknowledged no write
+     * @param wholeAgainMs the longest time from the end of a fault until all replicas and controllers had caught up
+     * @param anomalies the anomalies in the history
      */
     record Run(
             Plan plan,
@@ -47,7 +47,7 @@ final class PlanTable {
     public String toString() {
         List<String> lines = new ArrayList<>();
         lines.add(
-                "| plan | longest pause, Braid | Apache Kafka | whole again after, Braid | Apache Kafka | what was wrong |");
+                "| plan | longest pause, Braid | Apache Kafka | recovery time, Braid | Apache Kafka | anomalies |");
         lines.add("|---|---|---|---|---|---|");
         runs.forEach((plan, each) -> {
             Run braid = each.get("braid");

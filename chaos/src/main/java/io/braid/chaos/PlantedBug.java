@@ -7,26 +7,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A way to run the cluster that is known to lose, repeat or reorder records: the checker must say so. */
-@SuppressWarnings("ImmutableEnumChecker") // maps and sets that cannot be changed
+/** A setup that is known to lose, duplicate or reorder records. The checker must detect it. */
+@SuppressWarnings("ImmutableEnumChecker") // The maps and sets are immutable.
 enum PlantedBug {
-    NONE("a careful producer and careful topics", Map.of(), 2, Set.of()),
+    NONE("safe producer and topic settings", Map.of(), 2, Set.of()),
     ACKS_1(
-            "acks=1: the leader alone answers, and is cut off and killed",
+            "acks=1: the leader acknowledges unreplicated writes, then is isolated and killed",
             Map.of("acks", "1", "enable.idempotence", "false", "retries", 0),
             2,
             Set.of(Fault.ISOLATE, Fault.KILL)),
     NO_IDEMPOTENCE(
-            "enable.idempotence=false: what was written and not acknowledged is written again",
+            "enable.idempotence=false: retries duplicate writes whose acknowledgment was late",
             Map.of("enable.idempotence", "false", "retries", Integer.MAX_VALUE, "request.timeout.ms", 1_000),
             2,
             Set.of(Fault.PAUSE)),
     SENT_TWICE(
-            "a gateway that sends what it holds twice, to the old and to the new leader",
+            "a gateway sends a pending batch to both the old and the new leader",
             Map.of("enable.idempotence", "false", "retries", 0),
             2,
             Set.of(Fault.PAUSE)),
-    UNCLEAN("min.insync.replicas=1, and a replica that was not in sync is made leader", Map.of(), 1, Set.of());
+    UNCLEAN("min.insync.replicas=1, and an out-of-sync replica is elected leader", Map.of(), 1, Set.of());
 
     private final String description;
     private final Map<String, Object> producerSettings;
@@ -52,7 +52,7 @@ enum PlantedBug {
         return minInSync;
     }
 
-    /** Which faults bring it out; none if it has a course of its own. */
+    /** The faults that expose the bug; empty if it has a dedicated scenario. */
     Set<Fault> faults() {
         return faults;
     }
@@ -66,7 +66,6 @@ enum PlantedBug {
         return Arrays.stream(values())
                 .filter(plant -> plant.text().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("nothing to plant called '" + name + "'; there are "
-                        + Arrays.stream(values()).map(PlantedBug::text).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new IllegalArgumentException("unknown planted bug '" + name + "'; use one of " + Arrays.stream(values()).map(PlantedBug::text).collect(Collectors.joining(", "))));
     }
 }

@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A report for people, and as one line of JSON. */
+/** Formats a report as text or as one line of JSON. */
 final class ReportText {
 
     private ReportText() {}
 
-    /** Several lines. */
     static String of(CheckReport report, Map<Fault, Integer> faults) {
         StringBuilder text = new StringBuilder();
         line(
@@ -43,7 +42,7 @@ final class ReportText {
         }
         line(
                 text,
-                "longest pause of a partition: %d ms (%d ms before the first fault); %s",
+                "longest partition pause: %d ms (%d ms before the first fault); %s",
                 report.longestPauseOfAllMs(),
                 report.calmPauseMs(),
                 report.longestPauseMs().entrySet().stream()
@@ -56,11 +55,10 @@ final class ReportText {
             line(text, "VIOLATION %s: %,d", anomaly.text(), times);
             report.examples().get(anomaly).forEach(example -> line(text, "  %s", example));
         });
-        return text.append(report.valid() ? "valid: nothing was lost, repeated or reordered" : "NOT VALID")
+        return text.append(report.valid() ? "valid: no record was lost, duplicated or reordered" : "NOT VALID")
                 .toString();
     }
 
-    /** One object. */
     static String json(CheckReport report, Map<Fault, Integer> faults, Map<String, Object> more) {
         Map<String, Object> members = new LinkedHashMap<>(more);
         members.put("valid", report.valid());
@@ -91,7 +89,7 @@ final class ReportText {
         return value(members);
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a dependency
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency.
     private static void line(StringBuilder text, String format, Object... arguments) {
         text.append(String.format(format, arguments)).append('\n');
     }

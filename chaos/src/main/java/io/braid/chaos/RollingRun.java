@@ -16,16 +16,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Restarts all nodes in order, one after the other, under load, as an operator does: SIGTERM, start, wait until all replicas
- * are in sync, the next. Leaves a history; used by one thread.
+ * Performs a rolling restart under load. For each node, sends SIGTERM, starts the node and waits until all replicas are
+ * in sync. Writes a history. Used by one thread.
  */
 final class RollingRun {
     private static final Duration RECOVERY = Duration.ofMinutes(3);
 
-    /** Between two nodes; the one that is back compiles what clients make it do. */
+    /** The pause between two restarts, for JIT compilation on the restarted node. */
     private static final long CALM_MS = 20_000;
 
-    /** Before the first one: three JVMs on few cores compile for most of it, and would make the pauses. */
+    /**
+     * The pause before the first restart. On few cores, JIT compilation in three JVMs would otherwise dominate the
+     * measured pauses.
+     */
     private static final long WARM_UP_MS = 60_000;
 
     private final NodeCluster cluster;
@@ -36,7 +39,7 @@ final class RollingRun {
     private final long seed;
     private final Consumer<String> log;
 
-    /** @param cluster started and closed by this run */
+    /** @param cluster the cluster, which this run starts and closes */
     RollingRun(
             NodeCluster cluster,
             ClientKind client,
@@ -60,7 +63,7 @@ final class RollingRun {
         Runtime.getRuntime().addShutdownHook(hook);
         try (HistoryFile file = new HistoryFile(history);
                 cluster) {
-            log.accept("starts " + cluster.size() + " nodes");
+            log.accept("starting " + cluster.size() + " nodes");
             cluster.start();
             String topic = RunPlan.TOPIC + "-" + System.currentTimeMillis();
             try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers())) {
@@ -82,12 +85,12 @@ final class RollingRun {
     }
 
     private void restart(int node, ClusterAdmin admin, HistoryFile file) throws IOException, InterruptedException {
-        note(file, "SIGTERM to node " + node);
+        note(file, "sending SIGTERM to node " + node);
         cluster.stop(node);
-        note(file, "starts node " + node);
+        note(file, "starting node " + node);
         cluster.launch(node);
         if (!cluster.awaitReady(node, RECOVERY)) {
-            file.note(Op.Note.Kind.STUCK, "rolling", "node " + node + " does not come to serve");
+            file.note(Op.Note.Kind.STUCK, "rolling", "node " + node + " did not become ready");
         }
         Optional<String> missing = admin.awaitInSync(RECOVERY);
         missing.ifPresent(what -> file.note(Op.Note.Kind.STUCK, "rolling", what));

@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What one run is to do.
+ * Parameters of a run.
  *
- * @param lengthMs time with faults; start, mending and the last reading come on top
- * @param client the library of all clients
- * @param kafkaHome nodes of Apache Kafka from there, in place of Braid's
- * @param braid the command bin/braid
- * @param directory for data, outputs and the history
- * @param heap of a node
- * @param rate records a second
- * @param transactions whether there are transactions beside the other load
- * @param gateways whether all clients reach one node at a time, which passes on what others lead
+ * @param lengthMs the duration of fault injection, excluding startup, recovery and the final read
+ * @param client the client library
+ * @param kafkaHome the Apache Kafka installation to run instead of Braid
+ * @param braid the path of bin/braid
+ * @param directory the directory for data, logs and the history
+ * @param heap the heap size of each node
+ * @param rate records per second
+ * @param transactions whether the load includes transactions
+ * @param gateways whether each client connects to one gateway at a time
  * @param mix whether the feature mix runs alongside the other load
- * @param settings of every node, over those that suit a short run
+ * @param settings node configuration that overrides the defaults for short runs
  */
 record RunPlan(
         long seed,
@@ -55,7 +55,7 @@ record RunPlan(
         return Math.min(plant.minInSync(), replicas());
     }
 
-    /** The command line that does the same. */
+    /** Returns the command line that repeats this run. */
     String replay() {
         StringBuilder command = new StringBuilder("bin/braid chaos --seed " + seed + " --minutes "
                 + (lengthMs % 60_000 == 0 ? Long.toString(lengthMs / 60_000) : Double.toString(lengthMs / 60_000.0))

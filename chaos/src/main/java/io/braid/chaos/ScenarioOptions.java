@@ -7,7 +7,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which scenario, and with what. */
+/** Command-line options that select and configure a scenario. */
 final class ScenarioOptions {
     static final String CHAOS = "chaos";
     static final String ROLLING = "rolling";
@@ -19,39 +19,34 @@ final class ScenarioOptions {
             paramLabel = "NAME",
             defaultValue = CHAOS,
             description =
-                    "chaos; rolling: all nodes are restarted in order, one after the other, and neither producers nor"
-                            + " consumers may see an error; grow: a fourth broker joins three and gets its share (default:"
-                            + " ${DEFAULT-VALUE}).")
+                    "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;" + " grow: adds a fourth broker and balances shards onto it (default: ${DEFAULT-VALUE}).")
     String scenario;
 
     @Option(
             names = "--plans",
             paramLabel = "NAME,...",
             description =
-                    "In place of faults from a seed: these plans of what happens to machines, each on a new cluster and for"
-                            + " --minutes or one round at least; prints the longest pause of each. 'all'; 'list' names them.")
+                    "Runs these machine failure plans instead of random faults and prints the longest pause of" + " each. Each plan runs on a new cluster for --minutes, and for at least one round. Use 'all'" + " for all plans or 'list' to print the names.")
     String plans;
 
     @Option(
             names = "--beside-kafka",
             paramLabel = "DIR",
             description =
-                    "rolling, --plans: then the same with nodes of Apache Kafka, from this distribution or directory of"
-                            + " jars.")
+                    "rolling, --plans: repeats the run on Apache Kafka from this distribution or directory of jars.")
     Path besideKafka;
 
     @Option(
             names = "--kafka-home",
             paramLabel = "DIR",
             description =
-                    "With nodes of Apache Kafka instead, from this distribution or directory of jars; of the faults"
-                            + " those of processes and elections.")
+                    "Runs Apache Kafka from this distribution or directory of jars instead of Braid. Only process" + " and election faults apply.")
     Optional<Path> kafkaHome = Optional.empty();
 
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT,...",
-            description = "rolling: with a cluster that runs already; needs the next two.")
+            description = "rolling: uses a running cluster. Requires --stop-command and --start-command.")
     String bootstrap;
 
     @Mixin
@@ -60,24 +55,24 @@ final class ScenarioOptions {
     @Option(
             names = "--stop-command",
             paramLabel = "CMD",
-            description = "Stops a node of it and waits for its end; {} is its number, 1 to --nodes.")
+            description = "Command that stops a node and waits for it to exit; {} is replaced by the node number, 1 to" + " --nodes.")
     String stopCommand;
 
-    @Option(names = "--start-command", paramLabel = "CMD", description = "Starts it again and waits until it serves.")
+    @Option(names = "--start-command", paramLabel = "CMD", description = "Command that starts a node and waits until it is ready.")
     String startCommand;
 
     @Option(
             names = "--fill-seconds",
             paramLabel = "N",
             defaultValue = "60",
-            description = "grow: writing before anything is measured (default: ${DEFAULT-VALUE}).")
+            description = "grow: time to write before measuring (default: ${DEFAULT-VALUE}).")
     int fillSeconds;
 
     @Option(
             names = "--calm-seconds",
             paramLabel = "N",
             defaultValue = "30",
-            description = "grow: each phase without moves (default: ${DEFAULT-VALUE}).")
+            description = "grow: duration of each phase without moves (default: ${DEFAULT-VALUE}).")
     int calmSeconds;
 
     @Option(
@@ -91,6 +86,6 @@ final class ScenarioOptions {
             names = "--copy-rate",
             paramLabel = "BYTES",
             defaultValue = "20000000",
-            description = "grow: bytes a second that the new broker copies at most (default: ${DEFAULT-VALUE}).")
+            description = "grow: copy rate limit of the new broker, in bytes per second (default: ${DEFAULT-VALUE}).")
     long copyRate;
 }

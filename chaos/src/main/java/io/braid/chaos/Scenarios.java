@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The runs that do one thing, as an operator does it, and what they show. Used by one thread. */
+/** Runs scenarios that each perform one operator task, and collects their results. Used by one thread. */
 final class Scenarios {
     private final RunPlan plan;
     private final ScenarioOptions options;
@@ -26,13 +26,13 @@ final class Scenarios {
     }
 
     /**
-     * What a scenario came to.
+     * The result of a scenario.
      *
-     * @param about further figures, by name
+     * @param about additional measurements by name
      */
     record Outcome(CheckReport report, Map<String, Object> about, boolean good, Path history) {}
 
-    /** All nodes restarted in order: of Braid, of Kafka, or of a cluster that runs. */
+    /** Performs a rolling restart of Braid, Apache Kafka or an external cluster. */
     Outcome rolling() throws IOException, InterruptedException {
         if (options.bootstrap != null) {
             return rolling(
@@ -72,7 +72,7 @@ final class Scenarios {
         return new Outcome(report, about, good, history);
     }
 
-    /** A fourth broker joins and gets its share. */
+    /** Adds a fourth broker and balances shards onto it. */
     Outcome grow() throws IOException, InterruptedException {
         BraidMachines cluster = new BraidMachines(ChaosRun.setup(plan, BraidMachines.Network.NOTHING, 0));
         GrowRun.Settings settings = new GrowRun.Settings(

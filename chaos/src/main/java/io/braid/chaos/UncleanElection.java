@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.ElectionType;
 
 /**
- * The course of {@link PlantedBug#UNCLEAN}: one node is cut off from the others' replication until it is alone in sync, writes
- * on alone, is killed, and another is made leader that never saw those records.
+ * The scenario for {@link PlantedBug#UNCLEAN}. Blocks replication from one node until it is the only in-sync replica,
+ * lets it accept more writes, kills it, and elects a leader that lacks those records.
  */
 final class UncleanElection {
     private static final Duration ALONE = Duration.ofSeconds(60);
@@ -35,7 +35,7 @@ final class UncleanElection {
     void run(String topic) throws IOException, InterruptedException {
         Thread.sleep(WRITING_MS);
         int victim = admin.leaders(topic).get(0);
-        note("cuts node " + victim + " off from the replication of others");
+        note("blocking replication between node " + victim + " and the other nodes");
         for (int node = 1; node <= cluster.size(); node++) {
             if (node != victim) {
                 cluster.links().cut(victim, node, Links.Lane.BROKER);

@@ -1,6 +1,6 @@
 /**
- * Chaos: real nodes on this machine are killed, paused, cut off, wiped and moved while clients write and read, and the
- * history of what the clients saw is checked. Start at {@link io.braid.chaos.ChaosCommand}; docs/internals/chaos.md says what
- * is done and what the words of the checker mean.
+ * Chaos testing: kills, pauses, isolates and wipes real local nodes and moves shards while clients produce and consume,
+ * then checks the clients' history. Read {@link io.braid.chaos.ChaosCommand} first; docs/internals/chaos.md describes
+ * the faults and anomalies.
  */
 package io.braid.chaos;

@@ -11,7 +11,7 @@ class PlanTableTest {
     private final PlanTable table = new PlanTable();
 
     @Test
-    void brokersStandSideBySide() {
+    void showsBrokersSideBySide() {
         table.add(new PlanTable.Run(Plan.SILENT_NODE, "kafka", 1, 12_340, 4_000, Map.of()));
         table.add(new PlanTable.Run(Plan.SILENT_NODE, "braid", 2, 4_040, 1_500, Map.of()));
         table.add(new PlanTable.Run(Plan.KILL, "braid", 1, 700, 2_000, Map.of()));
@@ -23,7 +23,7 @@ class PlanTableTest {
     }
 
     @Test
-    void whatWasWrongIsSaidOfTheBrokerThatDidIt() {
+    void attributesAnomaliesToTheirBroker() {
         table.add(new PlanTable.Run(Plan.FULL_DISK, "braid", 1, 100, 100, Map.of()));
         table.add(new PlanTable.Run(Plan.FULL_DISK, "kafka", 1, 100, 100, Map.of(Anomaly.NODE_DIED, 2L)));
 
@@ -33,7 +33,7 @@ class PlanTableTest {
     }
 
     @Test
-    void planThatCouldNotBeDoneHasNoFigures() {
+    void unsupportedPlanHasNoMeasurements() {
         table.add(new PlanTable.Run(Plan.FULL_DISK, "kafka", 0, 100, 100, Map.of()));
 
         assertThat(table.toString()).endsWith("| full-disk | - | - | - | - |  |");

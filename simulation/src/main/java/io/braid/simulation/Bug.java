@@ -2,25 +2,25 @@ package io.braid.simulation;
 
 import java.util.Locale;
 
-/** Bugs that can be switched on, to see that the simulation catches them. */
+/** Bugs that can be planted to verify that the simulation detects them. */
 public enum Bug {
-    NONE("as shipped"),
-    COMMIT_WITHOUT_WHOLE_ISR("the leader commits once a majority of the in-sync set has an entry"),
-    COMMIT_AGAINST_NEW_SET("the leader commits against the proposed in-sync set before that is committed"),
-    MOVE_WITHOUT_CATCHING_UP("a move takes the old replicas out before the new ones are in sync"),
-    SAME_EPOCH_WITHOUT_REPLICA("a shard leaves a broker and its leader keeps its epoch"),
-    NO_TRUNCATION("a follower that diverges keeps its entries"),
-    ELECTION_OUTSIDE_ISR("a leader is elected that was not in sync"),
-    DEAD_INCARNATION_FETCH("the leader counts fetches of a broker's dead incarnation"),
-    SAME_EPOCH_AFTER_POWER_LOSS("a broker that comes back leads on in the epoch of its earlier incarnation"),
+    NONE("no bug"),
+    COMMIT_WITHOUT_WHOLE_ISR("the leader commits an entry that only a majority of the ISR has"),
+    COMMIT_AGAINST_NEW_SET("the leader uses a proposed ISR before the controller commits it"),
+    MOVE_WITHOUT_CATCHING_UP("a move removes the old replicas before the new ones are in sync"),
+    SAME_EPOCH_WITHOUT_REPLICA("a replica is removed without a leader epoch bump"),
+    NO_TRUNCATION("a diverged follower does not truncate its log"),
+    ELECTION_OUTSIDE_ISR("a replica outside the ISR is elected leader"),
+    DEAD_INCARNATION_FETCH("the leader accepts fetches from a broker's previous incarnation"),
+    SAME_EPOCH_AFTER_POWER_LOSS("a restarted broker remains leader in the epoch of its previous incarnation"),
     CHECKPOINT_ABOVE_TRUNCATION("a log is recovered from a checkpoint above a later truncation"),
-    METADATA_BEHIND_EPOCH("a broker takes an image older than what it announced"),
-    MARKER_LOST_AT_FAILOVER("a shard says that a transaction has ended before the control batches are committed"),
-    STABLE_OFFSET_PAST_OPEN_TRANSACTION("readers of committed transactions get to the high watermark"),
-    LATE_WRITE_ACCEPTED("a shard takes batches of a transaction that the coordinator refuses"),
-    DECISION_FORGOTTEN("a coordinator that takes over does not find the last decision, which some shards know"),
-    /** Only a scenario damages disks, so only it catches this one. */
-    LEAD_WITHOUT_LOST_ENTRIES("a replica leads although its disk lost entries that it had forced");
+    METADATA_BEHIND_EPOCH("a broker applies a metadata image older than the version that it reported"),
+    MARKER_LOST_AT_FAILOVER("a shard acknowledges transaction markers before they are committed"),
+    STABLE_OFFSET_PAST_OPEN_TRANSACTION("read_committed consumers read up to the high watermark"),
+    LATE_WRITE_ACCEPTED("a shard accepts transactional batches that the coordinator rejected"),
+    DECISION_FORGOTTEN("a new coordinator loses the last decision, which some shards have already applied"),
+    /** Only a scripted scenario corrupts disks, so random runs cannot detect this bug. */
+    LEAD_WITHOUT_LOST_ENTRIES("a replica becomes leader although its disk lost fsynced entries");
 
     private final String description;
 
@@ -28,7 +28,7 @@ public enum Bug {
         this.description = description;
     }
 
-    /** Its name on the command line. */
+    /** Returns the command-line name. */
     public String option() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

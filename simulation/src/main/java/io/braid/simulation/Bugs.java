@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The places where a planted {@link Bug} comes in; without one, everything goes to the shipped code as it is. */
+/** The injection points of each {@link Bug}. Without a planted bug, every method passes its input through unchanged. */
 final class Bugs {
     private final Bug bug;
 
@@ -28,12 +28,12 @@ final class Bugs {
         return bug == which;
     }
 
-    /** A coordinator loads the batches of its log. */
+    /** Called when a coordinator loads its log. */
     List<ByteBuffer> decisions(List<ByteBuffer> batches) {
         return bug == Bug.DECISION_FORGOTTEN && !batches.isEmpty() ? batches.subList(0, batches.size() - 1) : batches;
     }
 
-    /** A coordinator answers a shard that wants to take part in a transaction. */
+    /** Called when a coordinator responds to a shard's request to join a transaction. */
     Joined joined(Joined answer) {
         boolean refused = answer.error() == Errors.PRODUCER_FENCED
                 || answer.error() == Errors.INVALID_TXN_STATE
@@ -41,7 +41,7 @@ final class Bugs {
         return bug == Bug.LATE_WRITE_ACCEPTED && refused ? new Joined(Errors.NONE, 0) : answer;
     }
 
-    /** A controller applies an entry. */
+    /** Called when a controller applies an entry. */
     MetadataState.Applied apply(MetadataState before, int index, Proposal proposal) {
         MetadataState.Applied applied = before.apply(index, proposal);
         if (bug == Bug.ELECTION_OUTSIDE_ISR && proposal.command() instanceof Command.FenceBroker) {
@@ -56,7 +56,7 @@ final class Bugs {
         return applied;
     }
 
-    /** A shard whose in-sync set has nobody who runs gets any replica that does for a leader. */
+    /** Elects any live replica for a shard that has no live ISR member. */
     private static MetadataState.Applied withAnyLeader(MetadataState.Applied applied) {
         ClusterImage image = applied.state().image();
         List<MetadataRecord> elected = new ArrayList<>();
@@ -71,7 +71,7 @@ final class Bugs {
         return with(applied, elected);
     }
 
-    /** Whom a shard moves to is in sync from the first moment on, and those it leaves are gone. */
+    /** Completes each move immediately: the target replicas become the ISR and the old replicas are removed. */
     private static MetadataState.Applied movedAtOnce(MetadataState.Applied applied) {
         List<MetadataRecord> moved = new ArrayList<>();
         for (ShardImage shard : applied.state().image().shards()) {
@@ -85,7 +85,7 @@ final class Bugs {
         return with(applied, moved);
     }
 
-    /** A shard that leaves a broker under the same leader keeps its epoch. */
+    /** Keeps the old leader epoch when a replica is removed and the leader is unchanged. */
     private static MetadataState.Applied withOldEpoch(MetadataState before, MetadataState.Applied applied) {
         List<MetadataRecord> same = new ArrayList<>();
         for (MetadataRecord record : applied.records()) {
@@ -114,7 +114,7 @@ final class Bugs {
         return new MetadataState.Applied(decoder.finish(), records, applied.result());
     }
 
-    /** A leader gets a follower's fetch. */
+    /** Called when a leader receives a follower's fetch. */
     ReplicaFetch fetch(ReplicaFetch fetch, SimShard shard) {
         if (bug == Bug.DEAD_INCARNATION_FETCH && shard.assignment() != null) {
             return shard.assignment()
@@ -137,7 +137,7 @@ final class Bugs {
         return fetch;
     }
 
-    /** A leader has taken note of a fetch. */
+    /** Called after a leader has processed a fetch. */
     void forge(ReplicaFetch fetch, SimShard shard, long nowMs) {
         if (bug != Bug.COMMIT_WITHOUT_WHOLE_ISR || shard.assignment() == null) {
             return;
@@ -161,7 +161,7 @@ final class Bugs {
                 fetch.maxBytes());
     }
 
-    /** A leader has proposed a change of its in-sync set. */
+    /** Called after a leader has proposed an ISR change. */
     void proposed(Command.AlterShard command, SimShard shard) {
         ShardAssignment now = shard.assignment();
         if (bug == Bug.COMMIT_AGAINST_NEW_SET && now != null) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.apache.kafka.common.Uuid;
 
-/** All randomness of a run, from its seed. */
+/** The seeded source of all randomness in a run. */
 public final class Chance {
     private final SplittableRandom random;
 
@@ -16,17 +16,17 @@ public final class Chance {
         this.random = random;
     }
 
-    /** A source of its own, so that what one part draws does not shift what another gets. */
+    /** Returns an independent source, so that one component's draws do not affect another's. */
     public Chance split() {
         return new Chance(random.split());
     }
 
-    /** From 0, below {@code bound}. */
+    /** Returns a value from 0 (inclusive) to {@code bound} (exclusive). */
     public int below(int bound) {
         return random.nextInt(bound);
     }
 
-    /** From {@code from} to {@code to}, both included. */
+    /** Returns a value from {@code from} to {@code to}, both inclusive. */
     public long between(long from, long to) {
         return from >= to ? from : random.nextLong(from, to + 1);
     }
@@ -35,7 +35,7 @@ public final class Chance {
         return percent > 0 && random.nextInt(100) < percent;
     }
 
-    /** True once in {@code n} times. */
+    /** Returns true with probability {@code 1/n}. */
     public boolean oneIn(int n) {
         return random.nextInt(n) == 0;
     }

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What clients and brokers say to each other, as far as a client's correctness hangs on it. All immutable. */
+/** The immutable messages between clients and brokers, reduced to the fields that affect correctness. */
 final class ClientMessages {
     private ClientMessages() {}
 
     /**
-     * @param batch copied by the broker before it writes into it
-     * @param writer of a transactional batch
-     * @param expectedOffset of a conditional append
+     * @param batch the batch, which the broker copies before modifying it
+     * @param writer present for a transactional batch
+     * @param expectedOffset present for a conditional append
      */
     record Produce(
             Partition partition, ByteBuffer batch, Optional<TransactionalWriter> writer, OptionalLong expectedOffset) {
@@ -24,21 +24,22 @@ final class ClientMessages {
     }
 
     /**
-     * @param baseOffset of the batch, or the end of the partition if the condition was rejected
-     * @param hint the leader in the broker's metadata
+     * @param baseOffset the batch's base offset, or the log end offset if the condition was rejected
+     * @param hint the leader according to the broker's metadata
      */
     record Produced(Errors error, long baseOffset, Route hint) {}
 
-    /** @param committed whether to answer with batches of transactions that have ended only */
+    /** @param committed whether the isolation level is read_committed */
     record Fetch(Partition partition, int leaderEpoch, long offset, boolean committed, int maxBatches) {}
 
-    /** A transaction of which there are batches in an answer, but which was aborted. */
+    /** An aborted transaction that has batches in a fetch response. */
     record Aborted(long producerId, long firstOffset) {}
 
     /**
-     * @param logStart first offset that there is, -1 with an error
-     * @param batches from the offset on, whole, all below the high watermark, or the last stable offset for who asks for that
-     * @param aborted of these, for who asks for committed ones
+     * @param logStart the log start offset, or -1 on error
+     * @param batches complete batches from the fetch offset up to the high watermark, or up to the last stable
+     *     offset for read_committed
+     * @param aborted the aborted transactions among the batches, for read_committed
      */
     record Fetched(
             Errors error,
@@ -52,10 +53,10 @@ final class ClientMessages {
         }
     }
 
-    /** @param value null with an error */
+    /** @param value null on error */
     record Coordinated<A>(Errors error, A value) {}
 
-    /** Who leads a partition. */
+    /** The leader of a partition. */
     record Route(int leader, int leaderEpoch) {
         static final Route UNKNOWN = new Route(-1, -1);
     }

@@ -1,6 +1,8 @@
 package io.braid.simulation;
 
-/** Sets the wall clocks of the brokers apart, and steps them forwards and backwards. The checks of all other features must still hold. */
+/**
+ * Skews the brokers' wall clocks and steps them forward and backward. The checks of all other features must still hold.
+ */
 final class ClockJumps implements Workload {
     private static final long MAX_ERROR_MS = 10_000;
 
@@ -17,7 +19,7 @@ final class ClockJumps implements Workload {
 
     private void jump(int machine) {
         if (cluster.mended()) {
-            cluster.clock(machine).wallError(MAX_ERROR_MS); // forwards, so that the run need not wait for timeouts
+            cluster.clock(machine).wallError(MAX_ERROR_MS); // Jump forward, so that the run need not wait for timeouts.
             return;
         }
         long errorMs = cluster.chance.between(-MAX_ERROR_MS, MAX_ERROR_MS);

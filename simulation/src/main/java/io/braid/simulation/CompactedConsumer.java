@@ -13,8 +13,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
 /**
- * Reads a compacted partition again and again with {@code read_committed}. Checks that it receives only committed records, and that every
- * record that it does not receive has a newer committed record with the same key.
+ * Repeatedly reads a compacted partition with {@code read_committed}. Checks that it receives only committed records,
+ * and that every omitted record has a newer committed record with the same key.
  */
 final class CompactedConsumer {
     private static final String INVARIANT = "compaction keeps the newest committed record of each key";

@@ -3,7 +3,9 @@ package io.braid.simulation;
 import io.braid.controller.MetadataState;
 import io.braid.controller.SnapshotCodec;
 
-/** What a controller finds when it starts: its newest snapshot. Raft's log is forced, so the rest comes again from it. */
+/**
+ * A controller's durable state: its latest snapshot. The Raft log is fsynced, so later entries are replayed from it.
+ */
 final class ControllerDisk {
     private static final int SNAPSHOT_ENTRIES = 25;
 
@@ -17,7 +19,7 @@ final class ControllerDisk {
         }
     }
 
-    /** Through the snapshot's bytes, as from a file. */
+    /** Loads the snapshot by encoding and decoding it, as if from a file. */
     MetadataState load() {
         if (index == 0) {
             return MetadataState.EMPTY;
@@ -26,7 +28,7 @@ final class ControllerDisk {
         SnapshotCodec.encode(snapshot, decoder::accept);
         MetadataState loaded = decoder.finish();
         if (!loaded.equals(snapshot)) {
-            throw new Violation("images converge", "the snapshot of index " + index + " reads back otherwise");
+            throw new Violation("images converge", "the snapshot at index " + index + " changed in an encoding round trip");
         }
         return loaded;
     }

@@ -5,7 +5,7 @@ import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What must become true once nothing breaks any more; {@link #missing} names what is not yet. */
+/** The conditions that must eventually hold after all faults are healed. {@link #missing} lists the unmet ones. */
 final class Convergence {
     private final SimCluster cluster;
 
@@ -13,23 +13,29 @@ final class Convergence {
         this.cluster = cluster;
     }
 
-    /** Whether every replica that is sure to have what was acknowledged is gone: only an operator can help the shard. */
+    /**
+     * Whether no replica is guaranteed to have the acknowledged records, so that only an operator can restore the
+     * shard.
+     */
     static boolean offline(ShardImage shard) {
         return shard.isr().isEmpty();
     }
 
-    /** Empty when the cluster is whole, all that was written is acknowledged, copied and read. */
+    /**
+     * Returns the unmet conditions; empty once the cluster is healthy and all writes are acknowledged, replicated and
+     * consumed.
+     */
     List<String> missing() {
         List<String> missing = new ArrayList<>();
         if (!cluster.ready()) {
-            missing.add("a leading controller that knows every broker, unfenced");
+            missing.add("an active controller with every broker registered and unfenced");
             return missing;
         }
         ClusterImage image = cluster.quorum.leader().image();
         for (int id : cluster.brokerIds()) {
             SimBroker broker = cluster.broker(id);
             if (broker == null || broker.session().image().version() != image.version()) {
-                missing.add("broker " + id + " with the newest image");
+                missing.add("broker " + id + " with the latest metadata image");
             }
         }
         if (missing.isEmpty()) {
@@ -45,7 +51,7 @@ final class Convergence {
             return;
         }
         if (shard.moving()) {
-            missing.add("an end of the move of " + shard);
+            missing.add("completion of the move of " + shard);
         }
         if (shard.isr().size() < shard.replicas().size()) {
             missing.add("every replica in sync in " + shard);
@@ -59,9 +65,7 @@ final class Convergence {
             boolean same = log.size() == committed.size()
                     && (log.isEmpty() || log.get(log.size() - 1).sameAs(committed.get(committed.size() - 1)));
             if (!same || holder == null || holder.replica().commitLsn() != Lsns.end(committed)) {
-                missing.add("at broker " + replica + " all " + committed.size() + " committed entries of shard "
-                        + shard.id() + ", not " + log.size() + " which are committed up to LSN "
-                        + (holder == null ? "none" : holder.replica().commitLsn()));
+                missing.add("broker " + replica + " to have all " + committed.size() + " committed entries of shard " + shard.id() + "; it has " + log.size() + " and commit LSN " + (holder == null ? "none" : holder.replica().commitLsn()));
             }
         }
     }

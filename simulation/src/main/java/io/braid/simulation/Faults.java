@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Breaks things at random, and mends them some time later. */
+/** Injects random faults and heals each after a delay. */
 final class Faults {
     private final SimCluster cluster;
     private final Chance chance;
@@ -69,8 +69,8 @@ final class Faults {
     }
 
     /**
-     * Whether to leave a machine's disk alone: mostly, when it may be the last that has everything of a shard, which would end
-     * what there is to check of it.
+     * Whether to spare a machine's disk. A disk that may hold a shard's last complete copy is usually spared, because
+     * losing it would disable the shard's checks.
      */
     private boolean spared(int machine) {
         return cluster.isBroker(machine)
@@ -90,13 +90,13 @@ final class Faults {
     }
 
     /**
-     * A follower's disk is replaced while its last messages are still on their way, and nothing is written meanwhile. When it
-     * is back the leaders hear of it by metadata only, and of what it had by those messages.
+     * Replaces a follower's disk while its last messages are in flight and producers are idle. After the restart, the
+     * leaders learn of the new incarnation only through metadata, while the delayed messages still report the old log.
      */
     private void lastWords() {
         int id = cluster.settings.firstBroker() + chance.below(cluster.settings.brokers());
         long lagMs = chance.between(600, 2_500);
-        cluster.trace.log("machine %d: messages take %d ms more", id, lagMs);
+        cluster.trace.log("machine %d: messages are delayed by %d ms", id, lagMs);
         quiet();
         cluster.network.lag(id, lagMs);
         cluster.timeline.after(chance.between(300, 800) * 1000, () -> {
@@ -120,9 +120,9 @@ final class Faults {
         });
     }
 
-    /** A broker that its clients reach, and no other machine: what it is told to write is not committed. */
+    /** Isolates a broker from all machines except clients, so that it cannot commit the writes that it accepts. */
     private void separate(int id) {
-        cluster.trace.log("machine %d is cut off from all but clients", id);
+        cluster.trace.log("machine %d is isolated from all machines except clients", id);
         for (int other = 0; other < cluster.settings.firstClient(); other++) {
             cluster.network.cut(id, other);
             cluster.network.cut(other, id);
@@ -156,7 +156,7 @@ final class Faults {
         propose(new Command.ElectLeaders(Command.Election.PREFERRED, List.of()));
     }
 
-    /** One move, or two of which the second takes the place of the first. */
+    /** Starts a move, and sometimes a second one that supersedes it. */
     private void moveShard() {
         List<ShardImage> shards = cluster.oracle.newestImage().shards();
         if (shards.isEmpty()) {
@@ -182,12 +182,12 @@ final class Faults {
             target.add(ids.remove(chance.below(ids.size())));
         }
         propose(new Command.MoveShards(List.of(new Command.ShardMove(shard, target))));
-        cluster.tally.count("shard moves asked for");
+        cluster.tally.count("shard moves requested");
     }
 
     /**
-     * A follower loses its replica and is given it again at once, while its last messages, which tell of what it had, are still
-     * on their way.
+     * Moves a replica off a follower and immediately back, while the follower's last messages about its old log are in
+     * flight.
      */
     private void moveToAndFro() {
         List<ShardImage> shards = cluster.oracle.newestImage().shards();
@@ -201,7 +201,7 @@ final class Faults {
         List<Integer> meanwhile =
                 before.stream().map(id -> id == leaves ? others.get(0) : id).toList();
         long lagMs = chance.between(300, 2_000);
-        cluster.trace.log("machine %d: messages take %d ms more", leaves, lagMs);
+        cluster.trace.log("machine %d: messages are delayed by %d ms", leaves, lagMs);
         quiet();
         cluster.network.lag(leaves, lagMs);
         cluster.timeline.after(
@@ -218,7 +218,7 @@ final class Faults {
                 cluster.network.lag(leaves, 0);
             }
             if (!over && moved) {
-                cluster.tally.count("shards moved to and fro");
+                cluster.tally.count("shards moved away and back");
                 propose(new Command.MoveShards(List.of(back)));
             } else if (!over && tries > 0) {
                 backWhenMoved(back, leaves, tries - 1);
@@ -226,7 +226,7 @@ final class Faults {
         });
     }
 
-    /** A broker is cordoned or no longer, or the pool gets one replica more. */
+    /** Temporarily cordons a broker, or increases the replication factor of the pools. */
     private void alterPlacement() {
         int broker = cluster.settings.firstBroker() + chance.below(cluster.settings.brokers());
         if (chance.percent(70)) {
@@ -249,12 +249,12 @@ final class Faults {
     }
 
     private void quiet() {
-        cluster.trace.log("producers have nothing to write");
+        cluster.trace.log("producers are idle");
         cluster.quiet(true);
         mend(chance.between(1_000, 6_000), () -> cluster.quiet(false));
     }
 
-    /** Often so short that no session ends. */
+    /** Returns a downtime that is often shorter than the session timeout. */
     private long downTimeMs() {
         return chance.percent(50) ? chance.between(10, 400) : chance.between(400, 7_000);
     }
@@ -302,7 +302,7 @@ final class Faults {
             mend(downTimeMs(), () -> {
                 if (process.alive()) {
                     process.trace.log(
-                            "machine %d: %s goes on",
+                            "machine %d: %s resumes",
                             process.machine(), process.getClass().getSimpleName());
                     process.resume();
                 }
@@ -311,7 +311,7 @@ final class Faults {
     }
 
     private void isolate(int machine) {
-        cluster.trace.log("machine %d is cut off", machine);
+        cluster.trace.log("machine %d is isolated", machine);
         int way = chance.below(4);
         for (int other = 0; other < cluster.settings.machines(); other++) {
             if (way != 0) {
@@ -327,7 +327,7 @@ final class Faults {
     private void cutPair() {
         int a = chance.below(cluster.settings.machines());
         int b = chance.below(cluster.settings.machines());
-        cluster.trace.log("no way from machine %d to %d", a, b);
+        cluster.trace.log("the link from machine %d to %d is cut", a, b);
         cluster.network.cut(a, b);
         if (chance.percent(50)) {
             cluster.network.cut(b, a);
@@ -350,12 +350,12 @@ final class Faults {
         });
     }
 
-    /** No more of it: everything runs, and reaches everything else. */
+    /** Stops injecting faults, heals the network, and resumes or restarts all processes. */
     void end() {
         over = true;
         cluster.mend();
         cluster.quiet(false);
-        cluster.trace.log("all is mended");
+        cluster.trace.log("all faults are healed");
         cluster.network.heal();
         cluster.network.quality(0, 0, 0);
         for (int i = 0; i < cluster.settings.firstClient(); i++) {

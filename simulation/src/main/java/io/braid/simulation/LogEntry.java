@@ -8,11 +8,11 @@ import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One entry of a shard's log, as it is on a disk or on its way to another replica. Immutable.
+ * One entry of a shard's log, on disk or in flight to another replica. Immutable.
  *
- * @param counts whether the entry counts its records: then a batch takes an LSN for each
- * @param offset base offset of a batch, new log start of a log-start entry
- * @param payload the record batch; null where there is none
+ * @param counts whether a batch occupies one LSN per record
+ * @param offset the base offset of a batch, or the new log start offset of a log-start entry
+ * @param payload the record batch, or null for other entry types
  */
 record LogEntry(
         long lsn,
@@ -25,7 +25,7 @@ record LogEntry(
         long offset,
         ByteBuffer payload) {
 
-    /** Entry number {@code i} of a batch that is being appended, and has its LSNs; its payload is copied. */
+    /** Copies entry {@code i} of a batch that is being appended and already has its LSNs. */
     static LogEntry of(EntryBatch entries, int i, long idMsb, long idLsb, int partition) {
         ByteBuffer payload = null;
         if (entries.type(i) == EntryType.BATCH) {
@@ -68,7 +68,7 @@ record LogEntry(
         return new Partition(new Uuid(idMsb, idLsb), partition);
     }
 
-    /** LSN of what follows it. */
+    /** Returns the LSN of the next entry. */
     long nextLsn() {
         return counts && isBatch() ? lsn + lastOffset() - offset + 1 : lsn + 1;
     }
@@ -77,8 +77,8 @@ record LogEntry(
         return BatchHeader.lastOffset(payload, 0);
     }
 
-    /** Whether it is the same entry, bit by bit. */
-    @SuppressWarnings("ReferenceEquality") // mostly it is the very same object
+    /** Whether both entries are identical in every byte. */
+    @SuppressWarnings("ReferenceEquality") // A shortcut: the entries are usually the same object.
     boolean sameAs(LogEntry other) {
         return this == other
                 || (lsn == other.lsn

@@ -5,11 +5,11 @@ import io.braid.log.table.LogTables;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds entries in a list of those that follow each other in a log: each has an LSN of its own, and takes more when it counts its records. Stateless. */
+/** Searches lists of consecutive log entries, in which an entry occupies one LSN or one LSN per record. Stateless. */
 final class Lsns {
     private Lsns() {}
 
-    /** Place of the first entry at or above an LSN; the size of the list when there is none. */
+    /** Returns the index of the first entry at or above an LSN, or the list size if there is none. */
     static int index(List<LogEntry> entries, long lsn) {
         int low = 0;
         int high = entries.size();
@@ -24,7 +24,7 @@ final class Lsns {
         return low;
     }
 
-    /** LSN of what follows the last entry. */
+    /** Returns the LSN after the last entry. */
     static long end(List<LogEntry> entries) {
         return entries.isEmpty() ? 0 : entries.get(entries.size() - 1).nextLsn();
     }

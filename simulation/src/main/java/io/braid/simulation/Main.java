@@ -18,12 +18,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code braid simulate}: runs seeds, and says how each one that broke a promise is replayed. */
+/** {@code braid simulate}: runs seeds and prints how to replay each one that violates an invariant. */
 @Command(
         name = "braid simulate",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Runs a whole cluster in one thread from a seed, under faults, and checks every promise.",
+        description = "Simulates a cluster under faults, deterministically and in one thread, and checks all invariants.",
         subcommands = ScaleCommand.class)
 public final class Main implements Callable<Integer> {
     private static final int SHOWN = 10;
@@ -38,21 +38,21 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--seeds",
             paramLabel = "FROM-TO",
-            description = "Runs all of these seeds instead, on all processors.")
+            description = "Runs this range of seeds instead, on all processors.")
     private String seeds;
 
     @Option(
             names = "--steps",
             paramLabel = "M",
             defaultValue = "" + Simulation.DEFAULT_STEPS,
-            description = "Events while things break (default: ${DEFAULT-VALUE}).")
+            description = "Number of events during fault injection (default: ${DEFAULT-VALUE}).")
     private int steps;
 
     @Option(
             names = "--bug",
             paramLabel = "NAME",
             defaultValue = "none",
-            description = "Plants a bug; 'list' names them.")
+            description = "Plants a bug; 'list' prints the names.")
     private String bug;
 
     @Option(
@@ -63,7 +63,7 @@ public final class Main implements Callable<Integer> {
             description = "Runs only these features, or 'none'; 'list' prints their names (default: ${DEFAULT-VALUE}).")
     private List<String> featureNames;
 
-    @Option(names = "--trace", description = "Prints what happens; with one seed only.")
+    @Option(names = "--trace", description = "Prints a trace of events. Applies only to a single seed.")
     private boolean trace;
 
     @Spec
@@ -77,7 +77,7 @@ public final class Main implements Callable<Integer> {
         System.exit(new CommandLine(new Main()).execute(arguments));
     }
 
-    /** 0 when every promise was kept, 1 when one was broken. */
+    /** Returns 0 if all invariants held, otherwise 1. */
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
@@ -95,7 +95,7 @@ public final class Main implements Callable<Integer> {
                 .filter(each -> each.option().equals(bug))
                 .findFirst()
                 .orElseThrow(() -> new CommandLine.ParameterException(
-                        spec.commandLine(), "no bug '" + bug + "'; --bug list names them"));
+                        spec.commandLine(), "unknown bug '" + bug + "'; use --bug list to see the names"));
         return seeds == null ? one(planted, out) : many(planted, out);
     }
 
@@ -138,7 +138,7 @@ public final class Main implements Callable<Integer> {
             to = ends.length == 2 ? Long.parseLong(ends[1]) : from;
         } catch (NumberFormatException e) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(), "--seeds takes FROM-TO, not '" + seeds + "'", e);
+                    spec.commandLine(), "invalid --seeds '" + seeds + "'; use FROM-TO", e);
         }
         Set<Feature> features = features();
         Map<String, Long> tally = new TreeMap<>();
@@ -160,7 +160,7 @@ public final class Main implements Callable<Integer> {
         broken.forEach(outcome -> tally.merge("VIOLATED: " + outcome.violation().invariant(), 1L, Long::sum));
         broken.stream().limit(SHOWN).forEach(outcome -> print(out, outcome.describe()));
         out.printf(
-                "%d seeds, %d broke a promise; %d events, %.1f hours simulated in %.1f s%n",
+                "%d seeds, %d violated an invariant; %d events, %.1f hours simulated in %.1f s%n",
                 to - from + 1,
                 broken.size(),
                 events.get(),

@@ -7,8 +7,8 @@ import io.braid.simulation.ClientMessages.Route;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A consumer of one partition from its beginning. What it reads must be what is committed, offset by offset; of transactions it may read
- * committed ones only, which it finds out as Kafka's clients do.
+ * Consumes one partition from the beginning and checks every offset against the committed log. With read_committed, it
+ * filters aborted transactions as Kafka's clients do.
  */
 final class ModelConsumer {
     private static final long IDLE_MS = 400;
@@ -39,12 +39,12 @@ final class ModelConsumer {
         return partition;
     }
 
-    /** Whether it reads committed transactions only. */
+    /** Whether the isolation level is read_committed. */
     boolean waitsForEnds() {
         return committed;
     }
 
-    /** Offset that it reads next. */
+    /** The next offset to read. */
     long position() {
         return position;
     }
@@ -107,7 +107,7 @@ final class ModelConsumer {
             if (!fits && !cluster.oracle.shardOf(partition).lost()) {
                 throw Oracle.broken(
                         "consumers see committed records only",
-                        "%s: %s was read where offset %d is next",
+                        "%s: read %s, but expected offset %d",
                         partition,
                         batch,
                         position);

@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * An idempotent producer of one partition: several batches on their way, each sent again until it is acknowledged. Every
- * acknowledgement is checked against what is committed. The first batch goes alone: a broker takes any sequence of a producer
- * that it does not know.
+ * An idempotent producer for one partition that keeps several batches in flight and retries each until it is
+ * acknowledged. Every acknowledgment is checked against the committed log. The first batch is sent alone, because a
+ * broker accepts any sequence from an unknown producer.
  */
 final class ModelProducer {
     private static final long BACKOFF_MS = 80;
@@ -54,7 +54,7 @@ final class ModelProducer {
         return partition;
     }
 
-    /** Batches that were acknowledged. */
+    /** The number of acknowledged batches. */
     int acknowledged() {
         return acknowledged;
     }
@@ -105,7 +105,7 @@ final class ModelProducer {
             case INVALID_PRODUCER_EPOCH, CORRUPT_MESSAGE, UNKNOWN_SERVER_ERROR ->
                 throw Oracle.broken(
                         "each record is written once, in order",
-                        "producer %d of %s is told %s for sequence %d",
+                        "producer %d of %s received %s for sequence %d",
                         producerId,
                         partition,
                         error,

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A transactional producer: one transaction after the other, each over some partitions, which it commits, aborts, gives up or leaves
- * behind. It ends when somebody else has its transactional id.
+ * A transactional producer that runs consecutive transactions over several partitions and commits, aborts or abandons
+ * each. It stops when another producer takes over its transactional id.
  */
 final class ModelTransactions {
     private static final long BACKOFF_MS = 80;
@@ -42,11 +42,10 @@ final class ModelTransactions {
 
     private boolean gone;
 
-    /** One transaction. */
     private static final class Attempt {
         private final int number;
         private final boolean withOffsets;
-        /** Partitions and offset commits that are not completely acknowledged. */
+        /** The number of partitions and offset commits that are not fully acknowledged. */
         private int open;
 
         private boolean over;
@@ -74,7 +73,10 @@ final class ModelTransactions {
         return producer != null && attempt == null && !gone;
     }
 
-    /** @param as who it was, when it goes on after a transaction of which it does not know what arrived */
+    /**
+     * @param as the current producer id and epoch, when resuming after a transaction that may still have requests
+     *     in flight
+     */
     private void init(Optional<Producer> as) {
         producer = null;
         attempt = null;
@@ -195,7 +197,7 @@ final class ModelTransactions {
             return;
         }
         if (client.image().topic(partition.topicId()).isEmpty()) {
-            fail(now); // the topic was deleted
+            fail(now); // The topic was deleted.
             return;
         }
         Route route = client.route(partition);
@@ -228,7 +230,7 @@ final class ModelTransactions {
                 again);
     }
 
-    /** Whether it is of no use to say the same again. */
+    /** Whether the error is not retriable. */
     private static boolean isFinal(Errors error) {
         return switch (error) {
             case INVALID_PRODUCER_EPOCH,
@@ -241,7 +243,7 @@ final class ModelTransactions {
         };
     }
 
-    /** The transaction cannot be completed, or takes too long. */
+    /** Aborts a transaction that failed or timed out. */
     private void fail(Attempt now) {
         if (!now.over) {
             end(now, false);
@@ -271,7 +273,7 @@ final class ModelTransactions {
                 },
                 error -> {
                     if (!commit && !id.epochs() && error == Errors.INVALID_TXN_STATE) {
-                        init(Optional.of(as)); // there was nothing to abort
+                        init(Optional.of(as)); // There was nothing to abort.
                     } else {
                         leave();
                     }
@@ -283,7 +285,7 @@ final class ModelTransactions {
         id.onGone(this);
     }
 
-    /** Asks the coordinator until it has an answer, or an error that stays. */
+    /** Sends a request to the coordinator, retrying until it succeeds or fails with a non-retriable error. */
     private <A> void ask(
             Function<TransactionCoordinator, CompletableFuture<A>> question,
             Consumer<A> onAnswer,

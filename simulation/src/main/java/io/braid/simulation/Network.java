@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The network between machines: what is sent arrives late, out of order, twice or not at all. Every message passes by
- * value (they are immutable); a request reaches whatever process then serves the address, an answer only the process
- * that asked.
+ * The network between machines, which delays, reorders, duplicates and drops messages. Messages are immutable. A
+ * request reaches the process that serves the address on arrival; a response reaches only the process that sent the
+ * request.
  */
 final class Network {
     private static final int LOCAL_US = 20;
@@ -16,7 +16,7 @@ final class Network {
     private final Timeline timeline;
     private final Chance chance;
     private final boolean[][] cut;
-    /** What every message from a machine takes longer. */
+    /** The extra delay of each machine's outgoing messages. */
     private final long[] lagUs;
 
     private int lossPercent;
@@ -30,19 +30,19 @@ final class Network {
         this.lagUs = new long[machines];
     }
 
-    /** How bad it is from now on, in messages of a hundred. */
+    /** Sets the percentages of lost, duplicated and late messages. */
     void quality(int lossPercent, int twicePercent, int latePercent) {
         this.lossPercent = lossPercent;
         this.twicePercent = twicePercent;
         this.latePercent = latePercent;
     }
 
-    /** Lets nothing through in one direction. */
+    /** Blocks all messages in one direction. */
     void cut(int from, int to) {
         cut[from][to] = from != to;
     }
 
-    /** What a machine sends from now on waits somewhere on the way, and arrives whatever becomes of the machine. */
+    /** Delays a machine's outgoing messages. Delayed messages arrive even if the machine fails or the link is cut. */
     void lag(int from, long ms) {
         lagUs[from] = ms * 1000;
     }
@@ -54,7 +54,7 @@ final class Network {
         Arrays.fill(lagUs, 0);
     }
 
-    /** Whether anything gets there at all. */
+    /** Whether the link is not cut. */
     boolean reaches(int from, int to) {
         return !cut[from][to];
     }
@@ -63,7 +63,6 @@ final class Network {
         return reaches(a, b) && reaches(b, a);
     }
 
-    /** Sends a message. */
     void send(int from, int to, Runnable deliver) {
         if (from == to) {
             timeline.after(LOCAL_US, deliver);
@@ -89,10 +88,10 @@ final class Network {
     }
 
     /**
-     * Asks, and hears either the answer or that there was none in time; one of both, once.
+     * Sends a request and calls exactly one of the two callbacks, once.
      *
-     * @param server who serves the address when the request arrives; null when nobody does
-     * @param handler the server's, with what sends its answer
+     * @param server supplies the process that serves the address when the request arrives, or null if there is none
+     * @param handler runs on the server and receives a callback for the response
      */
     <P extends SimProcess, A> void call(
             SimProcess from,

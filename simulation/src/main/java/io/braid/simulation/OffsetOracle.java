@@ -17,7 +17,7 @@ final class OffsetOracle {
     private final SimCluster cluster;
     /** By group: the transactions whose offset the coordinator has acknowledged. */
     private final Map<String, TreeSet<Integer>> added = new TreeMap<>();
-    /** By group: the stable offset that was read last. */
+    /** By group: the last stable offset that was fetched. */
     private final Map<String, Long> fetched = new HashMap<>();
 
     OffsetOracle(SimCluster cluster) {
@@ -38,7 +38,8 @@ final class OffsetOracle {
     }
 
     /**
-     * Checks a stable offset. A coordinator that does not know yet that it was replaced may return an old one, as in Kafka.
+     * Checks a stable offset. As in Kafka, a coordinator that has not yet noticed its replacement may return a stale
+     * one.
      *
      * @param expected the result of {@link #newestCommitted} when the request arrived
      */

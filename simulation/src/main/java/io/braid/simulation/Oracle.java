@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
-/** Sees everything at once, as nobody in the cluster can, and stops the run when a promise is broken. */
+/** Observes the global state of the cluster and fails the run when an invariant is violated. */
 final class Oracle {
     private final SimCluster cluster;
-    /** By Raft index, from 1. */
+    /** The metadata images by Raft index, starting at 1. */
     private final List<ClusterImage> images = new ArrayList<>();
 
     private final Map<Long, ClusterImage> imageOfVersion = new HashMap<>();
-    /** By broker's process and shard: the newest leader epoch it told a client. */
+    /** By broker process and shard: the highest leader epoch that the broker reported to a client. */
     private final Map<Long, Integer> announced = new HashMap<>();
 
     private final Map<Integer, ShardOracle> shards = new TreeMap<>();
@@ -41,7 +41,7 @@ final class Oracle {
         imageOfVersion.put(ClusterImage.EMPTY.version(), ClusterImage.EMPTY);
     }
 
-    /** The newest image that any controller has. */
+    /** Returns the latest image on any controller. */
     ClusterImage newestImage() {
         return images.get(images.size() - 1);
     }
@@ -61,7 +61,7 @@ final class Oracle {
 
     // ---- metadata
 
-    /** A controller applied an entry. */
+    /** Called when a controller has applied an entry. */
     void onApplied(SimController controller, int index, MetadataState.Applied applied) {
         ClusterImage image = applied.state().image();
         if (index == images.size()) {
@@ -87,27 +87,27 @@ final class Oracle {
                 applied.records().forEach(record -> cluster.trace.log("metadata %d %s", image.version(), record));
             }
         } else if (!image.equals(images.get(index))) {
-            throw broken("images converge", "controller %d has another image at index %d", controller.id(), index);
+            throw broken("images converge", "controller %d has a different image at index %d", controller.id(), index);
         }
     }
 
     private void checkShard(ShardImage shard, ClusterImage before, ClusterImage after) {
         if (!shard.replicas().containsAll(shard.isr())
                 || new HashSet<>(shard.isr()).size() < shard.isr().size()) {
-            throw broken("in-sync sets are legal", "not of replicas: %s", shard);
+            throw broken("ISRs are valid", "the ISR has duplicates or members that are not replicas: %s", shard);
         }
         if (shard.leader() != ShardImage.NO_LEADER
                 && (!shard.isr().contains(shard.leader()) || fenced(after, shard.leader()))) {
-            throw broken("in-sync sets are legal", "the leader is fenced or not in sync: %s", shard);
+            throw broken("ISRs are valid", "the leader is fenced or not in sync: %s", shard);
         }
         checkMove(shard, before, after);
         before.shard(shard.id()).ifPresent(old -> {
             boolean epochGrows = shard.leaderEpoch() > old.leaderEpoch();
             if (shard.leaderEpoch() < old.leaderEpoch() || (shard.leader() != old.leader() && !epochGrows)) {
-                throw broken("at most one leader an epoch", "%s after %s", shard, old);
+                throw broken("at most one leader per epoch", "%s after %s", shard, old);
             }
             if (shard.version() <= old.version()) {
-                throw broken("in-sync sets are legal", "the version does not grow: %s after %s", shard, old);
+                throw broken("ISRs are valid", "the version did not increase: %s after %s", shard, old);
             }
             boolean outside = shard.leader() != ShardImage.NO_LEADER
                     && shard.leader() != old.leader()
@@ -121,7 +121,7 @@ final class Oracle {
         });
     }
 
-    /** Whether a move ended with the lead at a replica that its leader has just reported in sync. */
+    /** Whether a move completed by transferring leadership to a replica that the old leader just added to the ISR. */
     private static boolean tookOver(ShardImage old, ShardImage shard) {
         return old.leader() != ShardImage.NO_LEADER
                 && old.removing().contains(old.leader())
@@ -129,7 +129,10 @@ final class Oracle {
                 && shard.isr().contains(shard.leader());
     }
 
-    /** A move takes a replica out once all that it adds are in sync; what it has added it may take back. */
+    /**
+     * Checks that a move removes an original replica only after all added replicas are in sync. It may remove added
+     * replicas at any time.
+     */
     private void checkMove(ShardImage shard, ClusterImage before, ClusterImage after) {
         int factor = after.pool(shard.poolId()).orElseThrow().replicationFactor();
         boolean legal = shard.replicas().containsAll(shard.adding())
@@ -137,7 +140,7 @@ final class Oracle {
                 && Collections.disjoint(shard.adding(), shard.removing())
                 && new HashSet<>(shard.target()).size() == factor;
         if (!legal) {
-            throw broken("moves leave no fewer replicas", "replication factor %d: %s", factor, shard);
+            throw broken("moves preserve the replication factor", "replication factor %d: %s", factor, shard);
         }
         Optional<ShardImage> known = before.shard(shard.id());
         if (known.isEmpty()) {
@@ -150,7 +153,7 @@ final class Oracle {
                 .allMatch(
                         id -> old.settledReplicas().contains(id) || shard.isr().contains(id));
         if (taken && !caughtUp) {
-            throw broken("moves leave no fewer replicas", "%s after %s", shard, old);
+            throw broken("moves preserve the replication factor", "%s after %s", shard, old);
         }
         if (old.moving() && !shard.moving() && taken) {
             cluster.tally.count("shards moved");
@@ -161,25 +164,25 @@ final class Oracle {
         return image.broker(brokerId).map(BrokerImage::fenced).orElse(true);
     }
 
-    /** A broker has a new image. */
+    /** Called when a broker has a new image. */
     void onImage(SimBroker broker, ClusterImage before, ClusterImage after) {
         if (after.version() < before.version()) {
             throw broken(
                     "metadata is never behind",
-                    "broker %d goes back from version %d to %d",
+                    "broker %d went back from version %d to %d",
                     broker.id(),
                     before.version(),
                     after.version());
         }
         ClusterImage image = imageOfVersion.get(after.version());
         if (image == null || !image.equals(after)) {
-            throw broken("images converge", "broker %d has another image %d", broker.id(), after.version());
+            throw broken("images converge", "broker %d has a different image at version %d", broker.id(), after.version());
         }
     }
 
     /**
-     * Whether a broker's disk must have what the incarnation that the newest image knows has acknowledged: it was not replaced
-     * and, where acknowledgements do not wait for the disk, has not lost power.
+     * Whether a broker's disk must contain everything that its registered incarnation acknowledged. That holds if the
+     * disk was not replaced and, unless acknowledgments wait for fsync, the machine has not lost power.
      */
     boolean intact(int brokerId) {
         BrokerImage broker = newestImage().broker(brokerId).orElseThrow();
@@ -191,18 +194,18 @@ final class Oracle {
 
     // ---- clients
 
-    /** A broker names a shard's leader beside an error. */
+    /** Called when a broker attaches a leader hint to an error response. */
     void onHint(SimBroker broker, ShardImage shard) {
         announced.merge(broker.instance() << 32 | shard.id(), shard.leaderEpoch(), Math::max);
     }
 
-    /** A broker answers a question for metadata. */
+    /** Called when a broker responds to a metadata request. */
     void onMetadata(SimBroker broker, ShardImage shard) {
         int before = announced.getOrDefault(broker.instance() << 32 | shard.id(), -1);
         if (shard.leaderEpoch() < before) {
             throw broken(
                     "metadata is never behind",
-                    "broker %d tells epoch %d of shard %d after %d",
+                    "broker %d reported epoch %d of shard %d after epoch %d",
                     broker.id(),
                     shard.leaderEpoch(),
                     shard.id(),

@@ -56,7 +56,7 @@ final class PipelinedProducer {
         }
     }
 
-    /** Returns whether every batch is acknowledged, or nothing is guaranteed for the partition any more. */
+    /** Returns whether every batch is acknowledged, or nothing is guaranteed for the partition anymore. */
     boolean done() {
         return (batchesLeft == 0 && unacknowledged.isEmpty())
                 || cluster.oracle.deleted(partition.topicId())
@@ -130,7 +130,6 @@ final class PipelinedProducer {
 
     @Override
     public String toString() {
-        return "an acknowledgement of sequences " + unacknowledged.keySet() + " for producer " + producerId + " in "
-                + partition;
+        return "an acknowledgment of sequences " + unacknowledged.keySet() + " for producer " + producerId + " in " + partition;
     }
 }

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What Raft promises the metadata state machine, and no more than that: one log of committed entries, one leader a term
- * that can commit while it reaches a majority, a deposed leader that does not know it yet, entries of a deposed leader
- * that are committed after all or never, and controllers that learn of commits at different times.
+ * Models only the guarantees that Raft gives the metadata state machine. There is one committed log and one leader per
+ * term, which commits while it reaches a majority. A deposed leader may not know it yet, its pending entries may or may
+ * not commit, and controllers learn of commits at different times.
  */
 final class QuorumModel {
     private static final long TICK_US = 100_000;
 
-    /** Given to a leader, not committed yet. */
+    /** An entry that a leader has accepted but not yet committed. */
     private record Pending(Proposal proposal, SimController by, Consumer<CommandResult> answer) {}
 
     private final Timeline timeline;
@@ -43,12 +43,12 @@ final class QuorumModel {
         timeline.after(TICK_US, this::tick);
     }
 
-    /** A controller's process began to run. */
+    /** Registers a controller process that has started. */
     void joined(SimController controller) {
         controllers[controller.id()] = controller;
     }
 
-    /** The process that runs as a controller; null when none does. */
+    /** Returns the controller's process, or null if it is not running. */
     SimController controller(int id) {
         SimController controller = controllers[id];
         return controller != null && controller.alive() ? controller : null;
@@ -58,7 +58,7 @@ final class QuorumModel {
         return controllers.length;
     }
 
-    /** The controller that can commit; null when there is none. */
+    /** Returns the controller that can commit, or null if there is none. */
     SimController leader() {
         return leader;
     }
@@ -72,7 +72,10 @@ final class QuorumModel {
         return committed.get(index - 1);
     }
 
-    /** Takes an entry from a controller that believes to lead. The answer comes when it is applied there, or never. */
+    /**
+     * Accepts an entry from a controller that considers itself the leader. The callback runs when that controller
+     * applies the entry, which may never happen.
+     */
     void submit(SimController by, Proposal proposal, Consumer<CommandResult> answer) {
         if (by == leader) {
             pending.add(new Pending(proposal, by, answer));
@@ -80,7 +83,7 @@ final class QuorumModel {
         }
     }
 
-    /** A controller learns what it missed. */
+    /** Sends a controller the commits that it missed. */
     void catchUp(SimController controller) {
         if (leader != null && network.reaches(leader.machine(), controller.machine())) {
             controller.learn(committed.size());
@@ -154,7 +157,7 @@ final class QuorumModel {
         }
     }
 
-    /** Deposes the leader although nothing is wrong with it. */
+    /** Forces an election although the leader is healthy. */
     void depose() {
         if (leader != null) {
             elect();
@@ -170,7 +173,7 @@ final class QuorumModel {
             timeline.after(chance.between(0, 1_500_000), () -> before.run(before::stepDown));
         }
         trace.log("quorum elects controller=%d term=%d", next.id(), term);
-        // What the old leader replicated to some may survive, in order; what it kept to itself is gone.
+        // A prefix of the old leader's pending entries was replicated and survives. The rest is lost.
         int survive = chance.below(pending.size() + 1);
         List<Pending> left = new ArrayList<>(pending);
         pending.clear();

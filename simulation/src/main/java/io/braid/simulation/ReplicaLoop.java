@@ -5,8 +5,8 @@ import io.braid.broker.shard.replica.ReplicaFetch;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A follower's fetching of one shard: one fetch after the other, each again when no answer comes. Answers that come late or
- * twice are applied too; the core must cope.
+ * A follower's fetch loop for one shard, which resends a fetch on timeout. Late and duplicate responses are also
+ * applied, because the replica core must tolerate them.
  */
 final class ReplicaLoop {
     private static final long TIMEOUT_MS = 1_200;
@@ -19,7 +19,7 @@ final class ReplicaLoop {
     private long round;
     private int leader = -1;
     private int leaderEpoch = -1;
-    /** Stands for the snapshot copy that is under way; null when there is none. */
+    /** Identifies the snapshot copy in progress; null if there is none. */
     private Object copying;
 
     ReplicaLoop(SimCluster cluster, SimBroker broker, SimShard shard) {
@@ -28,7 +28,7 @@ final class ReplicaLoop {
         this.shard = shard;
     }
 
-    /** The shard's assignment may have changed. */
+    /** Called when the shard's assignment may have changed. */
     void onAssigned() {
         FollowerPosition position = shard.position();
         boolean follows = position.leaderId() >= 0
@@ -43,13 +43,13 @@ final class ReplicaLoop {
             leaderEpoch = position.leaderEpoch();
             copying = null;
             round++;
-            // Now and then it takes a while until there is a connection.
+            // Connecting is sometimes slow.
             long connectMs = cluster.chance.percent(20) ? cluster.chance.between(50, 700) : 0;
             broker.after(connectMs, this::fetch);
         }
     }
 
-    /** The shard is no longer here. */
+    /** Called when the replica is removed from this broker. */
     void stop() {
         leader = -1;
         leaderEpoch = -1;
@@ -57,7 +57,7 @@ final class ReplicaLoop {
         round++;
     }
 
-    /** Asks anew, whatever is on its way. */
+    /** Sends a new fetch, superseding any fetch in flight. */
     void fetch() {
         if (copying != null) {
             return;
@@ -101,7 +101,7 @@ final class ReplicaLoop {
         }
     }
 
-    /** Has the log replaced; fetches nothing meanwhile. */
+    /** Replaces the log with a snapshot. Fetching pauses until the copy ends. */
     private void copy(int from) {
         cluster.trace.log("shard %d: broker %d needs a snapshot", shard.shardId(), broker.id());
         Object mine = new Object();

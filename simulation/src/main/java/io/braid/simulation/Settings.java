@@ -5,21 +5,22 @@ import io.braid.quorum.LivenessConfig;
 import java.util.Set;
 
 /**
- * The cluster of a run, drawn from its seed.
+ * The cluster configuration of a run, derived from its seed.
  *
- * @param controllers voters, on machines 0, 1, ...
- * @param brokers their ids are the numbers of their machines
- * @param apart whether the brokers' machines are others than the controllers'
- * @param replicationFactor of the shards
- * @param shards of the pool
- * @param partitions of the topic
- * @param minInSync min.insync.replicas of the topic
- * @param flush what an acknowledgement promises
- * @param clients each produces to some partitions and consumes others
+ * @param controllers the number of voters, on machines 0, 1, ...
+ * @param brokers the number of brokers; a broker's id is its machine number
+ * @param apart whether brokers and controllers run on separate machines
+ * @param replicationFactor the replication factor of the shards
+ * @param shards the number of shards in the pool
+ * @param partitions the partition count of the main topic
+ * @param minInSync the topic's min.insync.replicas
+ * @param flush the durability that an acknowledgment guarantees
+ * @param clients the number of clients; each produces to some partitions and consumes others
+ * @param rewrites whether committed logs are rewritten, so that a lagging follower must copy a snapshot
  * @param deletes whether records are deleted
- * @param rewrites whether logs are rewritten below what is committed, so that who comes back late copies a snapshot
- * @param features that run in addition to plain producers and consumers
- * @param upgradeMs the cluster begins with the release before, and rises to this one's formats so long after a controller leads; 0 begins with them
+ * @param features the features that run in addition to plain producers and consumers
+ * @param upgradeMs the delay between a controller's election and the upgrade from the previous release's metadata
+ *     version; 0 starts at the latest version
  */
 record Settings(
         int controllers,
@@ -62,7 +63,7 @@ record Settings(
         return LivenessConfig.DEFAULT;
     }
 
-    /** Machine, and so id, of the first broker. */
+    /** The machine number and id of the first broker. */
     int firstBroker() {
         return apart ? controllers : 0;
     }

@@ -5,27 +5,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The files of one shard's log on one machine: entries in the order they were written, truncation entries among them, and
- * checkpoints. What was written but not forced is in the page cache: there after a killed process, gone or not after a
- * power cut.
+ * The files of one shard's log on one machine: entries in write order, including truncation entries, and checkpoints.
+ * Entries that are not fsynced are in the page cache, where they survive a process kill but may be lost in a power
+ * failure.
  */
 final class ShardDisk {
     private static final int CHECKPOINTS = 2;
 
     /**
-     * @param lsn entries below are in the tables
-     * @param written number of entries in the file when it was taken: recovery replays from there
+     * @param lsn the LSN below which all entries are reflected in the tables
+     * @param written the number of entries in the file at the checkpoint; recovery replays from there
      */
     record Checkpoint(long lsn, int written, SimTables tables) {}
 
     private final List<LogEntry> written = new ArrayList<>();
-    /** What of it is not void, by LSN. */
+    /** The entries that were not truncated, in LSN order. */
     private final List<LogEntry> live = new ArrayList<>();
 
     private final List<Checkpoint> checkpoints = new ArrayList<>();
-    /** Entries of {@code written} that are on the disk for good. */
+    /** The number of fsynced entries in {@code written}. */
     private int forced;
-    /** Below this LSN the log was rewritten, so that no run of entries can be read from it. */
+    /** The log was rewritten below this LSN, so followers cannot fetch entries there. */
     private long startLsn;
 
     private boolean damaged;
@@ -39,7 +39,7 @@ final class ShardDisk {
         return written;
     }
 
-    /** By LSN, page cache included; not to be changed. */
+    /** Returns the entries in LSN order, including those in the page cache. Do not modify the list. */
     List<LogEntry> live() {
         return live;
     }
@@ -61,7 +61,7 @@ final class ShardDisk {
         return written.size();
     }
 
-    /** Everything up to a place is on the disk. */
+    /** Fsyncs the first {@code upTo} written entries. */
     void force(int upTo) {
         forced = Math.max(forced, Math.min(upTo, written.size()));
     }
@@ -74,7 +74,7 @@ final class ShardDisk {
         startLsn = Math.max(startLsn, lsn);
     }
 
-    /** Keeps a checkpoint of what is forced. */
+    /** Stores a checkpoint of fsynced entries. */
     void checkpoint(Checkpoint checkpoint) {
         checkpoints.add(checkpoint);
         if (checkpoints.size() > CHECKPOINTS) {
@@ -82,20 +82,19 @@ final class ShardDisk {
         }
     }
 
-    /** None above {@code lsn} is usable any more. */
     void dropCheckpointsAbove(long lsn) {
         checkpoints.removeIf(checkpoint -> checkpoint.lsn() > lsn);
     }
 
-    /** The newest one; null when there is none. */
+    /** Returns the latest checkpoint, or null if there is none. */
     Checkpoint newestCheckpoint() {
         return checkpoints.isEmpty() ? null : checkpoints.get(checkpoints.size() - 1);
     }
 
     /**
-     * The power fails: of what was not forced, the beginning may have reached the disk.
+     * Simulates a power failure, which only a prefix of the unsynced entries survives.
      *
-     * @param chance null for none of it
+     * @param chance chooses the prefix; null drops all unsynced entries
      */
     void losePower(Chance chance) {
         int kept = chance == null ? forced : (int) chance.between(forced, written.size());
@@ -107,7 +106,7 @@ final class ShardDisk {
         forced = written.size();
     }
 
-    /** The disk returns its newest entries no more, though they were forced; what recovers the log knows of it. */
+    /** Drops the newest entries even if they were fsynced. Recovery detects the loss. */
     void damage(int entries) {
         int kept = Math.max(0, written.size() - entries);
         written.subList(kept, written.size()).clear();
@@ -118,17 +117,17 @@ final class ShardDisk {
         damaged = true;
     }
 
-    /** Whether entries are missing that the replica still counts as having. */
+    /** Whether entries are missing that the replica is still assumed to have. */
     boolean damaged() {
         return damaged;
     }
 
-    /** The replica has left the in-sync set: what it has counts anew. */
+    /** Clears the corruption flag, because a replica outside the ISR must catch up anyway. */
     void onLeftInSync() {
         damaged = false;
     }
 
-    /** All of another disk's contents, at once: how a snapshot copy that is complete takes effect. */
+    /** Atomically replaces the contents with another disk's, as a completed snapshot copy does. */
     void replaceBy(ShardDisk other) {
         written.clear();
         written.addAll(other.written);

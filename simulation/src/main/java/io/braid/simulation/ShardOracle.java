@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What was promised of one shard: its committed entries, and who led it when. */
+/** Tracks the committed entries and leaders of one shard, and checks its guarantees. */
 final class ShardOracle {
     private final SimCluster cluster;
     private final int shardId;
@@ -23,7 +23,7 @@ final class ShardOracle {
 
     private record ProducerEpoch(long producerId, short epoch) {}
 
-    /** What was committed of one partition. */
+    /** The committed state of one partition. */
     private static final class PartitionOracle {
         long nextOffset;
         long logStart;
@@ -31,7 +31,7 @@ final class ShardOracle {
         long expiredBelow;
         final TreeMap<Long, LogEntry> byOffset = new TreeMap<>();
         final Map<ProducerEpoch, Integer> nextSequence = new HashMap<>();
-        /** What a leader said last, by process and epoch. */
+        /** The last high watermark that each leader reported, by process and epoch. */
         final Map<Long, Long> highWatermarks = new HashMap<>();
 
         final Map<Long, Long> lastStableOffsets = new HashMap<>();
@@ -42,7 +42,7 @@ final class ShardOracle {
         this.shardId = shardId;
     }
 
-    /** An operator accepts that what was acknowledged may be gone: anybody may be elected. */
+    /** Records that an operator accepts the loss of acknowledged records, which allows an unclean election. */
     void acceptLoss() {
         lossAccepted = true;
     }
@@ -51,7 +51,10 @@ final class ShardOracle {
         return lossAccepted;
     }
 
-    /** Somebody was elected who was not in sync; if its log lacks anything, nothing is promised of the contents any more. */
+    /**
+     * Called when an out-of-sync replica is elected. If its log is incomplete, the shard's contents are no longer
+     * checked.
+     */
     void onUncleanLeader(int brokerId) {
         List<LogEntry> log = cluster.machine(brokerId).disk(shardId).live();
         int last = committed.size() - 1;
@@ -60,7 +63,7 @@ final class ShardOracle {
         cluster.tally.count(complete ? "unclean elections without loss" : "unclean elections with loss");
     }
 
-    /** Whether acknowledged entries are gone, as was accepted. */
+    /** Whether an unclean election lost acknowledged entries. */
     boolean lost() {
         return lost;
     }
@@ -104,12 +107,12 @@ final class ShardOracle {
         return Math.max(deleteRequestedBelow(partition), of(partition).expiredBelow);
     }
 
-    /** A process began to lead. */
+    /** Called when a broker process becomes leader. */
     void onLeading(SimBroker broker, int epoch) {
         Long before = leaderOfEpoch.putIfAbsent(epoch, broker.instance());
         if (before != null && before != broker.instance()) {
             throw Oracle.broken(
-                    "at most one leader an epoch",
+                    "at most one leader per epoch",
                     "shard %d epoch %d: broker %d (process %d) after process %d",
                     shardId,
                     epoch,
@@ -119,7 +122,7 @@ final class ShardOracle {
         }
     }
 
-    /** A replica says that everything below {@code until} is committed. */
+    /** Called when a replica reports that all entries below {@code until} are committed. */
     void onCommit(SimBroker broker, boolean leads, List<LogEntry> log, long from, long until) {
         if (lost) {
             return;
@@ -138,7 +141,7 @@ final class ShardOracle {
             if (i >= log.size() || log.get(i).lsn() != lsn || log.get(i).nextLsn() > until) {
                 throw Oracle.broken(
                         "committed entries never change",
-                        "shard %d: broker %d has no whole entry %d, but says that it is committed up to %d",
+                        "shard %d: broker %d has no complete entry at LSN %d, but reports commit LSN %d",
                         shardId,
                         broker.id(),
                         lsn,
@@ -153,7 +156,7 @@ final class ShardOracle {
             } else {
                 throw Oracle.broken(
                         "committed entries never change",
-                        "shard %d: follower %d says %s is committed, its leader did not",
+                        "shard %d: follower %d reports %s as committed before its leader",
                         shardId,
                         broker.id(),
                         entry);
@@ -169,7 +172,7 @@ final class ShardOracle {
         if (!known.sameAs(entry)) {
             throw Oracle.broken(
                     "committed entries never change",
-                    "shard %d: broker %d has %s for %s",
+                    "shard %d: broker %d has %s instead of %s",
                     shardId,
                     broker.id(),
                     entry,
@@ -191,8 +194,8 @@ final class ShardOracle {
         PartitionOracle of = of(entry.topicPartition());
         if (entry.offset() != of.nextOffset) {
             throw Oracle.broken(
-                    "no offset is given out twice",
-                    "shard %d: broker %d commits %s where offset %d is next",
+                    "no offset is assigned twice",
+                    "shard %d: broker %d commits %s, but the next offset is %d",
                     shardId,
                     broker.id(),
                     entry,
@@ -211,7 +214,7 @@ final class ShardOracle {
         if (sequence != expected) {
             throw Oracle.broken(
                     "each record is written once, in order",
-                    "shard %d: broker %d commits %s where sequence %d is next",
+                    "shard %d: broker %d commits %s, but the next sequence is %d",
                     shardId,
                     broker.id(),
                     entry,
@@ -220,7 +223,7 @@ final class ShardOracle {
         of.nextSequence.put(producer, BatchHeader.lastSequence(entry.payload(), 0) + 1);
     }
 
-    /** Every member of the in-sync set that has its whole log has every committed entry. */
+    /** Checks that every ISR member with an intact disk has every committed entry. */
     void checkInSync(ClusterImage image) {
         if (committed.isEmpty() || lost) {
             return;
@@ -236,8 +239,8 @@ final class ShardOracle {
             List<LogEntry> log = disk.live();
             if (log.size() <= newest || !log.get(newest).sameAs(last)) {
                 throw Oracle.broken(
-                        "in-sync replicas have what is committed",
-                        "shard %d: broker %d has %s, committed is %s; %s",
+                        "in-sync replicas have all committed entries",
+                        "shard %d: broker %d has %s, but the last committed entry is %s; %s",
                         shardId,
                         member,
                         log.size() <= newest ? log.size() + " entries" : log.get(newest),
@@ -247,7 +250,7 @@ final class ShardOracle {
         }
     }
 
-    /** A producer was told that its batch is safe. */
+    /** Called when a producer receives an acknowledgment. */
     void onAcknowledged(Partition partition, long producer, int sequence, long offset) {
         if (lost) {
             return;
@@ -259,7 +262,7 @@ final class ShardOracle {
                 || BatchHeader.baseSequence(entry.payload(), 0) != sequence) {
             throw Oracle.broken(
                     "acknowledged writes are safe",
-                    "shard %d %s: producer %d was told that sequence %d is at offset %d, where there is %s",
+                    "shard %d %s: producer %d had sequence %d acknowledged at offset %d, which holds %s",
                     shardId,
                     partition,
                     producer,
@@ -269,13 +272,13 @@ final class ShardOracle {
         }
     }
 
-    /** A leader tells a consumer from where on there are records. */
+    /** Called when a leader reports a log start offset to a consumer. */
     void onLogStart(SimBroker broker, Partition partition, long logStart) {
         PartitionOracle of = partitions.get(partition);
         if (!lost && logStart > (of == null ? 0 : of.logStart)) {
             throw Oracle.broken(
-                    "records are deleted by what is committed",
-                    "shard %d %s: leader %d says %d, committed is %d",
+                    "only committed deletions are visible",
+                    "shard %d %s: leader %d reports log start offset %d, but the committed one is %d",
                     shardId,
                     partition,
                     broker.id(),
@@ -284,7 +287,7 @@ final class ShardOracle {
         }
     }
 
-    /** A leader tells a consumer how far it may read. */
+    /** Called when a leader reports a high watermark to a consumer. */
     void onHighWatermark(SimBroker broker, int epoch, Partition partition, long highWatermark) {
         if (lost) {
             return;
@@ -294,7 +297,7 @@ final class ShardOracle {
         if (before != null && highWatermark < before) {
             throw Oracle.broken(
                     "high watermarks never go back",
-                    "shard %d %s: leader %d in epoch %d says %d after %d",
+                    "shard %d %s: leader %d in epoch %d reports %d after %d",
                     shardId,
                     partition,
                     broker.id(),
@@ -305,7 +308,7 @@ final class ShardOracle {
         if (highWatermark > of.nextOffset) {
             throw Oracle.broken(
                     "consumers see committed records only",
-                    "shard %d %s: leader %d says %d, committed is up to %d",
+                    "shard %d %s: leader %d reports high watermark %d, but the committed end is %d",
                     shardId,
                     partition,
                     broker.id(),
@@ -314,14 +317,14 @@ final class ShardOracle {
         }
     }
 
-    /** A leader tells a consumer how far it may read of committed transactions. */
+    /** Called when a leader reports a last stable offset to a consumer. */
     void onLastStableOffset(SimBroker broker, int epoch, Partition partition, long offset) {
         PartitionOracle of = of(partition);
         Long before = of.lastStableOffsets.put(broker.instance() << 32 | epoch, offset);
         if (!lost && before != null && offset < before) {
             throw Oracle.broken(
                     "last stable offsets never go back",
-                    "shard %d %s: leader %d in epoch %d says %d after %d",
+                    "shard %d %s: leader %d in epoch %d reports %d after %d",
                     shardId,
                     partition,
                     broker.id(),
@@ -331,7 +334,7 @@ final class ShardOracle {
         }
     }
 
-    /** A consumer got a batch. */
+    /** Called when a consumer receives a batch. */
     void onRead(LogEntry entry) {
         if (lost) {
             return;
@@ -340,10 +343,10 @@ final class ShardOracle {
         if (at == committed.size() || !committed.get(at).sameAs(entry)) {
             throw Oracle.broken(
                     "consumers see committed records only",
-                    "shard %d: %s was read, committed is %s",
+                    "shard %d: %s was read, but the committed entry is %s",
                     shardId,
                     entry,
-                    at < committed.size() ? committed.get(at) : "nothing there");
+                    at < committed.size() ? committed.get(at) : "absent");
         }
     }
 }

@@ -77,7 +77,7 @@ final class SimBatches {
         return batch;
     }
 
-    /** As it arrives at a broker, which writes into it. */
+    /** Copies a batch, because the receiving broker modifies it. */
     static ByteBuffer copy(ByteBuffer batch) {
         ByteBuffer copy = ByteBuffer.allocate(batch.remaining());
         copy.put(0, batch, batch.position(), batch.remaining());

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A broker's process: its session with the controllers, its shards, and what it answers to clients. */
+/** A broker process: its controller session, its shards and its client request handling. */
 final class SimBroker extends SimProcess {
     private static final long SHORT_RECOVERY_MS = 20;
     private static final long LONG_RECOVERY_MS = 1_500;
@@ -42,7 +42,7 @@ final class SimBroker extends SimProcess {
     private final Map<Integer, SimShard> shards = new TreeMap<>();
     private final Map<Integer, ReplicaLoop> loops = new TreeMap<>();
     private final SimTransactions transactions;
-    /** Messages to the threads of the shards, which are all one here; they run by themselves, after whatever sent them. */
+    /** Tasks for the shard threads, which are modeled as one thread. Each runs as a separate event after its sender. */
     private final Deque<Runnable> messages = new ArrayDeque<>();
 
     private ClusterImage imageBefore = ClusterImage.EMPTY;
@@ -81,7 +81,7 @@ final class SimBroker extends SimProcess {
         return host.number;
     }
 
-    /** Tells this process from earlier and later ones of the same broker. */
+    /** Distinguishes this process from other incarnations of the same broker. */
     long instance() {
         return instance;
     }
@@ -116,7 +116,7 @@ final class SimBroker extends SimProcess {
 
     // ---- metadata
 
-    /** It is registered, and its image shows it: from now on images mean this incarnation. */
+    /** Called once the broker's image shows its registration, so that later images refer to this incarnation. */
     void onReady() {
         long recoveryMs = cluster.chance.percent(75)
                 ? cluster.chance.between(1, SHORT_RECOVERY_MS)
@@ -156,7 +156,7 @@ final class SimBroker extends SimProcess {
         transactions.apply(image);
     }
 
-    /** A shard is no longer here, or what an earlier process had of it is left over. */
+    /** Drops a replica that is no longer assigned here, including files left by an earlier process. */
     private void drop(int shardId) {
         SimShard shard = shards.remove(shardId);
         if (shard != null) {
@@ -169,7 +169,7 @@ final class SimBroker extends SimProcess {
         }
     }
 
-    /** Who leads a shard, as this broker knows. */
+    /** Returns the shard's leader according to this broker's metadata. */
     Route route(int shardId) {
         Optional<ShardImage> shard = session.image().shard(shardId);
         shard.ifPresent(known -> cluster.oracle.onHint(this, known));
@@ -205,7 +205,7 @@ final class SimBroker extends SimProcess {
         }
     }
 
-    /** Asks the coordinator of transactions here. */
+    /** Sends a request to this broker's transaction coordinator. */
     <A> void coordinate(
             Function<TransactionCoordinator, CompletableFuture<A>> question, Consumer<Coordinated<A>> answer) {
         var unused = question.apply(transactions.coordinator()).whenComplete((value, thrown) -> {
@@ -233,7 +233,7 @@ final class SimBroker extends SimProcess {
         return session.image().topic(partition.topicId()).map(topic -> shards.get(topic.shardOf(partition.index())));
     }
 
-    /** Another broker follows a shard. */
+    /** Serves a follower's fetch. */
     void serve(ReplicaFetch fetch, Consumer<SimShard.Answer> answer) {
         SimShard shard = shards.get(fetch.shardId());
         if (shard != null) {
@@ -241,7 +241,7 @@ final class SimBroker extends SimProcess {
         }
     }
 
-    /** A follower asks for a snapshot; nobody answers who does not lead. */
+    /** Serves a follower's snapshot request. Only the leader responds. */
     void snapshot(int shardId, Consumer<SimSnapshotCopy.Manifest> answer) {
         SimShard shard = shards.get(shardId);
         if (shard != null && shard.replica().leads()) {
@@ -254,16 +254,16 @@ final class SimBroker extends SimProcess {
         }
     }
 
-    /** A snapshot is complete: it takes the place of the shard's log, at once. */
+    /** Atomically replaces the shard's log with a complete snapshot. */
     void install(int shardId, ShardDisk disk) {
         shards.remove(shardId).close();
         loops.remove(shardId);
         host.disk(shardId).replaceBy(disk);
-        trace.log("shard %d: broker %d goes on from a snapshot at %d", shardId, id(), Lsns.end(disk.live()));
+        trace.log("shard %d: broker %d resumes from a snapshot at %d", shardId, id(), Lsns.end(disk.live()));
         follow(session.image());
     }
 
-    /** A shard's log was forced: what counts for the leader is more. */
+    /** Called after an fsync, so that a follower reports its new durable LSN to the leader. */
     void onForced(SimShard shard) {
         if (!shard.replica().leads()) {
             loops.get(shard.shardId()).fetch();
@@ -274,7 +274,7 @@ final class SimBroker extends SimProcess {
         return shards.values();
     }
 
-    /** The shard on this broker; null when it has none. */
+    /** Returns this broker's replica of the shard, or null if it has none. */
     SimShard shard(int shardId) {
         return shards.get(shardId);
     }
@@ -286,7 +286,7 @@ final class SimBroker extends SimProcess {
         cluster.workloads().forEach(workload -> workload.tick(this));
     }
 
-    /** Leaves in order, and stops. */
+    /** Performs a controlled shutdown. */
     void shutDown() {
         trace.log("broker %d shuts down", id());
         session.leave();

@@ -15,8 +15,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A client on a machine of its own: a cache of who leads what, that is as old as it is, and above it producers and
- * consumers. A newer leader epoch replaces an older one in the cache, never the other way round (KIP-320).
+ * A client on a dedicated machine, with a possibly stale leader cache that its producers and consumers share. A cached
+ * leader is never replaced by one with an older epoch (KIP-320).
  */
 final class SimClient extends SimProcess {
     private static final long REQUEST_MS = 2_500;
@@ -111,7 +111,7 @@ final class SimClient extends SimProcess {
                         : known);
     }
 
-    /** Asks any broker who leads what, unless it is asking. */
+    /** Requests metadata from a random broker, unless a refresh is in progress. */
     void refresh() {
         if (refreshing) {
             return;

@@ -1,6 +1,6 @@
 package io.braid.simulation;
 
-/** A machine's clock: it began somewhere, and runs a little fast or slow. */
+/** A machine's clock, with an arbitrary origin and a small drift. */
 final class SimClock {
     private static final long MAX_SKEW_US = 500_000;
     private static final long WALL_START_MS = 1_700_000_000_000L;
@@ -10,7 +10,7 @@ final class SimClock {
     private final double rate;
     private long wallErrorMs;
 
-    /** @param rate its microseconds in one true microsecond */
+    /** @param rate the clock's microseconds per true microsecond */
     SimClock(Timeline timeline, long offsetUs, double rate) {
         this.timeline = timeline;
         this.offsetUs = offsetUs;
@@ -35,7 +35,7 @@ final class SimClock {
         wallErrorMs = ms;
     }
 
-    /** True microseconds until this clock has gone on by {@code ms}. */
+    /** Returns the true microseconds in which this clock advances by {@code ms}. */
     long toTrueUs(long ms) {
         return (long) (ms * 1000 / rate);
     }

@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 
-/** All machines and processes of a run, and what starts and stops them. */
+/** Holds all machines and processes of a run, and starts and stops them. */
 final class SimCluster {
     static final String TOPIC = "orders";
-    /** The topic of the transactions' coordinators. */
+    /** The transaction state topic. */
     static final String COORDINATORS = Topic.TRANSACTION_STATE_TOPIC_NAME;
 
     private static final long TOPIC_RETRY_MS = 300;
@@ -117,7 +117,7 @@ final class SimCluster {
         return clients;
     }
 
-    // ---- what there is
+    // ---- accessors
 
     SimClock clock(int machine) {
         return machines[machine].clock;
@@ -147,7 +147,7 @@ final class SimCluster {
         return machine < settings.controllers();
     }
 
-    /** The process that runs as a broker; null when none does. */
+    /** Returns the broker's process, or null if it is not running. */
     SimBroker broker(int id) {
         SimBroker broker = brokers[id];
         return broker != null && broker.alive() ? broker : null;
@@ -166,15 +166,15 @@ final class SimCluster {
         return instances++;
     }
 
-    /** Number of the connection between two processes. */
+    /** Returns the id of the connection between two processes. */
     long connection(SimBroker broker, SimController controller) {
         return connections.computeIfAbsent(
                 broker.instance() << 32 | controller.instance(), key -> (long) connections.size());
     }
 
-    // ---- life and death
+    // ---- process life cycle
 
-    /** From now on nothing breaks any more. */
+    /** Marks the end of fault injection. */
     void mend() {
         mended = true;
     }
@@ -206,7 +206,7 @@ final class SimCluster {
         }
     }
 
-    /** The process dies; its machine lives on, so its connections are closed and its page cache stays. */
+    /** Kills the process. The machine keeps running, so its connections close and its page cache survives. */
     void killBroker(int id) {
         SimBroker broker = broker(id);
         if (broker == null) {
@@ -225,12 +225,12 @@ final class SimCluster {
         }
     }
 
-    /** The machine loses power, with all that runs on it and all that was not forced. */
+    /** Kills all processes on the machine and may lose unsynced writes. */
     void losePower(int machine) {
         losePower(machine, chance);
     }
 
-    /** @param unforced decides what survives of what was not forced; null for nothing */
+    /** @param unforced chooses which unsynced writes survive; null drops all of them */
     void losePower(int machine, Chance unforced) {
         trace.log("machine %d loses power", machine);
         SimController controller = isController(machine) ? quorum.controller(machine) : null;
@@ -250,7 +250,7 @@ final class SimCluster {
         machines[id].wipe(chance);
     }
 
-    /** Producers begin nothing new from now on. */
+    /** Permanently stops producers from starting new writes. */
     void drain() {
         draining = true;
     }
@@ -259,14 +259,17 @@ final class SimCluster {
         return !draining && !quiet;
     }
 
-    /** Producers have nothing new for a while. */
+    /** Pauses or resumes new writes. */
     void quiet(boolean now) {
         quiet = now;
     }
 
-    // ---- the first commands
+    // ---- bootstrap
 
-    /** A controller leads: it sees to it that there is a cluster, and the topic once all brokers serve. */
+    /**
+     * Called when a controller becomes active. Creates the cluster, and creates the topics once all brokers are
+     * unfenced.
+     */
     void onLeading(SimController controller) {
         if (controller.image().clusterId().isEmpty()) {
             short version = settings.upgradeMs() == 0 ? MetadataVersion.LATEST : MetadataVersion.ACCESS;
@@ -324,7 +327,7 @@ final class SimCluster {
                 Configs.of(Map.of("cleanup.policy", "compact")));
     }
 
-    /** Whether all of the cluster is up and has its topic. */
+    /** Whether all brokers are unfenced and the main topic exists. */
     boolean ready() {
         SimController leader = quorum.leader();
         if (leader == null || leader.image().topic(TOPIC).isEmpty()) {

@@ -31,8 +31,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A controller: the shipped metadata state machine, liveness and feed, and between them what the shipped
- * ControllerService and its parts do on their thread.
+ * A controller: the shipped metadata state machine, liveness tracker and feed, wired together as ControllerService does
+ * on its thread.
  */
 final class SimController extends SimProcess {
     private static final long TICK_MS = 100;
@@ -57,7 +57,7 @@ final class SimController extends SimProcess {
 
     private record Poll(FetchMetadataRequest request, long deadlineNs, Consumer<FetchMetadataResponse> answer) {}
 
-    /** @param disk what an earlier process of this controller left */
+    /** @param disk the state that this controller's previous process left */
     SimController(SimCluster cluster, int machine, ControllerDisk disk) {
         super(machine, cluster.timeline, cluster.clock(machine), cluster.trace);
         this.cluster = cluster;
@@ -100,7 +100,7 @@ final class SimController extends SimProcess {
         answers.put(index, answer);
     }
 
-    /** Entries up to an index are known to be committed. */
+    /** Applies the committed entries up to an index. */
     void learn(int index) {
         while (applied < index) {
             applied++;
@@ -138,7 +138,7 @@ final class SimController extends SimProcess {
             return;
         }
         leading = false;
-        CommandResult failed = CommandResult.failed(Errors.NOT_CONTROLLER, "this controller does not lead any more");
+        CommandResult failed = CommandResult.failed(Errors.NOT_CONTROLLER, "this controller is no longer active");
         List<Consumer<CommandResult>> lost = new ArrayList<>(unanswered);
         unanswered.clear();
         lost.forEach(answer -> answer.accept(failed));
@@ -146,7 +146,6 @@ final class SimController extends SimProcess {
 
     // ---- from brokers
 
-    /** Registers a broker. */
     void register(byte[] bytes, long connection, Consumer<RegisterBrokerResponse> answer) {
         Proposal proposal = CommandCodec.decode(bytes);
         Command.RegisterBroker command = (Command.RegisterBroker) proposal.command();
@@ -214,7 +213,7 @@ final class SimController extends SimProcess {
         return new BrokerHeartbeatResponse(error, "", leader(), fenced, image().version());
     }
 
-    /** A connection that a broker was heard of on has ended. */
+    /** Called when a connection that carried a broker's heartbeats has closed. */
     void connectionClosed(int brokerId, long connection) {
         liveness.closed(brokerId, connection, clock.nowNs());
     }
@@ -262,7 +261,7 @@ final class SimController extends SimProcess {
 
     // ---- helpers
 
-    /** Proposes a command of this controller's own. */
+    /** Proposes a command that originates on this controller. */
     void propose(Command command) {
         submit(own(command), result -> {});
     }
@@ -274,7 +273,7 @@ final class SimController extends SimProcess {
 
     private void submit(Proposal proposal, Consumer<CommandResult> answer) {
         if (!leading) {
-            answer.accept(CommandResult.failed(Errors.NOT_CONTROLLER, "this controller does not lead"));
+            answer.accept(CommandResult.failed(Errors.NOT_CONTROLLER, "this controller is not active"));
             return;
         }
         boolean[] over = new boolean[1];
@@ -321,7 +320,7 @@ final class SimController extends SimProcess {
                 liveness.forget(gone.brokerId(), gone.brokerEpoch());
             } else if (fencing.add(gone.brokerId())) {
                 cluster.tally.count("brokers fenced");
-                trace.log("controller %d misses broker %d epoch=%d", id, gone.brokerId(), gone.brokerEpoch());
+                trace.log("controller %d expires the session of broker %d epoch=%d", id, gone.brokerId(), gone.brokerEpoch());
                 submit(
                         own(new Command.FenceBroker(gone.brokerId(), gone.brokerEpoch())),
                         result -> fencing.remove(gone.brokerId()));

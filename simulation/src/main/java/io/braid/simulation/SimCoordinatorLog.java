@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The partitions of a coordinator's topic in a broker's simulated shards, as the shipped ShardCoordinatorLog has them in real ones. */
+/** Stores a coordinator's topic in a broker's simulated shards, as ShardCoordinatorLog does in real shards. */
 final class SimCoordinatorLog implements CoordinatorLog {
     private final SimCluster cluster;
     private final SimBroker broker;
@@ -53,7 +53,7 @@ final class SimCoordinatorLog implements CoordinatorLog {
             append.fail(Errors.NOT_LEADER_OR_FOLLOWER, null);
             task.onDone().run();
         } else {
-            // What breaks a promise here is not the coordinator's to catch.
+            // The coordinator must not swallow invariant violations.
             cluster.timeline.guarded(() -> shard.take(task));
         }
     }
@@ -74,7 +74,7 @@ final class SimCoordinatorLog implements CoordinatorLog {
         int row = shard.replica().find(topic.id(), partition);
         long end = row < 0 ? 0 : shard.store().partitions().nextOffset(row);
         if (!shard.replica().settled() || (row >= 0 && end > shard.replica().highWatermark(row))) {
-            sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // what the last leader wrote is not committed yet
+            sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // The previous leader's writes are not committed yet.
             return;
         }
         Partition wanted = new Partition(topic.id(), partition);
@@ -92,7 +92,7 @@ final class SimCoordinatorLog implements CoordinatorLog {
         }
     }
 
-    /** A run is too short for that. */
+    /** Does nothing, because a run is too short to need it. */
     @Override
     public void dropBefore(int partition, long offset) {}
 }

@@ -4,12 +4,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
-/** A machine that runs a broker, a controller, or both: its clock, what survives a process, and what survives power. */
+/**
+ * A machine that runs a broker, a controller or both. Holds the clock and the state that survives a process crash or
+ * power failure.
+ */
 final class SimMachine {
     final int number;
     final SimClock clock;
     final ControllerDisk controllerDisk = new ControllerDisk();
-    /** The shards' logs of its broker, by shard. */
+    /** The broker's logs by shard id. */
     private final Map<Integer, ShardDisk> shards = new TreeMap<>();
 
     private final Map<Integer, SimSnapshotCopy.Partial> copies = new TreeMap<>();
@@ -34,19 +37,19 @@ final class SimMachine {
         return directoryId;
     }
 
-    /** The log of a shard; empty when there was none. */
+    /** Returns the log of a shard, creating an empty one if necessary. */
     ShardDisk disk(int shardId) {
         return shards.computeIfAbsent(shardId, id -> new ShardDisk());
     }
 
-    /** The shard is no longer on this broker; false when nothing of it was here. */
+    /** Deletes a shard's files. Returns false if its log was absent or empty. */
     boolean dropDisk(int shardId) {
         copies.remove(shardId);
         ShardDisk dropped = shards.remove(shardId);
         return dropped != null && dropped.size() > 0;
     }
 
-    /** What is there of a snapshot that is being copied; null for nothing. */
+    /** Returns the partially copied snapshot, or null if there is none. */
     SimSnapshotCopy.Partial partialCopy(int shardId) {
         return copies.get(shardId);
     }
@@ -59,25 +62,25 @@ final class SimMachine {
         }
     }
 
-    /** The broker stopped cleanly. */
+    /** Writes the clean-shutdown marker. */
     void markClean(long brokerEpoch) {
         cleanShutdownEpoch = brokerEpoch;
     }
 
-    /** A broker starts: the marker is read and removed. */
+    /** Reads and removes the clean-shutdown marker at broker startup. */
     long takeCleanMark() {
         long epoch = cleanShutdownEpoch;
         cleanShutdownEpoch = -1;
         return epoch;
     }
 
-    /** The power fails: what was not forced is gone. */
+    /** Simulates a power failure, which may lose unsynced writes. */
     void losePower(String newBootId, Chance unforced) {
         bootId = newBootId;
         shards.values().forEach(disk -> disk.losePower(unforced));
     }
 
-    /** The broker's disk is replaced by an empty one. */
+    /** Replaces the broker's disk with an empty one. */
     void wipe(Chance chance) {
         directoryId = chance.uuid();
         cleanShutdownEpoch = -1;

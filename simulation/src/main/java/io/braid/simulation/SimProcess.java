@@ -5,8 +5,8 @@ import java.util.Deque;
 import java.util.function.BooleanSupplier;
 
 /**
- * A process on a machine. It can be paused, when what is due waits until it goes on, and killed, when nothing of it
- * happens any more.
+ * A process on a machine. While it is paused, its tasks queue until it resumes. After it is killed, none of its tasks
+ * run.
  */
 abstract class SimProcess {
     protected final Timeline timeline;
@@ -24,7 +24,6 @@ abstract class SimProcess {
         this.trace = trace;
     }
 
-    /** Number of the machine it runs on. */
     final int machine() {
         return machine;
     }
@@ -42,7 +41,7 @@ abstract class SimProcess {
         return alive && !paused;
     }
 
-    /** Runs now, when it goes on, or never, as the process is. */
+    /** Runs the task now, queues it if the process is paused, or drops it if the process is dead. */
     final void run(Runnable task) {
         if (!alive) {
             return;
@@ -54,12 +53,12 @@ abstract class SimProcess {
         }
     }
 
-    /** Runs when this process's clock has gone on by that much. */
+    /** Runs the task after a delay on this process's clock. */
     final void after(long ms, Runnable task) {
         timeline.afterUnless(clock.toTrueUs(ms), () -> !alive, () -> run(task));
     }
 
-    /** As {@link #after}, unless it is over by then. */
+    /** Like {@link #after}, but skips the task if {@code over} is true by then. */
     final void afterUnless(long ms, BooleanSupplier over, Runnable task) {
         timeline.afterUnless(clock.toTrueUs(ms), () -> !alive || over.getAsBoolean(), () -> run(task));
     }

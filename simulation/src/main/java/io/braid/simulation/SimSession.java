@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A broker's session with the controllers, as the shipped BrokerSession holds it: registration, heartbeats to every
- * controller, metadata by long poll from one of them, commands until they are answered.
+ * Models BrokerSession: registers the broker, sends heartbeats to every controller, long-polls one controller for
+ * metadata and retries commands until they complete.
  */
 final class SimSession {
     private static final long HEARTBEAT_MS = 500;
@@ -59,7 +59,7 @@ final class SimSession {
         poll();
     }
 
-    /** Of the current registration, or -1. */
+    /** The epoch of the current registration, or -1. */
     long brokerEpoch() {
         return brokerEpoch;
     }
@@ -68,19 +68,22 @@ final class SimSession {
         return images.image();
     }
 
-    /** Tells the controllers that this broker may lead. */
+    /** Requests that the controllers unfence this broker. */
     void serve() {
         wish = Wish.SERVE;
         sendHeartbeats();
     }
 
-    /** Tells them that it is about to go. */
+    /** Requests a controlled shutdown. */
     void leave() {
         wish = Wish.LEAVE;
         sendHeartbeats();
     }
 
-    /** Carries a command to the leading controller until it is answered; the image shows the result then. */
+    /**
+     * Sends a command to the active controller, with retries. The callback runs once the local image reflects the
+     * result.
+     */
     void submit(Command command, Consumer<CommandResult> done) {
         CommandSender.Pending pending = new CommandSender.Pending(command, broker.clock.nowNs() + COMMAND_NS);
         then(pending.future, done);
@@ -100,7 +103,7 @@ final class SimSession {
 
     private void send(CommandSender.Pending pending) {
         if (broker.clock.nowNs() - pending.deadlineNs >= 0) {
-            finish(pending, CommandResult.failed(Errors.REQUEST_TIMED_OUT, "no controller answered in time"));
+            finish(pending, CommandResult.failed(Errors.REQUEST_TIMED_OUT, "no controller responded in time"));
             return;
         }
         int to = leader;
@@ -254,7 +257,7 @@ final class SimSession {
                 });
     }
 
-    /** Follows another controller's metadata from now on, as after a lost connection. */
+    /** Switches metadata polling to a random controller, as after a lost connection. */
     void pollAnother() {
         polled = cluster.chance.below(cluster.quorum.controllers());
     }

@@ -38,8 +38,8 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One shard in a broker's process: the shipped replica core on a {@link SimStore}, and around it what the shipped shell does:
- * acknowledgements that wait for the commit, polls of followers that wait for news, forcing, proposals.
+ * One shard in a broker process: the shipped replica core on a {@link SimStore}, and a model of its shell, which
+ * handles acknowledgments that wait for the commit, follower long polls, fsyncs and ISR proposals.
  */
 final class SimShard implements Participation.Host {
     private static final long LAG_MS = 1_500;
@@ -47,10 +47,13 @@ final class SimShard implements Participation.Host {
     private static final long REQUEST_MS = 2_500;
     private static final int MAX_ENTRIES = 24;
 
-    /** What a leader says to a follower: the shipped answer, and the entries, which the simulation carries beside it. */
+    /**
+     * A leader's response to a follower: the shipped response, and the entries, which the simulation carries
+     * separately.
+     */
     record Answer(ReplicaAnswer answer, List<LogEntry> entries) {}
 
-    /** @param answer told NONE when the entries below the LSN are committed */
+    /** @param answer receives NONE when the entries below the LSN are committed */
     private record Waiting(long lsn, Consumer<Errors> answer) {}
 
     private record Poll(ReplicaFetch fetch, Consumer<Answer> answer) {}
@@ -65,7 +68,7 @@ final class SimShard implements Participation.Host {
     private final SimulatedDeletions deletions;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Poll> polls = new ArrayList<>();
-    /** The commit LSN that each follower was told last. */
+    /** The last commit LSN sent to each follower. */
     private final Map<Integer, Long> told = new HashMap<>();
 
     private long seenCommit;
@@ -103,12 +106,12 @@ final class SimShard implements Participation.Host {
         return store;
     }
 
-    /** What the replica was told last; null before. */
+    /** Returns the latest assignment, or null before the first. */
     ShardAssignment assignment() {
         return newest;
     }
 
-    /** Tells the replica something that no image says. */
+    /** Gives the replica an assignment that does not come from a metadata image. */
     void pretend(ShardAssignment assignment) {
         storage(() -> replica.assign(assignment, broker.clock.wallMs()));
     }
@@ -128,7 +131,7 @@ final class SimShard implements Participation.Host {
         if (replica.leads() && replica.leaderEpoch() != leadingEpoch) {
             leadingEpoch = replica.leaderEpoch();
             cluster.trace.log("shard %d: broker %d leads epoch=%d", shardId, broker.id(), leadingEpoch);
-            cluster.tally.count("epochs begun");
+            cluster.tally.count("epochs started");
             cluster.oracle.shard(shardId).onLeading(broker, leadingEpoch);
             deletions.deleteTopicsMissingIn(image, broker.clock.wallMs());
         } else if (!replica.leads()) {
@@ -146,7 +149,7 @@ final class SimShard implements Participation.Host {
             store.disk().onLeftInSync();
         }
         if (assignment.leader() == broker.id() && withdrawal.refusesToLead()) {
-            cluster.tally.count("leaderships refused");
+            cluster.tally.count("leaderships declined");
             replica.resign();
             return;
         }
@@ -160,7 +163,7 @@ final class SimShard implements Participation.Host {
         participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
-    /** Its log is about to be replaced. */
+    /** Closes the replica before its log is replaced or dropped. */
     void close() {
         replica.resign();
         failWaiting();
@@ -240,7 +243,7 @@ final class SimShard implements Participation.Host {
         broker.submit(() -> step.accept(broker.clock.wallMs()));
     }
 
-    /** Nothing is pending: {@link #take} appends at once. */
+    /** Does nothing, because {@link #take} appends immediately. */
     @Override
     public void appendPending(long nowMs) {}
 
@@ -317,7 +320,7 @@ final class SimShard implements Participation.Host {
         answer.accept(new Fetched(Errors.NONE, logStart, highWatermark, batches, aborted, Route.UNKNOWN));
     }
 
-    /** Somebody deletes records of a partition. */
+    /** Simulates a DeleteRecords request for a partition. */
     void deleteRecords(Partition partition) {
         int row = replica.leads() ? find(partition) : -1;
         if (row < 0 || !replica.settled()) {
@@ -363,7 +366,7 @@ final class SimShard implements Participation.Host {
         return Optional.empty();
     }
 
-    // ---- a leader and its followers
+    // ---- leader side of replication
 
     void serve(ReplicaFetch request, Consumer<Answer> answer) {
         ReplicaFetch fetch = cluster.bugs.fetch(request, this);
@@ -388,7 +391,7 @@ final class SimShard implements Participation.Host {
         }
     }
 
-    /** Answers what has an answer; an empty one waits for news unless it has waited long enough. */
+    /** Responds to a fetch if there is an update or {@code now} is true. Returns whether it responded. */
     private boolean answered(ReplicaFetch fetch, Consumer<Answer> consumer, boolean now) {
         ReplicaAnswer answer = replica.answer(fetch);
         List<LogEntry> entries = List.of();
@@ -421,7 +424,7 @@ final class SimShard implements Participation.Host {
         }
     }
 
-    // ---- a follower and its leader
+    // ---- follower side of replication
 
     FollowerPosition position() {
         return replica.position();
@@ -461,7 +464,7 @@ final class SimShard implements Participation.Host {
 
     private void propose(Command.AlterShard command) {
         cluster.trace.log("shard %d: broker %d proposes %s", shardId, broker.id(), command);
-        cluster.tally.count("in-sync sets proposed");
+        cluster.tally.count("ISR changes proposed");
         cluster.bugs.proposed(command, this);
         broker.session().submit(command, result -> {
             if (!closed) {
@@ -472,11 +475,11 @@ final class SimShard implements Participation.Host {
     }
 
     private void withdraw(Command.AlterShard command) {
-        cluster.trace.log("shard %d: broker %d leaves the in-sync set: %s", shardId, broker.id(), command);
+        cluster.trace.log("shard %d: broker %d leaves the ISR: %s", shardId, broker.id(), command);
         broker.session().submit(command, result -> withdrawal.onResult(broker.clock.wallMs()));
     }
 
-    /** Something was appended, fetched, forced, or decided. */
+    /** Called after an append, a fetch, an fsync or a controller decision. */
     void afterChange() {
         replica.advanceCommit();
         long commit = replica.commitLsn();

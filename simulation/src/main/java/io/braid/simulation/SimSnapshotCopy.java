@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A follower below its leader's rewrite horizon copies a snapshot, file by file: what it has stays on its disk over a restart,
- * and nothing of it is used before all of it is there.
+ * Copies a snapshot file by file to a follower that is below its leader's rewrite horizon. Copied files survive a
+ * restart, and none is used until the copy is complete.
  */
 final class SimSnapshotCopy {
     private static final int ENTRIES_A_FILE = 12;
@@ -14,10 +14,10 @@ final class SimSnapshotCopy {
     private static final long BACKOFF_MS = 150;
 
     /**
-     * What a leader offers: its committed entries, cut into files.
+     * The leader's snapshot: its committed entries, split into files.
      *
-     * @param id of the log as it was
-     * @param startLsn of the leader's log
+     * @param id identifies the state of the log
+     * @param startLsn the start LSN of the leader's log
      */
     record Manifest(String id, List<LogEntry> entries, long startLsn) {
         int files() {
@@ -30,7 +30,7 @@ final class SimSnapshotCopy {
         }
     }
 
-    /** The files that have been copied; on the follower's disk. */
+    /** The files that are already on the follower's disk. */
     static final class Partial {
         private final String id;
         private final List<List<LogEntry>> files = new ArrayList<>();
@@ -51,7 +51,7 @@ final class SimSnapshotCopy {
     private final Consumer<ShardDisk> onDone;
     private final Runnable onFailed;
 
-    /** @param onFailed the leader is not one any more, or cannot be reached */
+    /** @param onFailed runs if the leader has changed or is unreachable */
     SimSnapshotCopy(
             SimCluster cluster,
             SimBroker broker,
@@ -91,7 +91,7 @@ final class SimSnapshotCopy {
     private void next(Manifest manifest, Partial partial) {
         int file = partial.files.size();
         if (cluster.machine(broker.id()).partialCopy(shardId) != partial) {
-            onFailed.run(); // another copy has overtaken this one
+            onFailed.run(); // A newer copy has superseded this one.
             return;
         }
         if (file == manifest.files()) {

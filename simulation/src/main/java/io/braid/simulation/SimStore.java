@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
-/** A shard's log as a process has it open, on a {@link ShardDisk}. Opening it recovers it. */
+/** An open shard log on a {@link ShardDisk}. Opening it runs recovery. */
 final class SimStore implements ShardStore {
     private final ShardDisk disk;
     private final Bugs bugs;
@@ -37,7 +37,7 @@ final class SimStore implements ShardStore {
         disk.force(disk.size());
     }
 
-    /** From the newest checkpoint, and what was written after it. */
+    /** Loads the latest checkpoint and replays the entries after it. */
     private void recover() {
         ShardDisk.Checkpoint from = disk.newestCheckpoint();
         tables = from == null ? new SimTables() : from.tables().copy();
@@ -121,7 +121,7 @@ final class SimStore implements ShardStore {
         return first;
     }
 
-    /** The entries that the next {@link #appendReplicated} is about: a run of the simulation holds no bytes. */
+    /** Sets the entries for the next {@link #appendReplicated} call, because a simulated entry run carries no bytes. */
     void arriving(List<LogEntry> run) {
         arriving = run;
     }
@@ -132,7 +132,7 @@ final class SimStore implements ShardStore {
         arriving = List.of();
         int epoch = tables.epochs.latestEpoch();
         if (run.firstLsn() != nextLsn()) {
-            throw new CorruptRunException("begins with " + run.firstLsn() + ", not " + nextLsn());
+            throw new CorruptRunException("the run starts at LSN " + run.firstLsn() + " instead of " + nextLsn());
         }
         for (LogEntry entry : appended) {
             if (entry.leaderEpoch() < epoch) {
@@ -211,14 +211,14 @@ final class SimStore implements ShardStore {
         return OptionalLong.empty();
     }
 
-    // ---- what the process around it does
+    // ---- called by the simulated process
 
-    /** All entries by LSN; not to be changed. */
+    /** Returns all entries in LSN order. Do not modify the list. */
     List<LogEntry> entries() {
         return disk.live();
     }
 
-    /** Begins to force what is written now; the result, to be run when that is done, raises {@link #durableLsn}. */
+    /** Starts an fsync of the current entries. Run the returned task on completion to advance {@link #durableLsn}. */
     Runnable force() {
         int written = disk.size();
         long lsn = nextLsn();
@@ -235,7 +235,7 @@ final class SimStore implements ShardStore {
         return disk;
     }
 
-    /** Writes a checkpoint; all up to here is forced first. */
+    /** Fsyncs the log, then writes a checkpoint. */
     void checkpoint() {
         disk.force(disk.size());
         durableLsn = nextLsn();

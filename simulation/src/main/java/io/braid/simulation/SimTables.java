@@ -7,7 +7,7 @@ import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
 import io.braid.log.table.TransactionTable;
 
-/** The shipped tables of a log, and how an entry changes them. */
+/** The shipped tables of a log, updated entry by entry. */
 final class SimTables {
     private static final long PRODUCER_BYTES = 1 << 20;
 
@@ -41,7 +41,7 @@ final class SimTables {
         }
     }
 
-    /** Tables of their own with the same contents, as a checkpoint holds them. */
+    /** Returns a deep copy, as stored in a checkpoint. */
     SimTables copy() {
         SimTables copy = new SimTables(epochs.copy());
         partitions.forEach(row -> {

@@ -40,7 +40,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class SimTransactions {
     private static final ConfigValues CONFIG = config();
 
-    /** Small enough that memory that is not returned after failovers makes the workloads fail. */
+    /** Small enough that a memory leak across failovers makes the workloads fail. */
     private static final long HEAP_BYTES = 512 << 10;
 
     private final SimCluster cluster;
@@ -110,21 +110,21 @@ final class SimTransactions {
         return groups.coordinator();
     }
 
-    /** The shards follow this image. */
+    /** Called after the shards have applied this image. */
     void apply(ClusterImage image) {
         groups.apply(image, Optional.ofNullable(applied).map(image::changesSince));
         applied = image;
         service.apply(image);
     }
 
-    /** Some time has passed. */
+    /** Runs the periodic tasks. */
     void tick() {
         timer.poll();
     }
 
     // ---- other brokers
 
-    /** Another broker asks; it hears nothing when the question is none. */
+    /** Handles another broker's request. Unsupported requests get no response. */
     void answer(short apiKey, ApiMessage request, Consumer<ApiMessage> answer) {
         service.peerHandler().answer(apiKey, request).ifPresent(coming -> {
             var unused = coming.thenAccept(answer);
@@ -144,7 +144,7 @@ final class SimTransactions {
         return answered;
     }
 
-    // ---- what the broker gives
+    // ---- broker services for the coordinators
 
     private final class Metadata implements MetadataSource {
         @Override
@@ -160,7 +160,7 @@ final class SimTransactions {
         }
     }
 
-    /** This broker's shards, as the shipped ShardTransactions has them. */
+    /** This broker's shards, modeled on ShardTransactions. */
     private final class Held implements TransactionalShards {
         @Override
         public void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> answer) {
@@ -169,7 +169,7 @@ final class SimTransactions {
                 if (shard == null) {
                     answer.accept(Errors.NOT_LEADER_OR_FOLLOWER);
                 } else {
-                    cluster.tally.count("ends told to shards");
+                    cluster.tally.count("transaction ends sent to shards");
                     shard.participation()
                             .end(
                                     leaderEpoch,
@@ -184,16 +184,16 @@ final class SimTransactions {
 
         @Override
         public void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> answer) {
-            throw new UnsupportedOperationException("there are no operators");
+            throw new UnsupportedOperationException("operator requests are not simulated");
         }
 
         @Override
         public void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> answer) {
-            throw new UnsupportedOperationException("there are no operators");
+            throw new UnsupportedOperationException("operator requests are not simulated");
         }
     }
 
-    /** As exact as the broker's own ticks. */
+    /** A timer whose periodic tasks run on every broker tick. */
     private final class Timer implements CoordinatorTimer {
         private final List<LongConsumer> repeated = new ArrayList<>();
 

@@ -12,11 +12,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * One run: a cluster, its clients and its faults, from a seed. The cluster comes up; then things break for a number of
- * steps; then all is mended and must become whole again. Deterministic: the same seed, steps and bug give the same run.
+ * One run of a cluster, its clients and its faults. The cluster starts, suffers faults for a number of steps, and must
+ * recover after they are healed. The run is deterministic: the same seed, steps, features and bug give the same run.
  */
 public final class Simulation {
-    /** Events while things break, unless told otherwise. */
+    /** The default number of events during fault injection. */
     public static final int DEFAULT_STEPS = 6_000;
 
     private static final long START_LIMIT_US = 60_000_000;
@@ -32,14 +32,14 @@ public final class Simulation {
     private final Consumer<String> trace;
 
     /**
-     * What a run came to.
+     * The result of a run.
      *
-     * @param violation null when every promise was kept
-     * @param steps events in all
-     * @param simulatedMs time that passed in the cluster
-     * @param fingerprint the same only for runs that went the same way
-     * @param replay the command that runs it again
-     * @param tally how often things of interest happened
+     * @param violation the violated invariant, or null if all held
+     * @param steps the total number of events
+     * @param simulatedMs the elapsed simulated time
+     * @param fingerprint a hash that is equal only for identical runs
+     * @param replay the command that repeats the run
+     * @param tally counts of notable events
      */
     public record Outcome(
             long seed,
@@ -49,7 +49,7 @@ public final class Simulation {
             long fingerprint,
             String replay,
             Map<String, Long> tally) {
-        /** One line, and for a violation how it is replayed. */
+        /** Returns a one-line summary. For a violation, adds the replay command. */
         public String describe() {
             String run = String.format(
                     Locale.ROOT,
@@ -58,14 +58,16 @@ public final class Simulation {
                     simulatedMs / 1000.0,
                     fingerprint);
             return violation == null
-                    ? "seed " + seed + ": every promise kept; " + run
+                    ? "seed " + seed + ": all invariants held; " + run
                     : "seed " + seed + ": " + violation.getMessage() + "\n  " + run + "\n  replay: " + replay;
         }
     }
 
     /**
-     * @param steps events while things break
-     * @param trace gets a line for each thing of interest, or null
+     * Creates a run.
+     *
+     * @param steps the number of events during fault injection
+     * @param trace receives a line for each notable event; may be null
      */
     public Simulation(long seed, int steps, Set<Feature> features, Bug bug, Consumer<String> trace) {
         this.features = EnumSet.noneOf(Feature.class);
@@ -76,7 +78,7 @@ public final class Simulation {
         this.trace = trace;
     }
 
-    /** Runs it. Uses the calling thread only. */
+    /** Runs the simulation on the calling thread. */
     public Outcome run() {
         SimCluster cluster = new SimCluster(seed, SimCluster.settings(seed, features), bug, trace);
         Violation violation = null;
@@ -110,9 +112,9 @@ public final class Simulation {
         Timeline timeline = cluster.timeline;
         cluster.start();
         List<String> down =
-                until(cluster, () -> cluster.ready() ? List.of() : List.of("a cluster that is up"), START_LIMIT_US);
+                until(cluster, () -> cluster.ready() ? List.of() : List.of("a running cluster"), START_LIMIT_US);
         if (!down.isEmpty()) {
-            throw new Violation("liveness", "the cluster does not come up");
+            throw new Violation("liveness", "the cluster did not start");
         }
         Faults faults = new Faults(cluster);
         faults.start();
@@ -128,12 +130,11 @@ public final class Simulation {
         if (!missing.isEmpty()) {
             throw new Violation(
                     "liveness",
-                    "after " + HEAL_LIMIT_US / 1_000_000 + " s without faults there is not "
-                            + String.join("; nor ", missing));
+                    "after " + HEAL_LIMIT_US / 1_000_000 + " s without faults, still waiting for " + String.join("; ", missing));
         }
     }
 
-    /** An operator helps the shards of which no replica is sure to have everything. */
+    /** Acts as an operator who triggers unclean elections for shards with an empty ISR. */
     private static void electUnclean(SimCluster cluster) {
         cluster.timeline.after(ELECT_UNCLEAN_US, () -> electUnclean(cluster));
         if (!cluster.ready()) {
@@ -155,7 +156,7 @@ public final class Simulation {
         }
     }
 
-    /** Goes on until nothing is missing, or for so long; returns what is missing then. */
+    /** Runs until no condition is unmet or the time limit expires, and returns the unmet conditions. */
     private static List<String> until(SimCluster cluster, Supplier<List<String>> missing, long limitUs) {
         Timeline timeline = cluster.timeline;
         long deadlineUs = timeline.nowUs() + limitUs;

@@ -3,9 +3,9 @@ package io.braid.simulation;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
-/** Simulated time, and what is to happen at which moment. Events of one moment happen in the order they were added. */
+/** Simulated time and its event queue. Events with the same time run in insertion order. */
 public final class Timeline {
-    /** @param over when true, it is not to happen any more; null for never */
+    /** @param over cancels the event if it returns true; null if the event cannot be canceled */
     private record Event(long atUs, long order, BooleanSupplier over, Runnable task) implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
@@ -30,12 +30,12 @@ public final class Timeline {
         afterUnless(delayUs, null, task);
     }
 
-    /** As {@link #after}, unless it is over by then, as a timeout is when there was an answer. */
+    /** Like {@link #after}, but skips the task if {@code over} is true by then, as for a timeout after a response. */
     void afterUnless(long delayUs, BooleanSupplier over, Runnable task) {
         events.add(new Event(nowUs + Math.max(0, delayUs), added++, over, task));
     }
 
-    /** Lets the next event happen; false when there is none. */
+    /** Runs the next event. Returns false if there is none. */
     public boolean step() {
         Event next = events.poll();
         while (next != null && next.over != null && next.over.getAsBoolean()) {
@@ -54,7 +54,7 @@ public final class Timeline {
         return true;
     }
 
-    /** Runs something for a caller that would swallow what it throws; {@link #step} throws it then. */
+    /** Runs a task for a caller that would swallow exceptions. {@link #step} rethrows the first one. */
     void guarded(Runnable task) {
         try {
             task.run();
@@ -65,17 +65,17 @@ public final class Timeline {
         }
     }
 
-    /** Events that have happened. */
+    /** Returns the number of events that have run. */
     public long steps() {
         return steps;
     }
 
-    /** Makes a fact part of the {@link #fingerprint}. */
+    /** Mixes a value into the {@link #fingerprint}. */
     public void mix(long fact) {
         fingerprint = Long.rotateLeft(fingerprint ^ fact, 23) * 0x9E3779B97F4A7C15L;
     }
 
-    /** The same for two runs only if they went the same way. */
+    /** Returns a hash that is equal only for identical runs. */
     public long fingerprint() {
         return fingerprint;
     }

@@ -3,18 +3,18 @@ package io.braid.simulation;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** What happened, line by line, for whoever replays a seed. */
+/** Prints the events of a run line by line, for debugging a seed. */
 final class Trace {
     private final Timeline timeline;
     private final Consumer<String> lines;
 
-    /** @param lines null for no trace */
+    /** @param lines null to disable tracing */
     Trace(Timeline timeline, Consumer<String> lines) {
         this.timeline = timeline;
         this.lines = lines;
     }
 
-    /** Whether anybody listens; ask before a costly line is put together. */
+    /** Whether tracing is enabled. Check this before building an expensive line. */
     boolean on() {
         return lines != null;
     }

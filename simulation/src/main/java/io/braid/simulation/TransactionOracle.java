@@ -15,21 +15,21 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What was promised of transactions: each is there as a whole or not at all, and who reads committed ones sees no other. */
+/** Checks that each transaction is atomic and that read_committed consumers see only committed transactions. */
 final class TransactionOracle {
     private static final String ATOMIC = "transactions are atomic";
 
     private final SimCluster cluster;
-    /** By their number, which the records carry. */
+    /** Indexed by transaction number, which the records carry. */
     private final List<Transaction> all = new ArrayList<>();
 
     private final Map<Partition, PartitionTransactions> partitions = new LinkedHashMap<>();
 
-    /** One transaction, as an observer of everything sees it. */
+    /** The global state of one transaction. */
     private static final class Transaction {
         private final String transactionalId;
         private boolean commitAsked;
-        /** Empty until anybody learns how it ended. */
+        /** Empty until the outcome is observed anywhere. */
         private Optional<Boolean> committed = Optional.empty();
 
         private final Set<Integer> endedIn = new HashSet<>();
@@ -40,9 +40,9 @@ final class TransactionOracle {
     }
 
     private static final class PartitionTransactions {
-        /** Batches by producer, until the control batch comes. */
+        /** The batches that await a marker, by producer id. */
         final Map<Long, List<LogEntry>> open = new TreeMap<>();
-        /** Whether what is at an offset was committed. */
+        /** By offset: whether the batch's transaction committed. */
         final Map<Long, Boolean> ended = new HashMap<>();
     }
 
@@ -51,8 +51,9 @@ final class TransactionOracle {
     }
 
     /**
-     * Whether anything is promised of a transaction. Not once its coordinator's log has lost acknowledged entries, as an operator accepted: it may have
-     * forgotten the transaction, or that it was decided. What a shard of records loses is nobody else's concern.
+     * Whether the guarantees apply to a transactional id. They do not after an unclean election lost entries of its
+     * coordinator's log, because the coordinator may have lost the transaction or its outcome. Losses in a data shard
+     * affect only that shard.
      */
     boolean promised(String transactionalId) {
         TopicImage coordinators =
@@ -69,46 +70,46 @@ final class TransactionOracle {
         return promised(SimBatches.firstValue(batch.payload()));
     }
 
-    /** A producer begins one; returns its number. */
+    /** Registers a new transaction and returns its number. */
     int begin(String transactionalId) {
         all.add(new Transaction(transactionalId));
-        cluster.tally.count("transactions begun");
+        cluster.tally.count("transactions started");
         return all.size() - 1;
     }
 
-    /** Its producer wants it committed, for the first time. */
+    /** Called when the producer first requests the commit. */
     void onCommitAsked(int number) {
         all.get(number).commitAsked = true;
     }
 
-    /** Its producer was told that it is committed or aborted. */
+    /** Called when the producer learns the outcome. */
     void onEnded(int number, boolean committed) {
         cluster.tally.count(committed ? "transactions committed" : "transactions aborted");
         decided(number, committed, "its producer");
     }
 
-    /** Returns whether a transaction is committed; empty until its outcome shows anywhere. */
+    /** Returns whether a transaction is committed; empty until its outcome is observed anywhere. */
     Optional<Boolean> committed(int number) {
         return all.get(number).committed;
     }
 
-    /** Checks an outcome that showed in one place against all other places. */
+    /** Checks an observed outcome against all earlier observations. */
     void decided(int number, boolean committed, Object where) {
         Transaction transaction = all.get(number);
         boolean before = transaction.committed.orElse(committed);
         if (promised(number) && (before != committed || (committed && !transaction.commitAsked))) {
             throw Oracle.broken(
                     ATOMIC,
-                    "transaction %d is %s for %s, and %s",
+                    "transaction %d is %s for %s, but %s",
                     number,
                     committed ? "committed" : "aborted",
                     where,
-                    before == committed ? "nobody asked for that" : "not elsewhere");
+                    before == committed ? "the producer never requested a commit" : "has the opposite outcome elsewhere");
         }
         transaction.committed = Optional.of(committed);
     }
 
-    /** An entry of the topic is committed, in the sense of replication. */
+    /** Called when replication commits an entry. */
     void onReplicated(int shardId, LogEntry entry) {
         if (!BatchHeader.isTransactional(entry.payload(), 0)) {
             return;
@@ -131,7 +132,7 @@ final class TransactionOracle {
         if (all.get(number).endedIn.contains(shardId) && promised(number)) {
             throw Oracle.broken(
                     "an ended transaction gets no more records",
-                    "shard %d: %s is of transaction %d",
+                    "shard %d: %s belongs to transaction %d",
                     shardId,
                     entry,
                     number);
@@ -140,9 +141,9 @@ final class TransactionOracle {
     }
 
     /**
-     * A consumer of committed transactions got a batch.
+     * Called when a read_committed consumer receives a batch.
      *
-     * @param taken whether it took it for committed
+     * @param taken whether the consumer treated the batch as committed
      */
     void onRead(Partition partition, LogEntry batch, boolean taken) {
         PartitionTransactions of = partitions.get(partition);
@@ -151,10 +152,10 @@ final class TransactionOracle {
         if (promised && (committed == null || committed != taken)) {
             throw Oracle.broken(
                     "consumers see committed transactions only",
-                    "%s: %s was %s, its transaction %d %s",
+                    "%s: %s was %s, but its transaction %d %s",
                     partition,
                     batch,
-                    taken ? "read" : "left out",
+                    taken ? "read" : "skipped",
                     SimBatches.firstValue(batch.payload()),
                     committed == null ? "is open" : committed ? "is committed" : "was aborted");
         }
@@ -171,7 +172,7 @@ final class TransactionOracle {
                 && outcome(batch).isEmpty();
     }
 
-    /** A transaction that has ended in one shard and is open in another. */
+    /** Finds a transaction that has ended in one shard and is open in another. */
     OptionalInt halfEnded() {
         return partitions.values().stream()
                 .flatMap(partition -> partition.open.values().stream())
@@ -184,20 +185,20 @@ final class TransactionOracle {
         return all.get(number).transactionalId;
     }
 
-    /** What keeps readers of committed transactions waiting and should not. */
+    /** Lists the open transactions that should have ended. */
     List<String> open() {
         List<String> open = new ArrayList<>();
         partitions.forEach((partition, of) -> of.open.forEach((producer, batches) -> {
             if (!cluster.oracle.shardOf(partition).lost()
                     && !cluster.oracle.deleted(partition.topicId())
                     && promised(batches.get(0))) {
-                open.add("an end of producer " + producer + "'s transaction in " + partition + ": " + batches);
+                open.add("the end of producer " + producer + "'s transaction in " + partition + ": " + batches);
             }
         }));
         return open;
     }
 
-    /** Whether readers of committed transactions may wait for good: for an end that a coordinator has forgotten. */
+    /** Whether read_committed consumers may block permanently, because a coordinator lost an open transaction. */
     boolean mayHang(Partition partition) {
         PartitionTransactions of = partitions.get(partition);
         return of != null && of.open.values().stream().anyMatch(batches -> !promised(batches.get(0)));

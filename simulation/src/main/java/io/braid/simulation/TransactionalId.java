@@ -1,11 +1,11 @@
 package io.braid.simulation;
 
-/** A transactional id and the producers that have it, one after the other; now and then one too many. */
+/** A transactional id and its successive producers, which occasionally overlap. */
 final class TransactionalId {
     private final SimCluster cluster;
     private final SimClient client;
     private final String name;
-    /** Whether each transaction has an epoch of its own, as with newer clients (KIP-890). */
+    /** Whether each transaction bumps the producer epoch, as newer clients do (KIP-890). */
     private final boolean epochs;
 
     private ModelTransactions newest;
@@ -25,13 +25,13 @@ final class TransactionalId {
         return epochs;
     }
 
-    /** Begins a new producer, whatever became of those before. */
+    /** Starts a new producer, even if an earlier one is still running. */
     void start() {
         newest = new ModelTransactions(cluster, client, this);
         newest.start();
     }
 
-    /** A producer cannot go on. */
+    /** Called when a producer has stopped. */
     void onGone(ModelTransactions producer) {
         if (producer == newest) {
             client.after(cluster.chance.between(1, 3_000), () -> {

@@ -23,7 +23,7 @@ final class ViewOracle {
     private final SimCluster cluster;
     private final boolean committed;
 
-    /** What the view must do with a record. */
+    /** The required treatment of a record by the view. */
     private enum Expected {
         RETURN,
         /** The record was deleted, perhaps after the read. */

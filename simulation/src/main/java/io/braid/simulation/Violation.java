@@ -1,6 +1,6 @@
 package io.braid.simulation;
 
-/** A promise was broken. */
+/** Thrown when an invariant is violated. */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class Violation extends RuntimeException {
         this.invariant = invariant;
     }
 
-    /** Which one, in a few words. */
+    /** Returns the name of the invariant. */
     public String invariant() {
         return invariant;
     }

@@ -32,7 +32,7 @@ interface Workload {
     /** Reports a committed log entry, once and in log order. */
     default void onCommitted(int shardId, LogEntry entry) {}
 
-    /** Reports that a producer received the acknowledgement of the batch at an offset. */
+    /** Reports that a producer received the acknowledgment of the batch at an offset. */
     default void onAcknowledged(Partition partition, long offset) {}
 
     /** Lists the conditions that must hold after the faults have ended and do not hold yet. */

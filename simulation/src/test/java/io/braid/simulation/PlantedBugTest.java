@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A simulation that finds nothing is worth something only if it finds what is there. */
+/** Verifies that the simulation detects each planted bug. */
 class PlantedBugTest {
     private static final int SEEDS = 1_500;
     private static final int STEPS = 3_000;
@@ -19,7 +19,10 @@ class PlantedBugTest {
             Bug.LATE_WRITE_ACCEPTED,
             Bug.DECISION_FORGOTTEN);
 
-    /** Seeds that catch bugs which few seeds catch: they are tried first, and all others when the code has changed so much that they do not. */
+    /**
+     * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
+     * have made them ineffective.
+     */
     private static final Map<Bug, Long> CAUGHT = Map.of(
             Bug.SAME_EPOCH_WITHOUT_REPLICA, 13L,
             Bug.DEAD_INCARNATION_FETCH, 454L,

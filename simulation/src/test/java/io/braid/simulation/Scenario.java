@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** A cluster without random faults, for one story that is told by a test. */
+/** A cluster without random faults, for a scripted test. */
 final class Scenario {
     private static final long LIMIT_MS = 30_000;
 
@@ -22,7 +22,7 @@ final class Scenario {
         cluster = new SimCluster(7, settings, bug, null);
         cluster.start();
         until("the cluster is up", cluster::ready);
-        until("every replica is in sync and something is written", () -> image().shards().stream()
+        until("every replica is in sync and some entries are committed", () -> image().shards().stream()
                 .allMatch(shard -> shard.isr().size() == 3 && committed(shard.id()) > 8));
     }
 
@@ -37,7 +37,7 @@ final class Scenario {
                 new Settings(3, 3, false, 3, 2, 4, 1, FlushMode.REPLICATED, 2, false, false, Set.of(), 0), Bug.NONE);
     }
 
-    /** As {@link #apart}, with transactions over both shards. */
+    /** Like {@link #apart}, with transactions over both shards. */
     static Scenario withTransactions() {
         return new Scenario(
                 new Settings(
@@ -72,17 +72,17 @@ final class Scenario {
                 .orElseThrow();
     }
 
-    /** Entries of a shard that are committed. */
+    /** The number of committed entries in a shard. */
     int committed(int shard) {
         return cluster.oracle.shard(shard).committed().size();
     }
 
-    /** LSN of what follows the committed entries of a shard. */
+    /** The LSN after the last committed entry of a shard. */
     long committedLsn(int shard) {
         return Lsns.end(cluster.oracle.shard(shard).committed());
     }
 
-    /** Entries in a broker's log. */
+    /** The number of entries in a broker's log. */
     int written(int broker, int shard) {
         return cluster.machine(broker).disk(shard).live().size();
     }
@@ -98,7 +98,7 @@ final class Scenario {
         }
     }
 
-    /** Goes on until it is so; returns how many milliseconds that took. */
+    /** Runs until the condition holds and returns the elapsed milliseconds. */
     long until(String what, BooleanSupplier met) {
         long since = cluster.timeline.nowUs();
         while (!met.getAsBoolean()) {
@@ -108,7 +108,7 @@ final class Scenario {
         return (cluster.timeline.nowUs() - since) / 1000;
     }
 
-    /** A broker reaches, and is reached by, nobody of these. */
+    /** Cuts the links between a broker and the given machines in both directions. */
     void separate(int broker, List<Integer> others) {
         for (int other : others) {
             cluster.network.cut(broker, other);
@@ -123,7 +123,7 @@ final class Scenario {
                 .toList();
     }
 
-    /** Everything runs again; all that was acknowledged is there, copied and read. */
+    /** Heals all faults and waits until every acknowledged record is replicated and consumed. */
     void converge() {
         cluster.network.heal();
         cluster.mend();
@@ -138,7 +138,7 @@ final class Scenario {
         run(1_000);
         cluster.drain();
         Convergence convergence = new Convergence(cluster);
-        until("the cluster is whole again", () -> convergence.missing().isEmpty());
+        until("the cluster has recovered", () -> convergence.missing().isEmpty());
         assertThat(image().shards()).noneMatch(Convergence::offline);
     }
 }

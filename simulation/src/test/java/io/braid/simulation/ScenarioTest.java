@@ -8,49 +8,49 @@ import io.braid.log.config.FlushMode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The dangerous cases, one by one. Each ends with everything acknowledged being there, copied and read. */
+/** Scripted failure scenarios. Each checks that every acknowledged record is finally replicated and consumed. */
 class ScenarioTest {
     private static final int SHARD = 0;
 
     @Test
-    void leaderThatRestartsWithinItsSessionWithItsUnsyncedTailLostLeadsNoMoreInItsEpoch() {
+    void leaderThatLosesItsUnsyncedTailAndRestartsWithinItsSessionLosesItsEpoch() {
         Scenario scenario = Scenario.apart(FlushMode.REPLICATED, Bug.NONE);
         restartWithoutTail(scenario);
         scenario.converge();
     }
 
     @Test
-    void leaderThatLeadsOnInItsEpochWithoutItsTailIsCaught() {
+    void leaderThatKeepsItsEpochAfterLosingItsTailIsDetected() {
         assertThatThrownBy(
                         () -> restartWithoutTail(Scenario.apart(FlushMode.REPLICATED, Bug.SAME_EPOCH_AFTER_POWER_LOSS)))
                 .isInstanceOf(Violation.class)
-                .hasMessageContaining("at most one leader an epoch");
+                .hasMessageContaining("at most one leader per epoch");
     }
 
     private static void restartWithoutTail(Scenario scenario) {
         int leader = scenario.leader(SHARD);
         int epoch = scenario.shard(SHARD).leaderEpoch();
         int before = scenario.committed(SHARD);
-        scenario.until("more is committed", () -> scenario.committed(SHARD) > before);
+        scenario.until("more entries are committed", () -> scenario.committed(SHARD) > before);
         scenario.cluster.losePower(leader, null);
         assertThat(scenario.written(leader, SHARD)).isLessThan(scenario.committed(SHARD));
         scenario.run(50);
         scenario.cluster.startBroker(leader);
         scenario.run(500);
-        assertThat(scenario.shard(SHARD).leaderEpoch()).as("within its session").isEqualTo(epoch);
-        scenario.until("a newer epoch begins", () -> scenario.shard(SHARD).leaderEpoch() > epoch);
+        assertThat(scenario.shard(SHARD).leaderEpoch()).as("the epoch before the session expires").isEqualTo(epoch);
+        scenario.until("a new epoch starts", () -> scenario.shard(SHARD).leaderEpoch() > epoch);
     }
 
     @Test
-    void inSyncSetChangeWhoseReplyIsLostCommitsNothingBeforeItIsKnown() {
+    void isrShrinkWithALostResponseCommitsNothingUntilItIsConfirmed() {
         Scenario scenario = Scenario.apart(FlushMode.REPLICATED, Bug.NONE);
         int leader = scenario.leader(SHARD);
         int follower = scenario.follower(SHARD);
-        long proposed = scenario.counted("in-sync sets proposed");
+        long proposed = scenario.counted("ISR changes proposed");
         scenario.cluster.broker(follower).pause();
         scenario.until(
-                "the leader proposes to go on without it", () -> scenario.counted("in-sync sets proposed") > proposed);
-        // What it proposed goes out; no answer and no image comes back.
+                "the leader proposes to shrink the ISR", () -> scenario.counted("ISR changes proposed") > proposed);
+        // The proposal reaches the controllers, but no response or image comes back.
         for (int controller = 0; controller < 3; controller++) {
             scenario.cluster.network.cut(controller, leader);
         }
@@ -59,20 +59,20 @@ class ScenarioTest {
                 () -> !scenario.shard(SHARD).isr().contains(follower));
         int committed = scenario.committed(SHARD);
         assertThat(scenario.written(leader, SHARD))
-                .as("it has something to commit")
+                .as("the leader has uncommitted entries")
                 .isGreaterThan(committed);
         scenario.run(1_000);
         assertThat(scenario.leader(SHARD)).isEqualTo(leader);
         assertThat(scenario.committed(SHARD)).isEqualTo(committed);
         int written = scenario.written(leader, SHARD);
         scenario.cluster.network.heal();
-        scenario.until("it is known, and counts", () -> scenario.committed(SHARD) >= written);
+        scenario.until("the leader learns of the new ISR and commits", () -> scenario.committed(SHARD) >= written);
         scenario.cluster.broker(follower).resume();
         scenario.converge();
     }
 
     @Test
-    void delayedFetchOfADeadIncarnationCountsForNothing() {
+    void delayedFetchOfADeadIncarnationIsIgnored() {
         Scenario scenario = Scenario.apart(FlushMode.REPLICATED, Bug.NONE);
         fetchFromTheDead(scenario);
         assertThat(scenario.counted("fetches of dead incarnations")).isPositive();
@@ -81,10 +81,10 @@ class ScenarioTest {
     }
 
     @Test
-    void delayedFetchOfADeadIncarnationThatCountsIsCaught() {
+    void acceptingADelayedFetchOfADeadIncarnationIsDetected() {
         assertThatThrownBy(() -> fetchFromTheDead(Scenario.apart(FlushMode.REPLICATED, Bug.DEAD_INCARNATION_FETCH)))
                 .isInstanceOf(Violation.class)
-                .hasMessageContaining("in-sync replicas have what is committed");
+                .hasMessageContaining("in-sync replicas have all committed entries");
     }
 
     private static void fetchFromTheDead(Scenario scenario) {
@@ -103,17 +103,17 @@ class ScenarioTest {
     }
 
     @Test
-    void wipedReplicaIsFilledFromTheOthers() {
+    void wipedReplicaRecoversFromTheOtherReplicas() {
         Scenario scenario = Scenario.apart(FlushMode.GROUP, Bug.NONE);
         for (int wiped : List.of(scenario.follower(SHARD), scenario.leader(SHARD))) {
             scenario.cluster.wipe(wiped);
             assertThat(scenario.written(wiped, SHARD)).isZero();
             scenario.cluster.startBroker(wiped);
             scenario.until(
-                    "it leaves the in-sync set",
+                    "the replica leaves the ISR",
                     () -> !scenario.shard(SHARD).isr().contains(wiped));
             scenario.until(
-                    "it is in sync again", () -> scenario.shard(SHARD).isr().contains(wiped));
+                    "the replica rejoins the ISR", () -> scenario.shard(SHARD).isr().contains(wiped));
             assertThat(scenario.written(wiped, SHARD)).isPositive();
         }
         scenario.converge();
@@ -130,21 +130,21 @@ class ScenarioTest {
         int leader = scenario.leader(SHARD);
         scenario.separate(leader, scenario.othersThan(leader));
         int before = scenario.written(leader, SHARD);
-        scenario.until("it appends what it cannot commit", () -> scenario.written(leader, SHARD) > before + 3);
+        scenario.until("the leader appends entries that it cannot commit", () -> scenario.written(leader, SHARD) > before + 3);
         scenario.cluster.broker(leader).shard(SHARD).store().checkpoint();
-        scenario.until("another leads", () -> scenario.leader(SHARD) != leader && scenario.leader(SHARD) >= 0);
+        scenario.until("another broker is the leader", () -> scenario.leader(SHARD) != leader && scenario.leader(SHARD) >= 0);
         int committed = scenario.committed(SHARD);
-        scenario.until("and commits", () -> scenario.committed(SHARD) > committed + 3);
+        scenario.until("the new leader commits", () -> scenario.committed(SHARD) > committed + 3);
         scenario.cluster.network.heal();
-        scenario.until("it truncates", () -> scenario.counted("truncations below a checkpoint") > 0);
+        scenario.until("the old leader truncates its log", () -> scenario.counted("truncations below a checkpoint") > 0);
         scenario.cluster.killBroker(leader);
         scenario.cluster.startBroker(leader);
     }
 
     @Test
-    void snapshotCopyInterruptedAtEveryFileGoesOnWhereItWas() {
+    void snapshotCopyResumesAfterAnInterruptionAtEveryFile() {
         Scenario scenario = Scenario.apart(FlushMode.GROUP, Bug.NONE);
-        scenario.until("the log is longer than some files", () -> scenario.committed(SHARD) > 60);
+        scenario.until("the log spans several files", () -> scenario.committed(SHARD) > 60);
         SimShard leading = scenario.cluster.broker(scenario.leader(SHARD)).shard(SHARD);
         leading.store().disk().rewriteBelow(leading.replica().commitLsn());
         scenario.cluster.quiet(true);
@@ -154,11 +154,11 @@ class ScenarioTest {
         int files = 0;
         while (scenario.counted("snapshots installed") == 0) {
             int had = files;
-            scenario.until("another file", () -> copied(scenario, follower) > had || installed(scenario));
+            scenario.until("another file is copied", () -> copied(scenario, follower) > had || installed(scenario));
             files = copied(scenario, follower);
             if (!installed(scenario)) {
                 assertThat(scenario.written(follower, SHARD))
-                        .as("nothing is used before all is there")
+                        .as("an incomplete snapshot is not used")
                         .isZero();
                 assertThat(scenario.shard(SHARD).isr()).doesNotContain(follower);
                 scenario.cluster.killBroker(follower);
@@ -180,7 +180,7 @@ class ScenarioTest {
     }
 
     @Test
-    void replicaWhoseDiskLostEntriesLeavesTheInSyncSetAndWaitsForTheOthersToLead() {
+    void replicaWhoseDiskLostEntriesLeavesTheIsrAndDeclinesLeadership() {
         Scenario scenario = Scenario.apart(FlushMode.GROUP, Bug.NONE);
         int damaged = comeBackAloneWithADamagedLog(scenario);
         assertThat(scenario.shard(SHARD).isr()).isNotEmpty().doesNotContain(damaged);
@@ -188,15 +188,15 @@ class ScenarioTest {
         for (int other : scenario.cluster.brokerIds()) {
             scenario.cluster.startBroker(other);
         }
-        scenario.until("another leads", () -> scenario.leader(SHARD) >= 0 && scenario.leader(SHARD) != damaged);
-        scenario.until("it is in sync again", () -> scenario.shard(SHARD).isr().contains(damaged));
+        scenario.until("another broker is the leader", () -> scenario.leader(SHARD) >= 0 && scenario.leader(SHARD) != damaged);
+        scenario.until("the replica rejoins the ISR", () -> scenario.shard(SHARD).isr().contains(damaged));
         scenario.cluster.quorum.leader().propose(new Command.ElectLeaders(Command.Election.PREFERRED, List.of(SHARD)));
-        scenario.until("it leads again", () -> scenario.leader(SHARD) == damaged);
+        scenario.until("the replica is the leader again", () -> scenario.leader(SHARD) == damaged);
         scenario.converge();
     }
 
     @Test
-    void leaderThatLeadsWithoutWhatItsDiskLostIsCaught() {
+    void leaderWhoseDiskLostEntriesIsDetected() {
         assertThatThrownBy(() -> {
                     Scenario scenario = Scenario.apart(FlushMode.GROUP, Bug.LEAD_WITHOUT_LOST_ENTRIES);
                     comeBackAloneWithADamagedLog(scenario);
@@ -205,7 +205,9 @@ class ScenarioTest {
                 .isInstanceOf(Violation.class);
     }
 
-    /** Everything is killed at once; the shard's preferred leader comes back first, without its newest entries. */
+    /**
+     * Kills all brokers simultaneously, then restarts the shard's preferred leader first, without its newest entries.
+     */
     private static int comeBackAloneWithADamagedLog(Scenario scenario) {
         int preferred = scenario.shard(SHARD).replicas().get(0);
         scenario.cluster.quiet(true);
@@ -223,7 +225,7 @@ class ScenarioTest {
         }
         scenario.cluster.startBroker(preferred);
         scenario.until(
-                "its new incarnation serves, and the others are given up", () -> scenario.image().brokers().stream()
+                "the new incarnation is unfenced and the other brokers are fenced", () -> scenario.image().brokers().stream()
                         .allMatch(broker -> broker.fenced() == (broker.id() != preferred)));
         scenario.run(500);
         scenario.cluster.quiet(false);
@@ -231,19 +233,20 @@ class ScenarioTest {
     }
 
     @Test
-    void brokerWhoseImageLagsAnAnnouncedEpochServesNobodyInTheOldOne() {
+    void leaderWithAStaleImageServesNoRequestsInTheOldEpoch() {
         Scenario scenario = Scenario.apart(FlushMode.REPLICATED, Bug.NONE);
         int old = scenario.leader(SHARD);
         int epoch = scenario.shard(SHARD).leaderEpoch();
-        // Nothing comes from the controllers to the old leader, though its heartbeats arrive; it is moved by hand.
+        // The old leader's heartbeats reach the controllers, but it receives nothing from them. The test moves the
+        // leadership.
         for (int controller = 0; controller < 3; controller++) {
             scenario.cluster.network.cut(controller, old);
         }
         long incarnation = scenario.image().broker(old).orElseThrow().epoch();
         scenario.cluster.quorum.leader().propose(new Command.FenceBroker(old, incarnation));
-        scenario.until("another leads", () -> scenario.leader(SHARD) != old && scenario.leader(SHARD) >= 0);
+        scenario.until("another broker is the leader", () -> scenario.leader(SHARD) != old && scenario.leader(SHARD) >= 0);
         long committed = scenario.committedLsn(SHARD);
-        scenario.until("it commits in the new epoch", () -> scenario.committedLsn(SHARD) > committed + 3);
+        scenario.until("the new leader commits", () -> scenario.committedLsn(SHARD) > committed + 3);
         SimShard lagging = scenario.cluster.broker(old).shard(SHARD);
         assertThat(lagging.replica().leads()).isTrue();
         assertThat(lagging.replica().leaderEpoch()).isEqualTo(epoch);
@@ -252,7 +255,7 @@ class ScenarioTest {
     }
 
     @Test
-    void shardsThatDidNotHearOfAnEndHearOfItFromTheNextCoordinator() {
+    void newCoordinatorSendsTheMissingTransactionMarkers() {
         Scenario scenario = Scenario.withTransactions();
         TransactionOracle transactions = scenario.cluster.oracle.transactions();
         scenario.until(
@@ -262,16 +265,16 @@ class ScenarioTest {
         int coordinator = scenario.coordinator(transactions.transactionalId(half));
         scenario.cluster.killBroker(coordinator);
         scenario.until(
-                "another one coordinates",
+                "another broker is the coordinator",
                 () -> scenario.coordinator(transactions.transactionalId(half)) != coordinator);
-        scenario.until("it has ended in both", () -> transactions.halfEnded().orElse(-1) != half);
+        scenario.until("the transaction has ended in both shards", () -> transactions.halfEnded().orElse(-1) != half);
         scenario.converge();
     }
 
     @Test
-    void controllerLeaderAndShardLeaderThatDieTogetherAreReplaced() {
+    void activeControllerAndShardLeaderThatDieTogetherAreReplaced() {
         Scenario scenario = Scenario.together();
-        scenario.until("one machine leads both", () -> {
+        scenario.until("one machine is both active controller and shard leader", () -> {
             if (scenario.cluster.quorum.leader().machine() != scenario.leader(SHARD)) {
                 scenario.cluster.quorum.depose();
             }
@@ -282,7 +285,7 @@ class ScenarioTest {
         scenario.cluster.losePower(machine);
         int committed = scenario.committed(SHARD);
         long tookMs = scenario.until(
-                "others lead, and commit",
+                "new leaders are elected and commit",
                 () -> scenario.leader(SHARD) != machine && scenario.committed(SHARD) > committed + 2);
         assertThat(tookMs).isLessThan(5_000);
         scenario.converge();

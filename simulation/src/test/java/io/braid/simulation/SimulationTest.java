@@ -8,14 +8,17 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Runs many seeds of the shipped code with all features together. {@code -Dsimulation.seeds} says how many, {@code -Dsimulation.first} from where. */
+/**
+ * Runs many seeds of the shipped code with all features. {@code -Dsimulation.seeds} sets the number of seeds and
+ * {@code -Dsimulation.first} the first seed.
+ */
 class SimulationTest {
     private static final int DEFAULT_SEEDS = 100;
     private static final int SEEDS = Integer.getInteger("simulation.seeds", DEFAULT_SEEDS);
     private static final long FIRST = Long.getLong("simulation.first", 0);
 
     @Test
-    void noSeedBreaksAPromise() {
+    void noSeedViolatesAnInvariant() {
         ConcurrentSkipListSet<String> reached = new ConcurrentSkipListSet<>();
         List<String> broken = LongStream.range(FIRST, FIRST + SEEDS)
                 .parallel()
@@ -41,7 +44,7 @@ class SimulationTest {
                             "topics re-created",
                             "waits in gateways",
                             "fetches of dead incarnations",
-                            "in-sync sets proposed",
+                            "ISR changes proposed",
                             "snapshot copies resumed",
                             "snapshots installed",
                             "truncations below a checkpoint");
@@ -63,7 +66,7 @@ class SimulationTest {
     }
 
     @Test
-    void traceChangesNothing() {
+    void tracingDoesNotChangeTheRun() {
         List<String> lines = new ArrayList<>();
         long traced = new Simulation(3, Simulation.DEFAULT_STEPS, Feature.all(), Bug.NONE, lines::add)
                 .run()

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** What was found, counted, with the first few of each kind in words. */
+/** Counts anomalies and keeps descriptions of the first few of each kind. */
 final class Anomalies {
     private static final int SHOWN = 10;
 

@@ -3,47 +3,47 @@ package io.braid.chaos.check;
 import java.util.Locale;
 
 /**
- * What can be wrong with a history. The first ones are those of Jepsen's checker for Kafka (jepsen.tests.kafka and the
- * analysis of Redpanda 21.10.1, jepsen.io), with its names.
+ * A kind of error in a history. The first constants use the names of Jepsen's Kafka checker (jepsen.tests.kafka and the
+ * analysis of Redpanda 21.10.1, jepsen.io).
  */
 public enum Anomaly {
-    /** A value that was acknowledged or read is not in the log any more, though the log was read beyond it or to its end. */
+    /** An acknowledged or consumed value is missing, although the log was read past its offset or to the end. */
     LOST_WRITE,
-    /** A value was acknowledged, and nobody read as far as its offset. */
+    /** A value was acknowledged, but no reader reached its offset. */
     UNSEEN,
-    /** A value stands at two offsets. */
+    /** A value appears at two offsets. */
     DUPLICATE,
     /** An offset held two values. */
     INCONSISTENT_OFFSETS,
-    /** A value was read whose send had certainly failed. */
+    /** A value was read although its send definitely failed. */
     ABORTED_READ,
-    /** A poll began before the end of the one before it, though nothing was assigned in between. */
+    /** A poll started before the end of the previous poll, without a new assignment. */
     NONMONOTONIC_POLL,
-    /** The same within one poll. */
+    /** Offsets went backward within one poll. */
     INT_NONMONOTONIC_POLL,
-    /** A poll began beyond the end of the one before it, and left out values that exist. */
+    /** A poll started after the end of the previous poll and skipped existing values. */
     POLL_SKIP,
-    /** The same within one poll. */
+    /** Existing values were skipped within one poll. */
     INT_POLL_SKIP,
-    /** Two sends of one producer stand in the log in the other order. */
+    /** Two sends of one producer appear in the log in reverse order. */
     NONMONOTONIC_SEND,
-    /** A value was read that nobody had sent there, or bytes that are no value. */
+    /** A reader returned malformed bytes, or a value that was never sent to that partition. */
     FABRICATED,
-    /** A member began before an offset that its group had committed. */
+    /** A member started before its group's committed offset. */
     LOST_COMMIT,
-    /** A member began beyond all that its group had read. */
+    /** A member started past the highest offset that its group had read. */
     GROUP_SKIP,
-    /** Of a transaction some partitions have their record, and others not. */
+    /** Only some of a transaction's partitions contain its record. */
     TORN_TRANSACTION,
-    /** What was consumed in a transaction that produced something has not produced it. */
+    /** A record consumed by a consume-transform-produce transaction has no output record. */
     LOST_RESULT,
-    /** It has produced it twice. */
+    /** A record consumed by a consume-transform-produce transaction has duplicate output records. */
     DOUBLED_RESULT,
-    /** A reader was told that its position is out of the log's range, or that the log was cut below it. */
+    /** A reader received an out-of-range or log truncation error. */
     OUT_OF_RANGE,
-    /** A node ended by itself. */
+    /** A node exited unexpectedly. */
     NODE_DIED,
-    /** With all faults mended, the cluster or a client did not recover in time. */
+    /** The cluster or a client did not recover in time after all faults were healed. */
     NOT_RECOVERED,
     /** A read_committed reader returned a record before the producer requested the commit. */
     UNCOMMITTED_READ,
@@ -53,10 +53,10 @@ public enum Anomaly {
     STALE_KEY,
     /** A conditional append was stored at another offset than it required, or two of them won the same offset. */
     IGNORED_CONDITION,
-    /** The final reading returned a record of a deleted topic. */
+    /** The final read returned a record of a deleted topic. */
     DELETED_READ;
 
-    /** As in reports: {@code lost-write}. */
+    /** Returns the name used in reports, such as {@code lost-write}. */
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

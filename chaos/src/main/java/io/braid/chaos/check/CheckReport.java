@@ -5,21 +5,26 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a history holds and what is wrong with it.
+ * Statistics and anomalies of a history.
  *
- * @param sent records, of which {@code acked} were acknowledged ({@code withoutOffset} of them as a repetition of what is
- *     there, at an offset that the broker did not say), {@code failed} certainly did not happen, and {@code
- *     unknown} may have
- * @param read records, over all readers; {@code polls} brought them
- * @param commits acknowledged commits of groups
- * @param longestPauseMs by partition: the longest time between two acknowledgements since the first fault, or of all if there was none
- * @param pausedAtMs when that began
- * @param calmPauseMs the longest of any partition before the first fault
- * @param errors what clients were told since the first fault, or ever if there was none, by text, with how often
- * @param calmErrors the same before the first fault
- * @param mix operations of the feature mix by kind, and the records that retention and compaction removed; empty without the mix
- * @param anomalies how often each was found; empty when all is well
- * @param examples the first few of each
+ * @param sent the number of records sent
+ * @param acked the number of acknowledged records
+ * @param withoutOffset the number of records acknowledged as duplicates, without an offset
+ * @param failed the number of sends that definitely failed
+ * @param unknown the number of sends with an unknown outcome
+ * @param read the number of records that all readers received
+ * @param polls the number of polls that returned records
+ * @param commits the number of acknowledged offset commits
+ * @param longestPauseMs the longest time between two acknowledgments per partition, since the first fault or in the
+ *     entire run if it had no faults
+ * @param pausedAtMs the start of that pause per partition
+ * @param calmPauseMs the longest pause of any partition before the first fault
+ * @param errors client error counts by message, since the first fault or in the entire run if it had no faults
+ * @param calmErrors client error counts before the first fault
+ * @param mix operations of the feature mix by kind, and the records that retention and compaction removed; empty
+ *     without the mix
+ * @param anomalies the count of each anomaly; empty if the history is valid
+ * @param examples the first few instances of each anomaly
  */
 public record CheckReport(
         long sent,
@@ -53,7 +58,7 @@ public record CheckReport(
         return longestPauseMs.values().stream().mapToLong(ms -> ms).max().orElse(0);
     }
 
-    /** Whether nothing is wrong. */
+    /** Whether the history has no anomalies. */
     public boolean valid() {
         return anomalies.isEmpty();
     }

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Takes a history line by line, in its order, and says in the end what is wrong with it. What depends on a line alone
- * or on those before it is found at once; gaps in polls, and what was lost, only when all lines are known.
+ * Checks a history line by line. Anomalies that depend only on the current and earlier lines are detected immediately;
+ * poll gaps and lost writes are detected after the last line.
  */
 public final class Checker implements OpVisitor {
 
@@ -21,10 +21,10 @@ public final class Checker implements OpVisitor {
 
     private record Group(String group, int partition) {}
 
-    /** Offsets that a reader went past without reading them. */
+    /** Offsets that a reader skipped. */
     private record Gap(Anomaly anomaly, String process, int partition, long after, long before, long atMs) {}
 
-    /** Where a member began to read what it was assigned. */
+    /** The offset at which a member started to read an assigned partition. */
     private record Start(Group group, String process, long assignedMs, long offset, long atMs) {}
 
     private final Anomalies anomalies = new Anomalies();
@@ -194,7 +194,7 @@ public final class Checker implements OpVisitor {
                 anomalies.examples());
     }
 
-    // ---- line by line
+    // ---- checks per line
 
     private void seen(int partition, long offset, long value, Op by) {
         PartitionLog log = logs.computeIfAbsent(partition, p -> new PartitionLog());
@@ -209,7 +209,7 @@ public final class Checker implements OpVisitor {
         if (elsewhere >= 0) {
             anomalies.add(
                     Anomaly.DUPLICATE,
-                    name(value) + " stands at offset " + elsewhere + " and at " + offset + " in " + at(partition, by));
+                    name(value) + " appears at offsets " + elsewhere + " and " + offset + " in " + at(partition, by));
         }
     }
 
@@ -242,7 +242,7 @@ public final class Checker implements OpVisitor {
         }
     }
 
-    /** The first poll of a member since it was assigned the partition. */
+    /** Handles a member's first poll of a partition after its assignment. */
     private void begin(Op.Poll poll, Cursor cursor) {
         GroupHistory group = group(cursor.group(), poll.partition());
         starts.add(new Start(
@@ -262,7 +262,7 @@ public final class Checker implements OpVisitor {
         }
     }
 
-    // ---- when all is known
+    // ---- checks on the complete history
 
     private void judge(Gap gap) {
         PartitionLog log = logs.get(gap.partition());
@@ -270,8 +270,7 @@ public final class Checker implements OpVisitor {
         if (known > 0) {
             anomalies.add(
                     gap.anomaly(),
-                    gap.process() + " went from offset " + gap.after() + " to " + gap.before() + " past " + known
-                            + " known values in partition " + gap.partition() + " at " + gap.atMs() + " ms");
+                    gap.process() + " moved from offset " + gap.after() + " to " + gap.before() + ", skipping " + known + " known values in partition " + gap.partition() + " at " + gap.atMs() + " ms");
         }
     }
 
@@ -280,9 +279,7 @@ public final class Checker implements OpVisitor {
         if (forgotten >= 0) {
             anomalies.add(
                     Anomaly.LOST_COMMIT,
-                    start.process() + " of " + start.group().group() + ", assigned at " + start.assignedMs()
-                            + " ms, began at offset " + start.offset() + ", committed was " + forgotten
-                            + ", in partition " + start.group().partition() + " at " + start.atMs() + " ms");
+                    start.process() + " of " + start.group().group() + ", assigned at " + start.assignedMs() + " ms, started at offset " + start.offset() + ", before committed offset " + forgotten + ", in partition " + start.group().partition() + " at " + start.atMs() + " ms");
         }
     }
 
@@ -294,8 +291,7 @@ public final class Checker implements OpVisitor {
             if (before != value) {
                 anomalies.add(
                         Anomaly.NONMONOTONIC_SEND,
-                        name(value) + " stands at offset " + offset + ", after " + name(before) + ", in partition "
-                                + partition);
+                        name(value) + " appears at offset " + offset + ", after " + name(before) + ", in partition " + partition);
             }
             ProducerSends producer = producer(value);
             int sequence = Value.sequence(value);
@@ -306,15 +302,11 @@ public final class Checker implements OpVisitor {
             if (outcome == ProducerSends.NOT_SENT || producer.partition(sequence) != partition) {
                 anomalies.add(
                         Anomaly.FABRICATED,
-                        name(value) + " was read at offset " + offset + " of partition " + partition + " and sent "
-                                + (outcome == ProducerSends.NOT_SENT
-                                        ? "never"
-                                        : "to partition " + producer.partition(sequence)));
+                        name(value) + " was read at offset " + offset + " of partition " + partition + " but was " + (outcome == ProducerSends.NOT_SENT ? "never sent" : "sent to partition " + producer.partition(sequence)));
             } else if (outcome == ProducerSends.FAIL) {
                 anomalies.add(
                         Anomaly.ABORTED_READ,
-                        name(value) + " was read at offset " + offset + " of partition " + partition
-                                + ", and its send had failed");
+                        name(value) + " was read at offset " + offset + " of partition " + partition + " although its send failed");
             }
         });
     }
@@ -324,7 +316,7 @@ public final class Checker implements OpVisitor {
             byte outcome = producer.outcome(sequence);
             boolean acked = outcome == ProducerSends.OK;
             if (outcome == ProducerSends.NOT_SENT || (!acked && producer.offset(sequence) < 0)) {
-                continue; // nobody was promised that it is there, and nobody saw it there
+                continue; // The value was neither acknowledged nor read.
             }
             int partition = producer.partition(sequence);
             long offset = producer.offset(sequence);
@@ -338,18 +330,17 @@ public final class Checker implements OpVisitor {
                     boolean reached = upTo >= end - 1 || (offset >= 0 && offset <= upTo) || offset >= end;
                     anomalies.add(
                             reached ? Anomaly.LOST_WRITE : Anomaly.UNSEEN,
-                            what + "; the last reader read to " + upTo + ", the end was " + end);
+                            what + "; the final read reached offset " + upTo + " and the log end offset was " + end);
                 }
             } else if (acked && !producer.wasRead(sequence)) {
                 long upTo = highestRead.getOrDefault(partition, -1L);
                 anomalies.add(
                         offset >= 0 && offset <= upTo ? Anomaly.LOST_WRITE : Anomaly.UNSEEN,
-                        what + "; read was up to " + upTo);
+                        what + "; the highest offset read was " + upTo);
             }
         }
     }
 
-    // ---- small things
 
     private ProducerSends producer(long value) {
         return producers.computeIfAbsent(Value.producer(value), p -> new ProducerSends());

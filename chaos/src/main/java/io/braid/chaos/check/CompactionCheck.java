@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks that no key of a compacted topic ends with a value that a committed record or tombstone replaced. Compaction may remove
- * a tombstone while a reading is between the old value and the tombstone, so the key must be stale in every final reading.
+ * Checks that no key of a compacted topic ends with a value that a committed record or tombstone replaced. Compaction
+ * may remove a tombstone while a reader is between the old value and the tombstone, so the key must be stale in every
+ * final read.
  */
 final class CompactionCheck implements MixCheck {
 

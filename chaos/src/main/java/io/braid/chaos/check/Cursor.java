@@ -1,13 +1,14 @@
 package io.braid.chaos.check;
 
 /**
- * Where one process stands in one partition.
+ * The position of one process in one partition.
  *
- * @param group empty without one
- * @param assignedMs when it was assigned
- * @param fresh nothing was read since
- * @param last offset read last, or before the one to begin at; -2 if the group's commits say where to begin
- * @param poll which poll read it
+ * @param group the consumer group, or empty
+ * @param assignedMs the time of the assignment
+ * @param fresh whether nothing has been read since the assignment
+ * @param last the last offset read or the offset before the start position; -2 if the committed offset determines
+ *     the start
+ * @param poll the number of the poll that read {@code last}
  */
 record Cursor(String group, long assignedMs, boolean fresh, long last, int poll) {
     static final long BY_COMMIT = -2;

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What one group committed and read of one partition. */
+/** The commits and reads of one group in one partition. */
 final class GroupHistory {
-    /** Highest acknowledged commit so far, by the time when its acknowledgement came. */
+    /** The highest acknowledged commit so far, by acknowledgment time. */
     private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
 
     private final Set<Long> perhaps = new HashSet<>();
@@ -21,7 +21,7 @@ final class GroupHistory {
         }
     }
 
-    /** A commit of which nobody knows whether and when it happened. */
+    /** Records a commit whose outcome and time are unknown. */
     void perhaps(long offset) {
         perhaps.add(offset);
     }
@@ -35,8 +35,8 @@ final class GroupHistory {
     }
 
     /**
-     * The commit that was forgotten if a member that was assigned the partition at {@code atMs} began to read at
-     * {@code offset}; -1 if it may begin there.
+     * Returns the commit that was lost if a member assigned at {@code atMs} started at {@code offset}, or -1 if that
+     * start is valid.
      */
     long forgotten(long atMs, long offset) {
         Map.Entry<Long, Long> known = acknowledged.lowerEntry(atMs);

@@ -1,6 +1,6 @@
 package io.braid.chaos.check;
 
-/** Judges one property of the feature mix. A check must hold for any timing of clients and nodes. */
+/** Checks one property of the feature mix. A check must hold for any timing of clients and nodes. */
 interface MixCheck {
 
     /** Called once, with the complete history. */

@@ -49,10 +49,10 @@ final class MixHistory {
     record Sighting(Source source, long offset, String origin) {}
 
     /**
-     * A complete {@code read_committed} reading after the faults.
+     * A complete {@code read_committed} read after the faults.
      *
-     * @param prefix of the topics whose records the source returns
-     * @param values in the order of reading, with their partition of the source
+     * @param prefix the prefix of the topics whose records the source returns
+     * @param values the values in read order, each with its partition of the source
      */
     record FinalReading(String source, String prefix, int partitions, long atMs, Map<Long, Integer> values) {}
 

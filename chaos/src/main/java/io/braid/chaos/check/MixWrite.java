@@ -7,11 +7,11 @@ import io.braid.chaos.history.Value;
 /**
  * A {@code write} event of the feature mix.
  *
- * @param offset as acknowledged, or -1
+ * @param offset the acknowledged offset, or -1
  * @param transaction empty outside a transaction
  * @param key empty unless the topic is compacted
  * @param ifEnd the condition of a conditional append, or -1
- * @param keptMs least time for which retention keeps the record, or -1 for no limit; 0 for a tombstone
+ * @param keptMs the minimum retention time, or -1 for no limit; 0 for a tombstone
  */
 record MixWrite(
         long value,

@@ -5,20 +5,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/** Which value each offset of a partition was seen to hold, from acknowledgements and polls. */
+/** The value observed at each offset of a partition, from acknowledgments and polls. */
 final class PartitionLog {
     static final long UNKNOWN = -1;
     private static final int PAGE = 1024;
 
     private final TreeMap<Long, long[]> pages = new TreeMap<>();
 
-    /** The value seen there first, or {@link #UNKNOWN}. */
+    /** Returns the first value observed at the offset, or {@link #UNKNOWN}. */
     long at(long offset) {
         long[] page = pages.get(offset / PAGE);
         return page == null ? UNKNOWN : page[(int) (offset % PAGE)];
     }
 
-    /** Keeps the value seen first, which is returned if it is another one; else {@link #UNKNOWN}. */
+    /**
+     * Records the value unless the offset has one. Returns the earlier value if it differs, otherwise {@link #UNKNOWN}.
+     */
     long put(long offset, long value) {
         long[] page = pages.computeIfAbsent(offset / PAGE, p -> {
             long[] empty = new long[PAGE];
@@ -34,7 +36,7 @@ final class PartitionLog {
         return before == value ? UNKNOWN : before;
     }
 
-    /** How many offsets between the two, both left out, hold a known value. */
+    /** Counts the known values between the two offsets, both exclusive. */
     long knownBetween(long after, long before) {
         long known = 0;
         for (Map.Entry<Long, long[]> page :
@@ -50,7 +52,7 @@ final class PartitionLog {
         return known;
     }
 
-    /** Known offsets, ascending. */
+    /** Visits the known offsets in ascending order. */
     void forEachOffset(LongConsumer action) {
         pages.forEach((number, page) -> {
             for (int slot = 0; slot < PAGE; slot++) {

@@ -7,14 +7,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How long sends took in each phase of a run; a note of a fault begins one and names it. What was before the first is left out. */
+/**
+ * Send latencies per phase of a run. A fault note starts and names a phase. Sends before the first phase are ignored.
+ */
 public final class PhaseLatencies implements OpVisitor {
     private record Phase(String name, long beganMs) {}
 
     private final List<Phase> phases = new ArrayList<>();
     private final Map<String, List<Integer>> latencies = new LinkedHashMap<>();
 
-    /** The time below which this part of the acknowledged sends of a phase stayed, in milliseconds; 0 if there were none. */
+    /** Returns a latency quantile of a phase's sends in milliseconds, or 0 if the phase has none. */
     public int quantileMs(String phase, double part) {
         List<Integer> all = new ArrayList<>(latencies.getOrDefault(phase, List.of()));
         all.sort(null);
@@ -25,7 +27,7 @@ public final class PhaseLatencies implements OpVisitor {
     public void onSend(Op.Send send) {
         for (int i = phases.size() - 1;
                 i >= 0;
-                i--) { // by when it was sent: what a phase holds up may end in the next one
+                i--) { // Use the send time, because a send that one phase delays may complete in the next.
             if (send.sentMs() >= phases.get(i).beganMs()) {
                 latencies.get(phases.get(i).name()).add((int) (send.atMs() - send.sentMs()));
                 return;

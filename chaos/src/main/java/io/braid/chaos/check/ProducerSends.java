@@ -2,7 +2,7 @@ package io.braid.chaos.check;
 
 import java.util.Arrays;
 
-/** What is known of each value of one producer, by its sequence. */
+/** The state of each value of one producer, indexed by sequence number. */
 final class ProducerSends {
     static final byte NOT_SENT = 0;
     static final byte OK = 1;
@@ -29,7 +29,7 @@ final class ProducerSends {
         partitions[sequence] = partition;
     }
 
-    /** The offset where it was seen first, if that is another one; else -1. */
+    /** Records the value's offset. Returns the first observed offset if it differs, otherwise -1. */
     long placed(int sequence, long offset) {
         reach(sequence);
         if (offsets[sequence] < 0) {
@@ -47,17 +47,17 @@ final class ProducerSends {
         return outcomes[sequence];
     }
 
-    /** Where it was sent to; meaningless if it was not. */
+    /** The target partition; undefined if the value was never sent. */
     int partition(int sequence) {
         return partitions[sequence];
     }
 
-    /** Where it was seen, or -1. */
+    /** The observed offset, or -1. */
     long offset(int sequence) {
         return offsets[sequence];
     }
 
-    /** Whether anyone read it while the run went on. */
+    /** Whether a reader returned the value before the final read. */
     boolean wasRead(int sequence) {
         return (seen[sequence] & READ) != 0;
     }

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks that a partition stores the records of an idempotent producer in the order of sending, without leaving one out. */
+/** Checks that a partition stores the records of an idempotent producer in send order, without gaps. */
 final class SendOrderCheck implements MixCheck {
 
     @Override

@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Transactions, what the last readers of committed ones found of them, and what was made of that in transactions of their own. */
+/**
+ * Tracks transactions, their records in the final read_committed read, and the output of the transactions that consumed
+ * them.
+ */
 final class TransactionHistory {
     private final Map<Long, Op.Transaction> transactions = new TreeMap<>();
-    /** The partitions where each value stands, once for each time. */
+    /** The partitions that contain each value, with one entry per occurrence. */
     private final Map<Long, List<Integer>> found = new TreeMap<>();
 
     private final Map<Long, List<Integer>> results = new TreeMap<>();
@@ -27,7 +30,7 @@ final class TransactionHistory {
                 .add(part.partition()));
     }
 
-    /** When all is known. */
+    /** Call once, after the last line of the history. */
     void judge(Anomalies anomalies) {
         transactions.forEach((value, transaction) -> judge(transaction, anomalies));
         found.forEach((value, partitions) -> {
@@ -39,7 +42,7 @@ final class TransactionHistory {
         results.forEach((value, partitions) -> {
             if (!found.containsKey(value)) {
                 anomalies.add(
-                        Anomaly.ABORTED_READ, name(value) + " has results in " + partitions + " and is not committed");
+                        Anomaly.ABORTED_READ, name(value) + " has results in " + partitions + " but is not committed");
             }
         });
     }
@@ -50,14 +53,14 @@ final class TransactionHistory {
         List<Integer> there = found.getOrDefault(transaction.value(), List.of());
         long different = there.stream().distinct().count();
         if (there.size() > different) {
-            anomalies.add(Anomaly.DUPLICATE, what + " stands in " + there);
+            anomalies.add(Anomaly.DUPLICATE, what + " appears in " + there);
         }
         if (transaction.outcome() == Outcome.FAIL && !there.isEmpty()) {
-            anomalies.add(Anomaly.ABORTED_READ, what + " was aborted and read in " + there);
+            anomalies.add(Anomaly.ABORTED_READ, what + " was aborted but was read in " + there);
         } else if (there.isEmpty() && transaction.outcome() == Outcome.OK) {
-            anomalies.add(Anomaly.LOST_WRITE, what + " was committed and is not there");
+            anomalies.add(Anomaly.LOST_WRITE, what + " was committed but is missing");
         } else if (!there.isEmpty() && different < transaction.partitions().size()) {
-            anomalies.add(Anomaly.TORN_TRANSACTION, what + " is in " + there + " only");
+            anomalies.add(Anomaly.TORN_TRANSACTION, what + " appears only in " + there);
         }
     }
 

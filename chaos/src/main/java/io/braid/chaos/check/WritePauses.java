@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * For each partition, the longest time without an acknowledgement while it was being written to; what was before the first fault is
- * told apart, since clients and nodes warm up then.
+ * Tracks the longest time without an acknowledgment for each partition under load. Pauses before the first fault are
+ * reported separately, because clients and nodes are still warming up.
  */
 final class WritePauses {
     private final Map<Integer, Long> lastAckMs = new TreeMap<>();
@@ -14,9 +14,9 @@ final class WritePauses {
     private long calmMs = -1;
 
     /**
-     * A gap between acknowledgements, or from the last one to the last send.
+     * A gap between two acknowledgments, or between the last acknowledgment and the last send.
      *
-     * @param fromMs time of the run when it began
+     * @param fromMs the start of the gap, relative to the start of the run
      */
     record Pause(long fromMs, long ms) {}
 
@@ -32,7 +32,7 @@ final class WritePauses {
         lastAckMs.merge(partition, atMs, Math::max);
     }
 
-    /** A fault begins: from now on it counts. */
+    /** Notes a fault. The first fault ends the warm-up. */
     void fault() {
         if (calmMs < 0) {
             calmMs = longest.values().stream().mapToLong(Pause::ms).max().orElse(0);
@@ -40,12 +40,12 @@ final class WritePauses {
         }
     }
 
-    /** The longest of any partition before the first fault; 0 if there was none. */
+    /** The longest pause of any partition before the first fault, or 0 if there was no fault. */
     long calmMs() {
         return Math.max(0, calmMs);
     }
 
-    /** By partition; of those that were acknowledged anything. */
+    /** Returns the longest pause of each partition that acknowledged a write. */
     Map<Integer, Pause> longest() {
         lastAckMs.forEach((partition, ackMs) -> offer(partition, ackMs, lastSendMs.getOrDefault(partition, ackMs)));
         return longest;

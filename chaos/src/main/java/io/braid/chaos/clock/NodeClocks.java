@@ -18,7 +18,7 @@ public final class NodeClocks {
     /** No clock is further ahead of the clients' clock, so retention deletes a record at most this much too early. */
     public static final long MAX_AHEAD_MS = 1_000;
 
-    /** No two clocks differ by more. */
+    /** The maximum difference between two clocks. */
     public static final long MAX_SKEW_MS = 13_000;
 
     private final Path directory;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Evens brokers out by the command line, and says what that took. Used by one thread. */
+/** Balances brokers through the command line and reports the cost. Used by one thread. */
 public final class Balance {
     private static final Duration LONGEST = Duration.ofMinutes(10);
     private static final Pattern NUMBER = Pattern.compile("\"([a-z-]+)\":\\s*(-?\\d+)");
@@ -20,19 +20,19 @@ public final class Balance {
     }
 
     /**
-     * What a plan takes.
+     * The cost of a balancing plan.
      *
-     * @param bytes that it copies
-     * @param boundBytes the least that any plan copies which ends as even
+     * @param bytes the bytes that the plan copies
+     * @param boundBytes the lower bound for any plan that reaches the same balance
      */
     public record Plan(long moves, long bytes, long boundBytes) {}
 
-    /** Limits what each broker copies, from now on. */
+    /** Limits the copy rate of each broker. */
     public void throttle(long bytesPerSecond) throws IOException, InterruptedException {
         run(List.of("shards", "throttle", "--rate", Long.toString(bytesPerSecond)));
     }
 
-    /** Evens out what brokers store; returns when all moves are done. */
+    /** Balances the stored bytes across brokers and waits for all moves. */
     public Plan run() throws IOException, InterruptedException {
         String printed = run(List.of("shards", "balance", "--json", "--wait"));
         for (String line : printed.lines().toList()) {
@@ -40,10 +40,10 @@ public final class Balance {
                 return new Plan(number(line, "moves"), number(line, "bytes-to-move"), number(line, "lower-bound"));
             }
         }
-        throw new IOException("no plan was printed");
+        throw new IOException("braid shards balance printed no plan");
     }
 
-    /** What a broker stores, in bytes. */
+    /** Returns the bytes stored on a broker. */
     public long bytes(int broker) throws IOException, InterruptedException {
         return number(run(List.of("brokers", "describe", Integer.toString(broker), "--json")), "bytes");
     }
@@ -65,6 +65,6 @@ public final class Balance {
                 return Long.parseLong(matcher.group(2));
             }
         }
-        throw new IOException("no " + name + " in " + json);
+        throw new IOException("missing field " + name + " in " + json);
     }
 }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Nodes of Braid, each started by {@code bin/braid start}; the first three (or fewer) are controllers too. */
+/** Braid nodes, each started by {@code bin/braid start}. The first three are also controllers. */
 public final class BraidMachines extends LocalCluster implements Machines {
     private static final Duration COMMAND = Duration.ofSeconds(60);
     private static final Duration ADMITTED = Duration.ofMinutes(3);
@@ -29,34 +29,34 @@ public final class BraidMachines extends LocalCluster implements Machines {
     private final SmallDisk smallDisk;
     private final Optional<FaultyGateway> faulty;
 
-    /** What stands behind proxies, and can be cut. */
+    /** The traffic that passes through proxies and can therefore be cut. */
     public enum Network {
         NOTHING,
-        /** What nodes say to each other. */
+        /** Traffic between nodes. */
         NODES,
-        /** That, and what clients say. */
+        /** Traffic between nodes and client traffic. */
         ALL
     }
 
-    /** Listeners by which a client has the whole cluster. */
+    /** The kind of gateway listener that the nodes offer. */
     public enum Gateways {
         NONE,
-        /** One in each node. */
+        /** One gateway per node. */
         SOUND,
-        /** The same behind a {@link FaultyGateway}. */
+        /** One gateway per node, behind a {@link FaultyGateway}. */
         FAULTY
     }
 
     /**
-     * How the nodes are to be.
+     * Configuration of the nodes.
      *
-     * @param command bin/braid
-     * @param directory for their data and output
-     * @param heap of each, as -Xmx takes it
-     * @param cuttable which part of the network can be cut
-     * @param smallDiskMib size of the disk of the last node, where it may be mounted; 0 for an ordinary directory
-     * @param gateways what clients that reach one node only find
-     * @param settings of every node
+     * @param command the path of bin/braid
+     * @param directory the directory for data and logs
+     * @param heap the heap size of each node, in -Xmx syntax
+     * @param cuttable the part of the network that can be cut
+     * @param smallDiskMib the size of the last node's disk if mounting is allowed, or 0 for an ordinary directory
+     * @param gateways the kind of gateway
+     * @param settings the configuration of every node
      */
     public record Setup(
             Path command,
@@ -104,14 +104,14 @@ public final class BraidMachines extends LocalCluster implements Machines {
         }
     }
 
-    /** Whether network faults can be made on this machine: it must tell whose a connection is, and have all of 127/8. */
+    /** Whether this machine supports network faults, which require connection owner lookup and all of 127/8. */
     public static boolean networkCanBeCut() {
         return SocketOwners.available() && System.getProperty("os.name").equals("Linux");
     }
 
     // ---- faults
 
-    /** What is between the nodes; without effect unless the network can be cut. */
+    /** Returns the links between nodes. Changes have no effect unless the network can be cut. */
     @Override
     public Links links() {
         return proxies.links();
@@ -122,10 +122,10 @@ public final class BraidMachines extends LocalCluster implements Machines {
         proxies.drop(a, b);
     }
 
-    /** Removes all data of a node that does not run. */
+    /** Deletes all data of a stopped node. */
     public void wipe(int node) throws IOException {
         if (runs(node)) {
-            throw new IllegalStateException("node " + node + " runs");
+            throw new IllegalStateException("node " + node + " is still running");
         }
         for (int attempt = 0; ; attempt++) {
             try {
@@ -139,7 +139,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         }
     }
 
-    /** Removes its data; a controller comes back by {@code bin/braid quorum replace}. */
+    /** Deletes the node's data and starts it. A controller rejoins through {@code bin/braid quorum replace}. */
     @Override
     public void startEmpty(int node) throws IOException, InterruptedException {
         wipe(node);
@@ -149,7 +149,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         launch(node, later(node));
     }
 
-    /** By {@code quorum remove} and {@code add}, {@code shards drain} and {@code brokers remove}. */
+    /** Uses {@code quorum remove}, {@code quorum add}, {@code shards drain} and {@code brokers remove}. */
     @Override
     public void replace(int gone, int successor) throws IOException, InterruptedException {
         insist("quorum", "remove", Integer.toString(gone));
@@ -158,13 +158,13 @@ public final class BraidMachines extends LocalCluster implements Machines {
         controllers.add(successor);
         launch(successor, later(successor));
         if (!awaitReady(successor, COPIED)) {
-            throw new IOException("node " + successor + " does not come to serve: see " + log(successor));
+            throw new IOException("node " + successor + " did not become ready; see " + log(successor));
         }
         operateOrFail("shards", "drain", Integer.toString(gone), "--wait");
         operateOrFail("brokers", "remove", Integer.toString(gone));
     }
 
-    /** What a node that became a controller later is told besides. */
+    /** Returns the extra arguments for a node that was added as a controller later. */
     private List<String> later(int node) {
         return node <= BraidNodes.controllers(setup.nodes())
                 ? List.of()
@@ -179,7 +179,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         must(operate(List.of(command), COPIED), command);
     }
 
-    /** Asks the controllers for a change until they make it: none may lead for a while. */
+    /** Retries a quorum change until it succeeds, because the quorum may temporarily have no leader. */
     private void insist(String... command) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + ADMITTED.toNanos();
         Commands.Outcome outcome = quorum(List.of(command));
@@ -193,15 +193,15 @@ public final class BraidMachines extends LocalCluster implements Machines {
     private static void must(Commands.Outcome outcome, String... command) throws IOException {
         if (!outcome.ok()) {
             throw new IOException(
-                    "braid " + String.join(" ", command) + " ended with " + outcome.status() + ": " + outcome.output());
+                    "braid " + String.join(" ", command) + " exited with " + outcome.status() + ": " + outcome.output());
         }
     }
 
     /**
-     * Leaves the last node no room to write: fills its small disk or, where none could be mounted, starts it again with a
-     * limit that its disk does not meet.
+     * Exhausts the last node's disk space. Fills its small disk or, if none could be mounted, restarts the node with an
+     * unreachable free-space threshold.
      *
-     * @return how it was done
+     * @return a description of the method used
      */
     @Override
     public String fillDisk() throws IOException, InterruptedException {
@@ -212,7 +212,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         int node = size();
         stop(node);
         launch(node, List.of("--set", "log.min.free.bytes=" + Long.MAX_VALUE / 2));
-        return "started with a limit above all there is, as no disk can be mounted here";
+        return "restarted with an unreachable free-space threshold, because no disk can be mounted here";
     }
 
     @Override
@@ -225,7 +225,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         }
     }
 
-    /** Runs {@code bin/braid} with the address of a controller that runs. */
+    /** Runs {@code bin/braid} against a running controller. */
     Commands.Outcome quorum(List<String> arguments) throws IOException, InterruptedException {
         int controller = controllers.stream()
                 .filter(id -> runs(id) && !paused(id))
@@ -236,7 +236,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         return braid(all);
     }
 
-    /** Runs {@code bin/braid} with the addresses of the brokers that run. */
+    /** Runs {@code bin/braid} against the running brokers. */
     Commands.Outcome operate(List<String> arguments) throws IOException, InterruptedException {
         return operate(arguments, COMMAND);
     }
@@ -248,7 +248,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         return braid(all, timeout);
     }
 
-    /** The addresses that an operator would name; of all nodes where none runs. */
+    /** Returns the addresses of the running nodes, or of all nodes if none is running. */
     private String running() {
         String running = IntStream.rangeClosed(1, size())
                 .filter(id -> runs(id) && !paused(id))
@@ -257,7 +257,6 @@ public final class BraidMachines extends LocalCluster implements Machines {
         return running.isEmpty() ? bootstrap() : running;
     }
 
-    /** Runs {@code bin/braid}. */
     Commands.Outcome braid(List<String> arguments) throws IOException, InterruptedException {
         return braid(arguments, COMMAND);
     }
@@ -276,7 +275,6 @@ public final class BraidMachines extends LocalCluster implements Machines {
         smallDisk.close();
     }
 
-    // ---- how they are started
 
     @Override
     public void launch(int node, List<String> more) throws IOException {

@@ -24,11 +24,11 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/** What a run asks a cluster as an administrator. Every call waits a limited time; used by one thread. */
+/** Admin requests that a run sends to the cluster. Every call has a timeout. Used by one thread. */
 public final class ClusterAdmin implements AutoCloseable {
     private static final long CALL_SECONDS = 15;
     private static final Duration CREATION = Duration.ofMinutes(2);
-    /** A controller that its leader has not heard for so long is away. */
+    /** A controller that has not fetched from the leader for this long is considered unreachable. */
     private static final long HEARD_MS = 3_000;
 
     private final Admin admin;
@@ -47,17 +47,17 @@ public final class ClusterAdmin implements AutoCloseable {
         ignoredPrefixes.add(prefix);
     }
 
-    /** Makes the topic of the run; nodes that have just started may take their time. */
+    /** Creates a topic, retrying while the nodes are starting. */
     public void createTopic(String topic, int partitions, int replicas, int minInSync) throws InterruptedException {
         NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.of((short) replicas))
                 .configs(Map.of("min.insync.replicas", Integer.toString(minInSync)));
         long deadlineNs = System.nanoTime() + CREATION.toNanos();
         while (!ask(admin.createTopics(List.of(wanted)).all()).done()) {
             if (partitions(Set.of(topic)).size() == partitions) {
-                return; // only the answer was late
+                return; // The topic was created, but the response was late.
             }
             if (System.nanoTime() > deadlineNs) {
-                throw new KafkaException("the topic " + topic + " could not be made");
+                throw new KafkaException("cannot create topic " + topic);
             }
             Thread.sleep(200);
         }
@@ -66,7 +66,7 @@ public final class ClusterAdmin implements AutoCloseable {
     /**
      * Waits until every partition of a topic has committed records.
      *
-     * @return whether it came to that in this time
+     * @return false on timeout
      */
     public boolean awaitWritten(String topic, int partitions, Duration timeout) throws InterruptedException {
         Map<TopicPartition, OffsetSpec> latest = IntStream.range(0, partitions)
@@ -85,7 +85,7 @@ public final class ClusterAdmin implements AutoCloseable {
         return false;
     }
 
-    /** The node whose controller leads, if anyone knows. */
+    /** Returns the node of the active controller, if known. */
     public Optional<Integer> controllerLeader() throws InterruptedException {
         return ask(admin.describeMetadataQuorum().quorumInfo())
                 .value()
@@ -93,7 +93,7 @@ public final class ClusterAdmin implements AutoCloseable {
                 .filter(id -> id > 0);
     }
 
-    /** The nodes that lead partitions of the topic, once for each. */
+    /** Returns the leader of each partition of the topic that has one. */
     public List<Integer> leaders(String topic) throws InterruptedException {
         return partitions(Set.of(topic)).stream()
                 .filter(partition -> partition.leader() != null)
@@ -101,7 +101,7 @@ public final class ClusterAdmin implements AutoCloseable {
                 .collect(Collectors.toList());
     }
 
-    /** Those who are in sync with a leader, for each partition that this node leads. */
+    /** Returns the ISR of each partition that this node leads. */
     public List<Set<Integer>> inSyncWhereLeading(String topic, int node) throws InterruptedException {
         return partitions(Set.of(topic)).stream()
                 .filter(partition ->
@@ -110,15 +110,15 @@ public final class ClusterAdmin implements AutoCloseable {
                 .collect(Collectors.toList());
     }
 
-    /** Gives each partition to its preferred leader, or to any replica that is there, in sync or not. */
+    /** Triggers a preferred or unclean leader election for all partitions. */
     public void elect(ElectionType type) throws InterruptedException {
         ask(admin.electLeaders(type, null).all());
     }
 
     /**
-     * Waits until every partition of every topic has a leader and all its replicas in sync.
+     * Waits until every partition has a leader and a full ISR.
      *
-     * @return what was missing at the end of the time; empty when all is well
+     * @return a description of the problem on timeout, otherwise empty
      */
     public Optional<String> awaitInSync(Duration timeout) throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
@@ -131,9 +131,9 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /**
-     * Waits until the controllers are these and no others, one leads, and all of them have what it has.
+     * Waits until the quorum has exactly these voters, has a leader, and all voters have caught up.
      *
-     * @return what was missing at the end of the time; empty when all is well
+     * @return a description of the problem on timeout, otherwise empty
      */
     public Optional<String> awaitControllers(Set<Integer> wanted, Duration timeout) throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
@@ -154,7 +154,7 @@ public final class ClusterAdmin implements AutoCloseable {
 
     private static Optional<String> missing(Optional<QuorumInfo> quorum, Set<Integer> wanted, long goal) {
         if (quorum.isEmpty() || quorum.get().leaderId() <= 0) {
-            return Optional.of("no controller leads");
+            return Optional.of("no active controller");
         }
         long recentMs = System.currentTimeMillis() - HEARD_MS;
         List<Integer> there = quorum.get().voters().stream()
@@ -167,8 +167,7 @@ public final class ClusterAdmin implements AutoCloseable {
         return there.equals(wanted.stream().sorted().toList())
                         && quorum.get().voters().size() == wanted.size()
                 ? Optional.empty()
-                : Optional.of("controllers are to be " + wanted + "; up to date are " + there + " of "
-                        + quorum.get().voters());
+                : Optional.of("expected controllers " + wanted + ", but the caught-up voters are " + there + " of " + quorum.get().voters());
     }
 
     @Override
@@ -182,7 +181,7 @@ public final class ClusterAdmin implements AutoCloseable {
                         .names())
                 .value();
         if (topics.isEmpty() || topics.get().isEmpty()) {
-            return Optional.of("topics cannot be listed");
+            return Optional.of("cannot list topics");
         }
         List<String> names = topics.get().stream()
                 .filter(topic -> ignoredPrefixes.stream().noneMatch(topic::startsWith))
@@ -190,7 +189,7 @@ public final class ClusterAdmin implements AutoCloseable {
         Optional<Map<String, TopicDescription>> described =
                 ask(admin.describeTopics(names).allTopicNames()).value();
         if (described.isEmpty()) {
-            return Optional.of("topics cannot be described");
+            return Optional.of("cannot describe topics");
         }
         List<String> lacking = new ArrayList<>();
         described.get().forEach((topic, description) -> description.partitions().stream()
@@ -211,7 +210,7 @@ public final class ClusterAdmin implements AutoCloseable {
                 .collect(Collectors.toList());
     }
 
-    /** @param value empty when the call failed, or when what it gives is nothing */
+    /** @param value empty if the call failed or returned null */
     private record Answer<T>(boolean done, Optional<T> value) {}
 
     private static <T> Answer<T> ask(KafkaFuture<T> future) throws InterruptedException {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A cluster that somebody else started, any that speaks Kafka's protocol; two commands stop and start its nodes. */
+/** An externally managed Kafka-compatible cluster. Two shell commands stop and start its nodes. */
 public final class ExternalCluster implements NodeCluster {
     private static final Duration COMMAND = Duration.ofMinutes(5);
 
@@ -18,8 +18,10 @@ public final class ExternalCluster implements NodeCluster {
     private final String startCommand;
 
     /**
-     * @param stopCommand for the shell, where {@code {}} stands for the node's number; returns when the node has ended
-     * @param startCommand the same; returns when the node serves, or before
+     * Creates a cluster handle. In both shell commands, {@code {}} is replaced by the node number.
+     *
+     * @param stopCommand a command that returns after the node has exited
+     * @param startCommand a command that starts the node and may return before it is ready
      */
     public ExternalCluster(Brokers brokers, int size, String stopCommand, String startCommand) {
         this.brokers = brokers;
@@ -43,7 +45,7 @@ public final class ExternalCluster implements NodeCluster {
         return brokers;
     }
 
-    /** It runs already. */
+    /** Does nothing, because the cluster is already running. */
     @Override
     public void start() {}
 
@@ -61,13 +63,13 @@ public final class ExternalCluster implements NodeCluster {
         }
     }
 
-    /** The command was to wait; whether all replicas are in sync is asked of the cluster. */
+    /** Returns true. The start command waits for the node, and callers check the ISR separately. */
     @Override
     public boolean awaitReady(int node, Duration timeout) {
         return true;
     }
 
-    /** It stays. */
+    /** Leaves the cluster running. */
     @Override
     public void close() {}
 
@@ -75,7 +77,7 @@ public final class ExternalCluster implements NodeCluster {
         String line = command.replace("{}", Integer.toString(node));
         Commands.Outcome outcome = Commands.run(COMMAND, List.of("sh", "-c", line), Map.of());
         if (!outcome.ok()) {
-            throw new IOException("'" + line + "' ended with " + outcome.status() + ": " + outcome.output());
+            throw new IOException("'" + line + "' exited with " + outcome.status() + ": " + outcome.output());
         }
     }
 }

@@ -18,11 +18,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands before the gateways of all nodes and does what none may do: a batch that is not answered soon is sent once more, to whoever leads now. Every
- * connection has two threads.
+ * A deliberately broken proxy in front of all gateways. It resends any batch without a timely response to the current
+ * leader. Each connection uses two threads.
  */
 final class FaultyGateway implements AutoCloseable {
-    /** A healthy leader has answered by then. */
+    /** A healthy leader responds within this time. */
     private static final long PATIENCE_MS = 500;
 
     private static final long LOOK_MS = 100;
@@ -36,7 +36,7 @@ final class FaultyGateway implements AutoCloseable {
     private final Set<Held> held = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** A batch that was passed on and is not answered. */
+    /** A forwarded batch that awaits its response. */
     private static final class Held {
         final byte[] frame;
         final long sinceNs = System.nanoTime();
@@ -46,7 +46,7 @@ final class FaultyGateway implements AutoCloseable {
         }
     }
 
-    /** Listens where clients look for the gateways. */
+    /** Listens on the advertised gateway addresses. */
     FaultyGateway(Ports ports, int nodes) throws IOException {
         this.ports = ports;
         this.nodes = nodes;
@@ -73,7 +73,7 @@ final class FaultyGateway implements AutoCloseable {
                 open.add(client);
                 start(() -> serve(client, gateway));
             } catch (IOException e) {
-                return; // closed
+                return; // The listener was closed.
             }
         }
     }
@@ -100,7 +100,7 @@ final class FaultyGateway implements AutoCloseable {
                 write(out, frame);
             }
         } catch (IOException e) {
-            // One of them has gone: what it left unanswered is held, and sent again.
+            // One side disconnected. Batches without a response stay pending and are resent.
         } finally {
             open.remove(client);
         }
@@ -120,7 +120,7 @@ final class FaultyGateway implements AutoCloseable {
                 write(out, frame);
             }
         } catch (IOException e) {
-            // as above
+            // One side disconnected.
         } finally {
             open.remove(server);
         }
@@ -162,7 +162,7 @@ final class FaultyGateway implements AutoCloseable {
         }
     }
 
-    /** Whoever does not lead refuses it. */
+    /** Sends a batch directly to a broker, which rejects it unless it is the leader. */
     private static void send(InetSocketAddress broker, byte[] frame) {
         try (Socket socket = new Socket()) {
             socket.connect(broker, TIMEOUT_MS);
@@ -170,7 +170,7 @@ final class FaultyGateway implements AutoCloseable {
             write(new DataOutputStream(socket.getOutputStream()), frame);
             read(new DataInputStream(socket.getInputStream()));
         } catch (IOException e) {
-            // This one gets no second copy.
+            // This broker receives no duplicate.
         }
     }
 
@@ -185,7 +185,7 @@ final class FaultyGateway implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is given up in any case.
+            // The socket is abandoned anyway.
         }
     }
 }

@@ -10,10 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
-/**
- * Nodes of Apache Kafka behind proxies, in a quorum whose controllers may change (KIP-853): one that comes without data, or new,
- * joins by itself.
- */
+/** Apache Kafka nodes behind proxies, with a dynamic quorum (KIP-853). New and wiped nodes join automatically. */
 public final class KafkaMachines extends LocalCluster implements Machines {
     private static final Duration COPIED = Duration.ofMinutes(3);
     private static final List<String> JOINS = List.of("--no-initial-controllers");
@@ -23,8 +20,10 @@ public final class KafkaMachines extends LocalCluster implements Machines {
     private final SmallDisk smallDisk;
 
     /**
-     * @param first nodes 1 to this make the first quorum
-     * @param smallDiskMib size of the disk of the last node, where it may be mounted; 0 for an ordinary directory
+     * Formats the nodes and starts their proxies.
+     *
+     * @param first the size of the initial quorum, which starts at node 1
+     * @param smallDiskMib the size of the last node's disk if mounting is allowed, or 0 for an ordinary directory
      */
     public KafkaMachines(KafkaNodes.Setup setup, int first, int smallDiskMib) throws IOException, InterruptedException {
         this(setup, first, smallDiskMib, Ports.free(setup.nodes()));
@@ -83,7 +82,7 @@ public final class KafkaMachines extends LocalCluster implements Machines {
             replacement.removeController(gone, COPIED);
             launch(successor);
             if (!awaitReady(successor, COPIED)) {
-                throw new IOException("node " + successor + " does not come to serve: see " + log(successor));
+                throw new IOException("node " + successor + " did not become ready; see " + log(successor));
             }
             replacement.moveReplicas(gone, successor, COPIED);
             replacement.forget(gone);

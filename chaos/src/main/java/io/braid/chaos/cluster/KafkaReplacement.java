@@ -18,7 +18,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
-/** What an operator of Apache Kafka asks for to put one node in the place of another. Used by one thread. */
+/** The admin requests that replace a node in an Apache Kafka cluster. Used by one thread. */
 final class KafkaReplacement implements AutoCloseable {
     private static final long CALL_SECONDS = 60;
 
@@ -28,7 +28,7 @@ final class KafkaReplacement implements AutoCloseable {
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", 5_000));
     }
 
-    /** Asks until it is no voter any more: a leader that is new, or slow, says that it took too long. */
+    /** Retries until the node is no longer a voter, because a new or slow leader may time out. */
     void removeController(int node, Duration timeout) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (true) {
@@ -51,7 +51,7 @@ final class KafkaReplacement implements AutoCloseable {
         }
     }
 
-    /** Returns when nothing moves any more. */
+    /** Reassigns all replicas of a node and waits for completion. */
     void moveReplicas(int from, int to, Duration timeout) throws IOException, InterruptedException {
         Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
         var topics =
@@ -73,7 +73,7 @@ final class KafkaReplacement implements AutoCloseable {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!ask(admin.listPartitionReassignments().reassignments()).isEmpty()) {
             if (System.nanoTime() > deadlineNs) {
-                throw new IOException("replicas still move from " + from + " to " + to);
+                throw new IOException("timed out moving replicas from " + from + " to " + to);
             }
             Thread.sleep(100);
         }

@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntBinaryOperator;
 
 /**
- * Stands in front of one listener of one node: takes its connections, finds out which node each comes from, and passes
- * bytes on as {@link Links} says. Two threads a connection; a close travels like bytes, so that a cut hides it too.
+ * A proxy for one listener of one node. It identifies the source node of each connection and forwards bytes according
+ * to {@link Links}. Each connection uses two threads. A close is forwarded like data, so a cut delays it too.
  *
- * <p>A direction in which bytes were lost carries nothing more, however long its connection lives: that is what a machine that
- * lost power, or a firewall that forgot the connection, leaves behind. When one end goes, the other is not told; it is when it
- * sends something that arrives. Connections that are opened meanwhile wait until packets arrive again.
+ * <p>Once a direction has lost bytes, it carries no more data for the life of the connection, as after a power failure
+ * or a firewall that dropped its state. If one end closes, the other end finds out only when it next sends bytes that
+ * arrive. New connections wait until the link is restored.
  */
 final class LinkProxy implements AutoCloseable {
     private static final int CHUNK = 64 << 10;
@@ -29,7 +29,7 @@ final class LinkProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final Set<Pair> pairs = ConcurrentHashMap.newKeySet();
 
-    /** @param oneLeft whether one end has closed its socket and the other does not know */
+    /** @param oneLeft whether the connection is half-open: one end has closed without the other noticing */
     private record Pair(int from, Socket client, Socket server, AtomicBoolean oneLeft) {
         void close() {
             quietly(client);
@@ -37,7 +37,7 @@ final class LinkProxy implements AutoCloseable {
         }
     }
 
-    /** @param owner which node has the connection from one port to another, or {@link Links#CLIENTS} */
+    /** @param owner maps a connection's two ports to the owning node, or to {@link Links#CLIENTS} */
     LinkProxy(
             Links links,
             Links.Lane lane,
@@ -57,17 +57,16 @@ final class LinkProxy implements AutoCloseable {
         thread("accept-" + node + "-" + lane, this::accept);
     }
 
-    /** Where it listens. */
     int port() {
         return listener.getLocalPort();
     }
 
-    /** How many connections have an end that has left without the other one's knowing. */
+    /** Counts the half-open connections. */
     long halfOpen() {
         return pairs.stream().filter(pair -> pair.oneLeft().get()).count();
     }
 
-    /** Closes all connections with a node, in both directions of opening them at once. */
+    /** Closes both sockets of every connection that the given node opened. */
     void drop(int from) {
         pairs.stream().filter(pair -> pair.from() == from).forEach(Pair::close);
     }
@@ -77,7 +76,7 @@ final class LinkProxy implements AutoCloseable {
         try {
             listener.close();
         } catch (IOException e) {
-            // it accepts no more either way
+            // The listener stops accepting either way.
         }
         pairs.forEach(Pair::close);
     }
@@ -88,7 +87,7 @@ final class LinkProxy implements AutoCloseable {
                 Socket client = listener.accept();
                 thread("link-" + node + "-" + lane, () -> connect(client));
             } catch (IOException e) {
-                // closed, or a connection that is gone already
+                // The listener or the new connection was closed.
             }
         }
     }
@@ -128,7 +127,7 @@ final class LinkProxy implements AutoCloseable {
                 }
             }
             arrives = links.pass(from, to, lane) && arrives;
-            if (bytes >= 0) { // to an end that has left: what answers is its machine, by a reset
+            if (bytes >= 0) { // The peer has closed, so its host responds with a reset.
                 links.awaitBothWays(from, to, lane);
                 in.setSoLinger(true, 0);
             } else if (!arrives && pair.oneLeft().compareAndSet(false, true)) {
@@ -136,7 +135,7 @@ final class LinkProxy implements AutoCloseable {
                 return;
             }
         } catch (IOException e) {
-            // closed by the other pump or by a reset: the same end
+            // The other pump or a reset closed the socket.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -144,7 +143,7 @@ final class LinkProxy implements AutoCloseable {
         pairs.remove(pair);
     }
 
-    /** A reset is an end like any other, and is held back by a cut as one. */
+    /** Treats a reset as end of stream, so that a cut delays it like a normal close. */
     private static int read(InputStream source, byte[] chunk) {
         try {
             return source.read(chunk);
@@ -157,7 +156,7 @@ final class LinkProxy implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // closed either way
+            // The socket is closed either way.
         }
     }
 

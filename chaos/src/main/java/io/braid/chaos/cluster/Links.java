@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What each direction between two nodes does with bytes: passes them on, holds them, loses them, or passes them on late. Held
- * bytes come late, in order, when the cut is mended, as those of a connection that outlives a cut do. Thread-safe.
+ * The state of each directed link between two nodes, which forwards, holds, drops or delays bytes. Held bytes arrive in
+ * order after the cut heals, as on a TCP connection that survives a partition. Thread-safe.
  */
 public final class Links {
-    /** Whoever is no node, and a node that could not be told. */
+    /** The id for clients and for connections whose owner is unknown. */
     public static final int CLIENTS = 0;
 
     private record Direction(int from, int to, Lane lane) {}
@@ -19,16 +19,16 @@ public final class Links {
     private final Map<Direction, Long> delayMs = new HashMap<>();
     private final Set<Direction> silent = new HashSet<>();
 
-    /** What a connection carries. */
+    /** The kind of traffic on a connection. */
     public enum Lane {
         CONTROLLER,
         RAFT,
         BROKER,
-        /** The listener of Kafka's protocol. */
+        /** The Kafka protocol listener. */
         KAFKA
     }
 
-    /** Bytes from one to the other are held from now on, in all lanes. */
+    /** Holds all bytes in this direction, in all lanes. */
     public void cut(int from, int to) {
         for (Lane lane : Lane.values()) {
             cut(from, to, lane);
@@ -39,21 +39,21 @@ public final class Links {
         cut.put(new Direction(from, to, lane), true);
     }
 
-    /** Bytes from one to the other are lost from now on, in all lanes, and nobody is told. */
+    /** Silently drops all bytes in this direction, in all lanes. */
     public synchronized void silence(int from, int to) {
         for (Lane lane : Lane.values()) {
             silent.add(new Direction(from, to, lane));
         }
     }
 
-    /** Bytes from one to the other take this much longer. */
+    /** Adds latency in this direction. */
     public synchronized void delay(int from, int to, long ms) {
         for (Lane lane : Lane.values()) {
             delayMs.put(new Direction(from, to, lane), ms);
         }
     }
 
-    /** Bytes flow in all directions. */
+    /** Restores all links. */
     public synchronized void mendAll() {
         cut.clear();
         delayMs.clear();
@@ -61,7 +61,7 @@ public final class Links {
         notifyAll();
     }
 
-    /** Bytes flow from one to the other. */
+    /** Restores this direction. */
     public synchronized void mend(int from, int to) {
         for (Lane lane : Lane.values()) {
             cut.remove(new Direction(from, to, lane));
@@ -81,9 +81,9 @@ public final class Links {
     }
 
     /**
-     * Waits while the direction is cut, and then as long as its delay says.
+     * Blocks while the direction is cut, then for its delay.
      *
-     * @return whether what passes now arrives
+     * @return false if the bytes are dropped
      */
     boolean pass(int from, int to, Lane lane) throws InterruptedException {
         Direction direction = new Direction(from, to, lane);
@@ -103,7 +103,7 @@ public final class Links {
         return true;
     }
 
-    /** Waits until packets arrive in both directions, as whoever opens a connection does. */
+    /** Blocks until neither direction drops packets, as a TCP handshake does. */
     synchronized void awaitBothWays(int from, int to, Lane lane) throws InterruptedException {
         Direction there = new Direction(from, to, lane);
         Direction back = new Direction(to, from, lane);

@@ -6,41 +6,41 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Nodes with what can happen to the machines under them, whatever broker it is. All are broker and controller. Used by one
+ * A Braid or Apache Kafka cluster that supports machine failures. Every node is both broker and controller. Used by one
  * thread.
  */
 public interface Machines extends NodeCluster {
 
-    /** Starts nodes 1 to this and waits until they serve; the others are there to take somebody's place. */
+    /** Starts nodes 1 to {@code first} and waits until they are ready. The remaining nodes are spares. */
     void start(int first) throws IOException, InterruptedException;
 
     /** The network between nodes, and between them and their clients. */
     Links links();
 
-    /** kill -9; returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill(int node) throws InterruptedException;
 
-    /** SIGSTOP. */
+    /** Sends SIGSTOP. */
     void pause(int node) throws IOException, InterruptedException;
 
-    /** SIGCONT. */
+    /** Sends SIGCONT. */
     void resume(int node) throws IOException, InterruptedException;
 
     boolean runs(int node);
 
-    /** Where a node keeps its data. */
+    /** Returns the node's data directory. */
     Path data(int node);
 
-    /** What a node wrote to its standard output and error, since its first start. */
+    /** Returns the file with the node's standard output and error since its first start. */
     Path log(int node);
 
-    /** Ends that nobody asked for, in words, each told once. */
+    /** Describes the unexpected exits since the previous call. */
     List<String> diedUnasked();
 
     /**
-     * Leaves the last node no room to write.
+     * Exhausts the last node's disk space.
      *
-     * @return how it was done; empty if it cannot be done here
+     * @return a description of the method used, or empty if unsupported on this machine
      */
     String fillDisk() throws IOException, InterruptedException;
 
@@ -48,17 +48,16 @@ public interface Machines extends NodeCluster {
     void emptyDisk() throws IOException, InterruptedException;
 
     /**
-     * Starts a node that does not run without any data, with whatever an operator has to do for that.
+     * Starts a stopped node with an empty data directory, including any required operator steps.
      *
-     * @throws IOException it is refused; why
+     * @throws IOException if the cluster rejects a step
      */
     void startEmpty(int node) throws IOException, InterruptedException;
 
     /**
-     * Puts a new node in the place of one that does not run and will never again; returns when the new one has its data and
-     * the old one is forgotten.
+     * Replaces a permanently stopped node. Returns after the new node has the data and the old node is unregistered.
      *
-     * @throws IOException it is refused; why
+     * @throws IOException if the cluster rejects a step
      */
     void replace(int gone, int successor) throws IOException, InterruptedException;
 }

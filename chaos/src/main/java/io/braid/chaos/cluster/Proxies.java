@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The network of nodes as proxies: a node's listeners stand at 127.0.1.ID, and a proxy for each, with the same port, at 127.0.0.1,
- * which is the address that all know. Used by one thread but for what the proxies ask.
+ * Routes node traffic through proxies. A node's listeners bind to 127.0.1.ID, and each has a proxy on the same port at
+ * the advertised address 127.0.0.1. Used by one thread, except for the proxies' owner lookups.
  */
 final class Proxies implements AutoCloseable {
     private final Links links = new Links();
     private final Map<Integer, List<LinkProxy>> proxies = new HashMap<>();
     private final Map<Integer, Long> pids = new HashMap<>();
 
-    /** Where the listeners of a node stand. */
+    /** Returns the address to which a node's listeners bind. */
     static String host(int node) {
         return "127.0.1." + node;
     }
@@ -26,7 +26,7 @@ final class Proxies implements AutoCloseable {
         return links;
     }
 
-    /** Stands in front of one listener from now on. */
+    /** Starts a proxy for one listener. */
     void add(int node, Links.Lane lane, int port) throws IOException {
         proxies.computeIfAbsent(node, n -> new ArrayList<>())
                 .add(new LinkProxy(
@@ -38,7 +38,7 @@ final class Proxies implements AutoCloseable {
                         this::owner));
     }
 
-    /** A node runs, as this process: its connections are told from others. */
+    /** Records a node's process id, which identifies its connections. */
     void launched(int node, long pid) {
         synchronized (pids) {
             pids.put(node, pid);

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Moves of shards by the command line, where it has the command. With as many replicas as nodes a move changes only who
- * leads by preference; with more nodes it copies. Used by one thread.
+ * Moves shards through the command line, if it has the command. If every node holds a replica, a move changes only the
+ * preferred leader; otherwise it may copy data. Used by one thread.
  */
 public final class ShardMoves {
     private static final Pattern SHARD = Pattern.compile("\"shard\":\\s*(\\d+)");
@@ -22,13 +22,13 @@ public final class ShardMoves {
     private final int replicas;
     private Boolean available;
 
-    /** @param replicas of each shard */
+    /** @param replicas the replication factor */
     public ShardMoves(BraidMachines cluster, int replicas) {
         this.cluster = cluster;
         this.replicas = replicas;
     }
 
-    /** Whether {@code bin/braid shards move} exists; asked once. */
+    /** Whether {@code bin/braid shards move} exists. The result is cached. */
     public boolean available() throws IOException, InterruptedException {
         if (available == null) {
             available = cluster.braid(List.of("shards", "move", "--help")).ok();
@@ -37,10 +37,10 @@ public final class ShardMoves {
     }
 
     /**
-     * Asks for the move of one shard and does not wait for it.
+     * Starts moving one shard, without waiting for completion.
      *
-     * @param chance which one, and where to
-     * @return what was done, in words
+     * @param chance a random number that selects the shard and its targets
+     * @return a description of the move
      */
     public String moveOne(int chance) throws IOException, InterruptedException {
         Commands.Outcome list = cluster.operate(List.of("shards", "list", "--json"));
@@ -50,12 +50,12 @@ public final class ShardMoves {
             shards.add(matcher.group(1));
         }
         if (shards.isEmpty()) {
-            return "no shard moves: they cannot be listed: " + list.output();
+            return "skipping move: cannot list shards: " + list.output();
         }
         String shard = shards.get(chance % shards.size());
         String to = targets(chance);
         Commands.Outcome outcome = cluster.operate(List.of("shards", "move", shard, "--to", to));
-        return "shard " + shard + " moves to " + to + (outcome.ok() ? "" : ": " + outcome.output());
+        return "moving shard " + shard + " to " + to + (outcome.ok() ? "" : ": " + outcome.output());
     }
 
     private String targets(int chance) {

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The data directory of one node as a file system of its own in memory, to be filled; an ordinary directory where mounting is not allowed. */
+/**
+ * A node's data directory on a small tmpfs that can be filled. Falls back to an ordinary directory if mounting is not
+ * allowed.
+ */
 final class SmallDisk implements AutoCloseable {
     private static final Duration MOUNT = Duration.ofSeconds(20);
     private static final int CHUNK = 1 << 20;
@@ -19,7 +22,7 @@ final class SmallDisk implements AutoCloseable {
     private final Path filler;
     private final boolean mounted;
 
-    /** @param mib its size; 0 to mount nothing */
+    /** @param mib the size, or 0 to skip mounting */
     SmallDisk(Path directory, int mib) throws IOException, InterruptedException {
         this.directory = directory;
         this.filler = directory.resolve("filler");
@@ -31,7 +34,7 @@ final class SmallDisk implements AutoCloseable {
         return mounted;
     }
 
-    /** Writes until nothing more fits. */
+    /** Writes until the disk is full. */
     void fill() throws IOException {
         byte[] chunk = new byte[CHUNK];
         try (OutputStream out = Files.newOutputStream(filler)) {
@@ -39,7 +42,7 @@ final class SmallDisk implements AutoCloseable {
                 try {
                     out.write(chunk, 0, size);
                 } catch (IOException e) {
-                    size /= 2; // full: fill what is left in smaller pieces
+                    size /= 2; // Fill the remaining space with smaller writes.
                 }
             }
         } catch (IOException e) {
@@ -49,12 +52,12 @@ final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Gives the room back. */
+    /** Frees the space that {@link #fill} used. */
     void release() throws IOException {
         Files.deleteIfExists(filler);
     }
 
-    /** Removes what is in a data directory: this one, which stays mounted, or another. */
+    /** Empties the directory if it is this mount point; otherwise deletes it. */
     void clearOrRemove(Path data) throws IOException {
         if (mounted && data.equals(directory)) {
             try (var files = Files.list(directory)) {
@@ -73,7 +76,7 @@ final class SmallDisk implements AutoCloseable {
             try {
                 Commands.run(MOUNT, List.of("umount", "-l", directory.toString()), Map.of());
             } catch (IOException e) {
-                // nothing that could be done: it goes with the machine
+                // The mount remains until the next reboot.
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

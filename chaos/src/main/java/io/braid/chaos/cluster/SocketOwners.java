@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which process has a connection, from Linux' /proc: the line of the connection in net/tcp names an inode, and the process
- * with a descriptor of that inode has it. Needs no privileges for processes of one's own.
+ * Finds the process that owns a connection through Linux's /proc: net/tcp gives the socket's inode, and the owner has a
+ * file descriptor for that inode. Requires no privileges for the user's own processes.
  */
 final class SocketOwners {
     private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp6"), Path.of("/proc/net/tcp"));
@@ -19,16 +19,15 @@ final class SocketOwners {
 
     private SocketOwners() {}
 
-    /** Whether this machine can tell. */
+    /** Whether this machine supports the lookup. */
     static boolean available() {
         return TABLES.stream().anyMatch(Files::isReadable);
     }
 
     /**
-     * Finds whose a connection is.
+     * Finds the owner of a connection, given its ports as the owner sees them.
      *
-     * @param localPort and {@code remotePort}: those of the connection as its owner sees them
-     * @param pids by node
+     * @param pids the process id of each node
      * @return the node, or {@link Links#CLIENTS}
      */
     static int find(int localPort, int remotePort, Map<Integer, Long> pids) {
@@ -59,7 +58,7 @@ final class SocketOwners {
                     }
                 }
             } catch (IOException e) {
-                // no such table here
+                // This system has no such table.
             }
         }
         return "";
@@ -73,7 +72,7 @@ final class SocketOwners {
                 }
             }
         } catch (IOException e) {
-            // it ended
+            // The process has exited.
         }
         return false;
     }
@@ -82,7 +81,7 @@ final class SocketOwners {
         try {
             return Files.readSymbolicLink(descriptor).toString().equals(socket);
         } catch (IOException e) {
-            return false; // closed meanwhile
+            return false; // The descriptor was closed concurrently.
         }
     }
 }

@@ -1,5 +1,5 @@
 /**
- * The nodes that are broken, and the network between them as proxies; what starts them is {@link io.braid.perf.nodes}. Read {@link
- * io.braid.chaos.cluster.BraidMachines} first.
+ * The nodes under test and the proxies that form their network. {@link io.braid.perf.nodes} starts the processes. Read
+ * {@link io.braid.chaos.cluster.BraidMachines} first.
  */
 package io.braid.chaos.cluster;

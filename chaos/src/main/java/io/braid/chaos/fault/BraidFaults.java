@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Faults that only a cluster of Braid can be given here: of the network, of disks, and moves of shards. Used by one thread. */
+/**
+ * Injects the faults that require a Braid cluster: network, disk and clock faults, and shard moves. Used by one thread.
+ */
 public final class BraidFaults {
     private static final Duration WHOLE = Duration.ofSeconds(90);
 
@@ -37,9 +39,9 @@ public final class BraidFaults {
     }
 
     /**
-     * Begins a fault.
+     * Starts a fault.
      *
-     * @return the node to which it was done, for its mending; 0 for none
+     * @return the affected node, which healing needs, or 0
      */
     int begin(Step step) throws IOException, InterruptedException {
         switch (step.fault()) {
@@ -55,13 +57,13 @@ public final class BraidFaults {
         return 0;
     }
 
-    /** @param struck what {@link #begin} returned */
+    /** @param struck the result of {@link #begin} */
     void mend(Step step, int struck) throws IOException, InterruptedException {
         switch (step.fault()) {
             case CUT, ISOLATE, ONE_WAY, DELAY -> mendNetwork(step);
             case DISK -> {
                 if (struck != 0) {
-                    log.note("node " + struck + " has room again");
+                    log.note("freeing the disk of node " + struck);
                     cluster.emptyDisk();
                 }
             }
@@ -74,39 +76,39 @@ public final class BraidFaults {
         int b = step.other();
         switch (step.fault()) {
             case CUT -> {
-                log.note(step, "cut between nodes " + a + " and " + b);
+                log.note(step, "cutting the link between nodes " + a + " and " + b);
                 cluster.links().cut(a, b);
                 cluster.links().cut(b, a);
             }
             case ISOLATE -> {
-                log.note(step, "cut between node " + a + " and all others");
+                log.note(step, "isolating node " + a);
                 others(a).forEach(node -> {
                     cluster.links().cut(a, node);
                     cluster.links().cut(node, a);
                 });
             }
             case ONE_WAY -> {
-                log.note(step, "cut from node " + a + " to " + b);
+                log.note(step, "cutting the link from node " + a + " to " + b);
                 cluster.links().cut(a, b);
             }
             case DELAY -> {
                 int ms = 20 + step.chance() % 380;
-                log.note(step, ms + " ms between nodes " + a + " and " + b);
+                log.note(step, "adding " + ms + " ms of latency between nodes " + a + " and " + b);
                 cluster.links().delay(a, b, ms);
                 cluster.links().delay(b, a, ms);
             }
             default -> {
-                log.note(step, "connections between nodes " + a + " and " + b + " closed");
+                log.note(step, "closing the connections between nodes " + a + " and " + b);
                 cluster.drop(a, b);
             }
         }
     }
 
-    /** Half of the time the connections that were cut end; else what was held arrives late. */
+    /** Closes the cut connections half of the time; otherwise the held bytes arrive late. */
     private void mendNetwork(Step step) {
         boolean drop = step.chance() % 2 == 0 && step.fault() != Fault.DELAY;
         List<Integer> others = step.fault() == Fault.ISOLATE ? others(step.node()) : List.of(step.other());
-        log.note("mends " + step.fault().text() + " of node " + step.node() + (drop ? ", its connections end" : ""));
+        log.note("healing " + step.fault().text() + " of node " + step.node() + (drop ? " and closing its connections" : ""));
         for (int other : others) {
             if (drop) {
                 cluster.drop(step.node(), other);
@@ -116,17 +118,17 @@ public final class BraidFaults {
         }
     }
 
-    /** Prefers small offsets: retention stands still on a node whose clock is far behind. */
+    /** Prefers small offsets, because retention stalls on a node whose clock is far behind. */
     private void shiftClock(Step step) {
         double share = step.chance() / (double) Integer.MAX_VALUE;
         long offsetMs = NodeClocks.MAX_AHEAD_MS - (long) (share * share * NodeClocks.MAX_SKEW_MS);
-        log.note(step, String.format("sets the clock offset of node %d to %+d ms", step.node(), offsetMs));
+        log.note(step, String.format("setting the clock offset of node %d to %+d ms", step.node(), offsetMs));
         clocks.orElseThrow().set(step.node(), offsetMs);
     }
 
     private int fillDisk(Step step) throws IOException, InterruptedException {
         if (!whole()) {
-            log.note("no full disk: the cluster is not whole");
+            log.note("skipping disk: some replicas are out of sync");
             return 0;
         }
         log.note(step, "disk of node " + cluster.size() + " " + cluster.fillDisk());
@@ -135,28 +137,30 @@ public final class BraidFaults {
 
     private void wipe(Step step) throws IOException, InterruptedException {
         if (!whole()) {
-            log.note("no wiped node: the cluster is not whole");
+            log.note("skipping wipe: some replicas are out of sync");
             return;
         }
         int node = step.node();
-        log.note(step, "kill -9 of node " + node + ", and its data removed");
+        log.note(step, "kill -9 of node " + node + ", deleting its data");
         cluster.kill(node);
         Thread.sleep(step.durationMs());
-        log.note("starts node " + node + " without data");
+        log.note("starting node " + node + " without data");
         try {
             cluster.startEmpty(node);
         } catch (IOException e) {
-            log.stuck("node " + node + " cannot come back without data: " + e.getMessage());
+            log.stuck("node " + node + " cannot restart without data: " + e.getMessage());
         }
         if (!whole()) {
-            log.stuck("not whole after node " + node + " was wiped");
+            log.stuck("the cluster did not recover after node " + node + " was wiped");
         }
     }
 
-    /** Waits until all replicas are in sync: a second loss of data before that could be one too many. */
+    /**
+     * Waits until all replicas are in sync. Before that, losing another disk could destroy the last copy of a record.
+     */
     private boolean whole() throws InterruptedException {
         Optional<String> missing = admin.awaitInSync(WHOLE);
-        missing.ifPresent(what -> log.note("not whole: " + what));
+        missing.ifPresent(what -> log.note("not recovered: " + what));
         return missing.isEmpty();
     }
 

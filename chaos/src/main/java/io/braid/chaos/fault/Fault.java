@@ -6,22 +6,22 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What can be done to a cluster; each ends after its time, by itself or by being mended. */
+/** A kind of fault. Each fault ends by itself or is healed after its duration. */
 public enum Fault {
-    KILL(8, 200, 9_000, "kill -9 of a node; started again after the time"),
-    KILL_CONTROLLER(6, 200, 6_000, "kill -9 of the node whose controller leads"),
+    KILL(8, 200, 9_000, "kill -9 of a node, then a delayed restart"),
+    KILL_CONTROLLER(6, 200, 6_000, "kill -9 of the active controller's node"),
     KILL_ALL(2, 200, 4_000, "kill -9 of all nodes"),
-    RESTART(5, 0, 3_000, "SIGTERM to a node; started again after the time"),
-    PAUSE(8, 200, 12_000, "SIGSTOP to a node, SIGCONT after the time"),
-    CUT(6, 500, 12_000, "no bytes between two nodes, in both directions"),
-    ISOLATE(6, 500, 12_000, "no bytes between a node and all others"),
-    ONE_WAY(5, 500, 12_000, "no bytes from a node to another, which still reaches it"),
-    DELAY(3, 1_000, 10_000, "bytes between two nodes take 20 to 400 ms longer"),
-    DROP(4, 0, 1, "all connections between two nodes are closed"),
-    ELECT(4, 0, 1, "leadership goes to the preferred leaders"),
-    MOVE(4, 1_000, 8_000, "a shard gets other replicas"),
-    DISK(2, 2_000, 8_000, "the last node has no room to write"),
-    WIPE(2, 0, 2_000, "a node loses its disk and comes back without data, its controller replaced"),
+    RESTART(5, 0, 3_000, "SIGTERM to a node, then a delayed restart"),
+    PAUSE(8, 200, 12_000, "SIGSTOP to a node, then a delayed SIGCONT"),
+    CUT(6, 500, 12_000, "blocks traffic between two nodes in both directions"),
+    ISOLATE(6, 500, 12_000, "blocks traffic between a node and all other nodes"),
+    ONE_WAY(5, 500, 12_000, "blocks traffic between two nodes in one direction"),
+    DELAY(3, 1_000, 10_000, "adds 20 to 400 ms of latency between two nodes"),
+    DROP(4, 0, 1, "closes all connections between two nodes"),
+    ELECT(4, 0, 1, "triggers a preferred leader election"),
+    MOVE(4, 1_000, 8_000, "reassigns the replicas of a shard"),
+    DISK(2, 2_000, 8_000, "fills the last node's disk"),
+    WIPE(2, 0, 2_000, "restarts a node with an empty disk and replaces its controller"),
     CLOCK(0, 0, 0, "the wall clock of a node jumps forward or back, every few seconds and alongside the other faults");
 
     private final int weight;
@@ -48,22 +48,22 @@ public enum Fault {
         return mostMs;
     }
 
-    /** One line for people. */
+    /** Returns a one-line description. */
     public String description() {
         return description;
     }
 
-    /** As on the command line: {@code kill-controller}. */
+    /** Returns the command-line name, such as {@code kill-controller}. */
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Needs a network that can be cut. */
+    /** Whether the fault requires a network that can be cut. */
     public boolean ofTheNetwork() {
         return this == CUT || this == ISOLATE || this == ONE_WAY || this == DELAY || this == DROP;
     }
 
-    /** Can be done to any cluster of processes that speaks Kafka's protocol. */
+    /** Whether the fault applies to any cluster of Kafka-compatible processes. */
     public boolean ofProcesses() {
         return this == KILL
                 || this == KILL_CONTROLLER
@@ -73,13 +73,13 @@ public enum Fault {
                 || this == ELECT;
     }
 
-    /** Takes place while nothing else is broken, or data could be lost that no system could keep. */
+    /** Whether the fault must not overlap with others, because no system could avoid data loss then. */
     boolean alone() {
         return this == WIPE || this == DISK;
     }
 
     /**
-     * Reads names separated by commas; {@code all} is all of them, a minus in front takes one away.
+     * Parses comma-separated names. {@code all} selects every fault, and a leading minus excludes one.
      *
      * @throws IllegalArgumentException for an unknown name
      */
@@ -115,7 +115,6 @@ public enum Fault {
         return Arrays.stream(values())
                 .filter(fault -> fault.text().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no fault '" + name + "'; there are "
-                        + Arrays.stream(values()).map(Fault::text).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new IllegalArgumentException("unknown fault '" + name + "'; use one of " + Arrays.stream(values()).map(Fault::text).collect(Collectors.joining(", "))));
     }
 }

@@ -11,18 +11,18 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.ElectionType;
 
-/** Carries out a schedule on a cluster, and mends everything at its end. Used by one thread. */
+/** Executes a fault schedule on a cluster, then heals all faults. Used by one thread. */
 public final class Nemesis {
     private final LocalCluster cluster;
     private final ClusterAdmin admin;
     private final Optional<BraidFaults> beyond;
     private final FaultLog log;
-    /** Nodes to which a step was really done, for its mending. */
+    /** The node that each step actually affected, which healing needs. */
     private final Map<Step, Integer> struck = new HashMap<>();
 
     private record Event(long atMs, boolean begins, Step step) {}
 
-    /** @param beyond does what goes beyond processes and elections, where the cluster is one of Braid */
+    /** @param beyond injects the Braid-specific faults; empty for other clusters */
     public Nemesis(LocalCluster cluster, ClusterAdmin admin, Optional<BraidFaults> beyond, FaultLog log) {
         this.cluster = cluster;
         this.admin = admin;
@@ -31,9 +31,9 @@ public final class Nemesis {
     }
 
     /**
-     * Returns when all steps are done and mended. A step that takes longer than its time delays those after it.
+     * Executes and heals all steps. A step that overruns delays the following steps.
      *
-     * @param betweenSteps called often, by this thread
+     * @param betweenSteps called frequently on this thread
      */
     public void run(Schedule schedule, Runnable betweenSteps) throws IOException, InterruptedException {
         List<Event> events = new ArrayList<>();
@@ -62,7 +62,7 @@ public final class Nemesis {
         }
     }
 
-    /** Starts, resumes and connects whatever is not. */
+    /** Restores the network, and resumes or restarts all nodes. */
     public void mendAll() throws IOException, InterruptedException {
         beyond.ifPresent(BraidFaults::mendAll);
         for (int node = 1; node <= cluster.size(); node++) {
@@ -101,7 +101,7 @@ public final class Nemesis {
                 }
             }
             case ELECT -> {
-                log.note(step, "preferred leaders");
+                log.note(step, "electing preferred leaders");
                 admin.elect(ElectionType.PREFERRED);
             }
             default -> struck.put(step, others().begin(step));
@@ -113,12 +113,12 @@ public final class Nemesis {
         switch (step.fault()) {
             case KILL, KILL_CONTROLLER, RESTART -> {
                 if (node != 0) {
-                    log.note("starts node " + node);
+                    log.note("starting node " + node);
                     cluster.launch(node);
                 }
             }
             case KILL_ALL -> {
-                log.note("starts all nodes");
+                log.note("starting all nodes");
                 for (int each = 1; each <= cluster.size(); each++) {
                     cluster.launch(each);
                 }
@@ -135,7 +135,7 @@ public final class Nemesis {
     }
 
     private BraidFaults others() {
-        return beyond.orElseThrow(() -> new IllegalStateException("a fault that this cluster cannot have"));
+        return beyond.orElseThrow(() -> new IllegalStateException("this fault requires a Braid cluster"));
     }
 
     private void kill(Step step, int node) throws InterruptedException {

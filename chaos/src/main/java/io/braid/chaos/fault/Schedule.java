@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which fault when, from a seed: the same seed gives the same schedule on every machine. Faults come in bouts of one or
- * two, of which the second begins while the first lasts; between bouts the cluster has one to seven seconds, mostly less
- * than it needs to become whole. Immutable.
+ * A fault schedule derived from a seed; the same seed gives the same schedule on every machine. Faults occur in bouts
+ * of one fault or two overlapping faults. Bouts are one to seven seconds apart, which is usually too short for full
+ * recovery. Immutable.
  *
- * @param steps by time
- * @param lengthMs until the end; every fault has ended by then
+ * @param steps the steps in time order
+ * @param lengthMs the total duration, within which every fault ends
  */
 public record Schedule(List<Step> steps, long lengthMs) {
     private static final int FIRST_MS = 4_000;
@@ -26,9 +26,9 @@ public record Schedule(List<Step> steps, long lengthMs) {
     }
 
     /**
-     * Draws a schedule.
+     * Generates a schedule.
      *
-     * @param nodes at least 1; faults between two nodes need 2
+     * @param nodes at least 1; network faults require at least 2
      */
     public static Schedule of(long seed, int nodes, long lengthMs, Set<Fault> faults) {
         List<Step> steps = bouts(seed, nodes, lengthMs, faults);
@@ -87,7 +87,7 @@ public record Schedule(List<Step> steps, long lengthMs) {
     private static Step step(Random random, Fault fault, int nodes, long atMs) {
         int node = 1 + random.nextInt(nodes);
         int other = nodes == 1 ? node : 1 + (node + random.nextInt(nodes - 1)) % nodes;
-        // Short times are as telling as long ones: a session or an election that just does not run out.
+        // Favor short faults, which end just before a session or election timeout and are as revealing as long ones.
         double share = random.nextDouble();
         long durationMs = fault.leastMs() + (long) (share * share * (fault.mostMs() - fault.leastMs()));
         return new Step(atMs, durationMs, fault, node, other, random.nextInt(Integer.MAX_VALUE));

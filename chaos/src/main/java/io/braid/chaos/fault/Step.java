@@ -3,11 +3,11 @@ package io.braid.chaos.fault;
 /**
  * One fault in a schedule.
  *
- * @param atMs after the load has begun
- * @param durationMs until it is mended
- * @param node to which it is done; where the fault itself says which, not looked at
- * @param other the second node of a fault of the network; never the same
- * @param chance a number for what else the fault has to choose
+ * @param atMs the start time, relative to the start of the load
+ * @param durationMs the time until the fault is healed
+ * @param node the target node; ignored if the fault selects its own target
+ * @param other the second node of a network fault, different from {@code node}
+ * @param chance a random number for any other choice that the fault makes
  */
 public record Step(long atMs, long durationMs, Fault fault, int node, int other, int chance) {
     long endMs() {

@@ -1,2 +1,2 @@
-/** What is broken when: the schedule that a seed gives, and who carries it out. Read {@link io.braid.chaos.fault.Schedule} first. */
+/** Generates a fault schedule from a seed and executes it. Read {@link io.braid.chaos.fault.Schedule} first. */
 package io.braid.chaos.fault;

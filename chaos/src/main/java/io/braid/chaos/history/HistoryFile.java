@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A history on its way into a file. Thread-safe; the order of lines is that of the calls. */
+/** Writes a history to a file. Thread-safe; lines appear in call order. */
 public final class HistoryFile implements AutoCloseable {
     private final long startedNs = System.nanoTime();
     private final BufferedWriter out;
@@ -18,12 +18,12 @@ public final class HistoryFile implements AutoCloseable {
         out = Files.newBufferedWriter(file, StandardCharsets.UTF_8);
     }
 
-    /** Milliseconds since this was made: the time of operations. */
+    /** Returns the milliseconds since this object was created, which is the time base of all operations. */
     public long nowMs() {
         return (System.nanoTime() - startedNs) / 1_000_000;
     }
 
-    /** Writes a line; what comes after the end is dropped. */
+    /** Writes a line. Does nothing after {@link #close}. */
     public void add(Op op) {
         String line = HistoryFormat.line(op);
         synchronized (this) {
@@ -34,12 +34,12 @@ public final class HistoryFile implements AutoCloseable {
                 out.write(line);
                 out.write('\n');
             } catch (IOException e) {
-                throw new UncheckedIOException("the history cannot be written", e);
+                throw new UncheckedIOException("cannot write the history", e);
             }
         }
     }
 
-    /** A note, of now. */
+    /** Adds a note with the current time. */
     public void note(Op.Note.Kind kind, String process, String text) {
         add(new Op.Note(nowMs(), kind, process, text));
     }
@@ -50,7 +50,7 @@ public final class HistoryFile implements AutoCloseable {
         out.close();
     }
 
-    /** Reads a file from its beginning. */
+    /** Passes every operation in a file to the visitor. */
     public static void read(Path file, OpVisitor visitor) throws IOException {
         try (BufferedReader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
             String line;

@@ -9,15 +9,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Operations as lines of JSON. Members: f what, t complete and s sent (ms), p process, g group, k partition, o offset,
- * v value or values, n number of the poll, r outcome, e error or text; of a transaction l its partitions. For example
+ * Encodes operations as JSON lines. The fields are f (kind), t (completion time in ms), s (send time in ms), p
+ * (process), g (group), k (partition), o (offset), v (value or values), n (poll number), r (outcome), e (error or text)
+ * and l (the partitions of a transaction). Example:
  * {@code {"f":"send","t":1203,"s":1200,"p":"w1","k":3,"v":"1.17","r":"ok","o":5}}.
  */
 public final class HistoryFormat {
 
     private HistoryFormat() {}
 
-    /** Without the line feed. */
+    /** Encodes an operation, without the line feed. */
     public static String line(Op op) {
         Line line = new Line();
         op.to(line);
@@ -27,7 +28,7 @@ public final class HistoryFormat {
     /**
      * The inverse of {@link #line}.
      *
-     * @throws IllegalArgumentException if it is no line of a history
+     * @throws IllegalArgumentException if the line is malformed
      */
     public static Op parse(String text) {
         Map<String, Object> m = ResultLine.parse(text);
@@ -82,14 +83,14 @@ public final class HistoryFormat {
         if (m.get(name) instanceof String text) {
             return text;
         }
-        throw new IllegalArgumentException("no text " + name + " in " + m);
+        throw new IllegalArgumentException("missing string field " + name + " in " + m);
     }
 
     private static long number(Map<String, Object> m, String name) {
         if (m.get(name) instanceof Long number) {
             return number;
         }
-        throw new IllegalArgumentException("no number " + name + " in " + m);
+        throw new IllegalArgumentException("missing numeric field " + name + " in " + m);
     }
 
     private static int partition(Map<String, Object> m) {
@@ -100,14 +101,14 @@ public final class HistoryFormat {
         if (m.get("l") instanceof List<?> list) {
             return list.stream().map(p -> Integer.valueOf(String.valueOf(p))).collect(Collectors.toList());
         }
-        throw new IllegalArgumentException("no partitions in " + m);
+        throw new IllegalArgumentException("missing partitions in " + m);
     }
 
     private static List<Long> values(Map<String, Object> m, String text) {
         if (m.get("v") instanceof List<?> list) {
             return list.stream().map(v -> Value.parse(String.valueOf(v))).collect(Collectors.toList());
         }
-        throw new IllegalArgumentException("no values in " + text);
+        throw new IllegalArgumentException("missing values in " + text);
     }
 
     /** Writes one operation. */

@@ -6,23 +6,23 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One line of a history, written when the operation was complete. Times are milliseconds since the run began; partitions
- * are those of the run's one topic; processes are clients by name, and a name is never used again by another.
+ * One line of a history, written when the operation completes. Times are milliseconds since the start of the run, and
+ * partitions belong to the run's main topic. A process is a named client; names are never reused.
  */
 public sealed interface Op {
 
-    /** When it was complete. */
+    /** The completion time. */
     long atMs();
 
-    /** Gives it to the method for its kind. */
+    /** Calls the visitor method for this kind of operation. */
     void to(OpVisitor visitor);
 
     /**
-     * A record was sent.
+     * A produced record.
      *
-     * @param sentMs when send() was called
-     * @param offset where it stands; -1 unless the outcome is OK
-     * @param error what the client said; empty when OK
+     * @param sentMs the time of the send() call
+     * @param offset the acknowledged offset; -1 unless the outcome is OK
+     * @param error the client's error; empty if the outcome is OK
      */
     record Send(
             long atMs,
@@ -41,10 +41,10 @@ public sealed interface Op {
     }
 
     /**
-     * Records of one partition came with one poll, at consecutive offsets; a poll that brought more has several lines.
+     * Consecutive records that one poll returned from one partition. A poll can produce several lines.
      *
-     * @param poll which poll of this process it was
-     * @param offset of the first value
+     * @param poll the number of the poll within this process
+     * @param offset the offset of the first value
      */
     record Poll(long atMs, String process, int poll, int partition, long offset, List<Long> values) implements Op {
         public Poll {
@@ -58,10 +58,10 @@ public sealed interface Op {
     }
 
     /**
-     * A process begins to read a partition: a seek, or a partition given to a member of a group.
+     * A process starts reading a partition, after a seek or a group assignment.
      *
-     * @param group empty for a reader without one
-     * @param offset where it begins; -1 where the group's committed offset says
+     * @param group empty for a reader without a group
+     * @param offset the start offset, or -1 for the group's committed offset
      */
     record Assign(long atMs, String process, String group, int partition, long offset) implements Op {
         @Override
@@ -71,9 +71,9 @@ public sealed interface Op {
     }
 
     /**
-     * A member committed an offset of its group.
+     * A member committed an offset for its group.
      *
-     * @param offset of the next record to read
+     * @param offset the offset of the next record to read
      */
     record Commit(long atMs, String process, String group, int partition, long offset, Outcome outcome) implements Op {
         @Override
@@ -83,10 +83,10 @@ public sealed interface Op {
     }
 
     /**
-     * A transaction has ended: one value to each of some partitions of the topic for transactions.
+     * A completed transaction, which wrote one value to several partitions of the transactional topic.
      *
-     * @param outcome OK when it was committed, FAIL when it was aborted
-     * @param error what the client said; empty unless the outcome is INFO
+     * @param outcome OK if it committed, FAIL if it aborted
+     * @param error the client's error; empty unless the outcome is INFO
      */
     record Transaction(
             long atMs, long sentMs, String process, long value, List<Integer> partitions, Outcome outcome, String error)
@@ -102,9 +102,9 @@ public sealed interface Op {
     }
 
     /**
-     * After the run: what readers of committed transactions find in a partition.
+     * The values that a read_committed reader found in a partition after the run.
      *
-     * @param result whether it was made of transactions by who consumes, transforms and produces; else it is of those themselves
+     * @param result true for the output topic of the consume-transform-produce loop, false for its input topic
      */
     record Found(long atMs, boolean result, int partition, List<Long> values) implements Op {
         public Found {
@@ -118,8 +118,8 @@ public sealed interface Op {
     }
 
     /**
-     * After the run, with all faults mended: the log end of a partition; {@link #FINAL_READER} then reads from its
-     * beginning up to there.
+     * The log end offset of a partition after all faults were healed. {@link #FINAL_READER} then reads the partition up
+     * to this offset.
      */
     record End(long atMs, int partition, long offset) implements Op {
         @Override
@@ -175,24 +175,24 @@ public sealed interface Op {
         }
     }
 
-    /** Something that is no operation on a partition. */
+    /** An event that is not an operation on a partition. */
     record Note(long atMs, Kind kind, String process, String text) implements Op {
 
-        /** What a note is about. */
+        /** The subject of a note. */
         public enum Kind {
-            /** What is run, with which seed. */
+            /** The parameters and seed of the run. */
             RUN,
-            /** A fault begins or ends. */
+            /** A fault starts or ends. */
             FAULT,
-            /** A client's error that its library did not handle. */
+            /** An error that a client library passed to the application. */
             ERROR,
-            /** A reader was told that its position is not in the log, or that the log was cut below it. */
+            /** A reader received an out-of-range or log truncation error. */
             OUT_OF_RANGE,
-            /** A record whose bytes are not what was sent. */
+            /** A record's bytes differ from the bytes that were sent. */
             CORRUPT,
-            /** A node ended that nobody had ended. */
+            /** A node exited unexpectedly. */
             DIED,
-            /** With all faults mended, something did not come back in time. */
+            /** A node or client did not recover in time after all faults were healed. */
             STUCK
         }
 
@@ -202,6 +202,6 @@ public sealed interface Op {
         }
     }
 
-    /** The process that reads everything once more when the run is over. */
+    /** The process that rereads all records after the run. */
     String FINAL_READER = "final";
 }

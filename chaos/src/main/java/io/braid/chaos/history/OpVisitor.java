@@ -1,6 +1,6 @@
 package io.braid.chaos.history;
 
-/** One method a kind of operation. */
+/** A visitor with one method per kind of operation. */
 public interface OpVisitor {
 
     void onSend(Op.Send send);

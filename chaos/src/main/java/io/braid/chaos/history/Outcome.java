@@ -2,13 +2,13 @@ package io.braid.chaos.history;
 
 import java.util.Locale;
 
-/** How an operation ended, in Jepsen's words. */
+/** The outcome of an operation, in Jepsen's terms. */
 public enum Outcome {
-    /** It happened. */
+    /** The operation took effect. */
     OK,
-    /** It certainly did not happen. */
+    /** The operation definitely did not take effect. */
     FAIL,
-    /** It may have happened, may happen later, or never. */
+    /** The operation may have taken effect, or may do so later. */
     INFO;
 
     /** The name in a history. */

@@ -1,8 +1,8 @@
 package io.braid.chaos.history;
 
 /**
- * What one record says: the number of the producer that wrote it and its place among all that this producer ever sent,
- * in one long. Every value is sent once, so that a value seen twice was stored twice. As text {@code producer.sequence}.
+ * The value of a record: its producer number and that producer's sequence number, packed into a long. Each value is
+ * sent once, so a value at two offsets is a duplicate. The string form is {@code producer.sequence}.
  */
 public final class Value {
     private static final int SEQUENCE_BITS = 31;
@@ -10,10 +10,10 @@ public final class Value {
     private Value() {}
 
     /**
-     * Puts both into one number.
+     * Packs a value.
      *
      * @param producer at least 0
-     * @param sequence 0, 1, 2, ... in the order of sending
+     * @param sequence 0, 1, 2, ... in send order
      */
     public static long of(int producer, int sequence) {
         if (producer < 0 || sequence < 0) {
@@ -42,7 +42,7 @@ public final class Value {
     public static long parse(String text) {
         int dot = text.indexOf('.');
         if (dot < 0) {
-            throw new IllegalArgumentException("no value: " + text);
+            throw new IllegalArgumentException("malformed value: " + text);
         }
         return of(Integer.parseInt(text.substring(0, dot)), Integer.parseInt(text.substring(dot + 1)));
     }

@@ -1,2 +1,5 @@
-/** What the clients of a run did and saw: operations, and the file of JSON lines that keeps them. Read {@link io.braid.chaos.history.Op}. */
+/**
+ * The client operations of a run and the JSON Lines file that stores them. Read {@link io.braid.chaos.history.Op}
+ * first.
+ */
 package io.braid.chaos.history;

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads all partitions, assigned by hand, from their beginning on, and now and then goes back in one of them. It has no
- * reset policy: a position that the brokers do not know is an error.
+ * Reads all partitions from offset 0 with manual assignment, and occasionally seeks back in one. It has no reset
+ * policy, so an out-of-range position is an error.
  */
 final class AssignedReader implements TailReader {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -82,7 +82,7 @@ final class AssignedReader implements TailReader {
         history.add(new Op.Assign(history.nowMs(), process, "", partition.partition(), offset));
     }
 
-    /** After an error, so that the next one is not at once. */
+    /** Backs off after an error. */
     private static void pause() {
         try {
             Thread.sleep(POLL.toMillis());

@@ -13,8 +13,8 @@ import io.braid.perf.measure.LoadProducer;
 import java.time.Duration;
 
 /**
- * Braid's own clients, each with its share of the one event loop of the process. The delivery timeout is long, as with kafka-clients:
- * a record that is given up may be in its partition or not, which leaves less to check.
+ * Creates Braid's native clients, which share the process's event loop. As with kafka-clients, the delivery timeout is
+ * long, because an expired record has an unknown outcome and cannot be checked.
  */
 final class BraidLibrary implements ClientLibrary {
     private static final Duration REQUEST = Duration.ofSeconds(8);

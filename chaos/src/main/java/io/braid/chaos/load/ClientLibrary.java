@@ -3,20 +3,22 @@ package io.braid.chaos.load;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
 
-/** Makes the clients of a run: careful ones, with time-outs of a few seconds, so that a run of minutes sees what they do. */
+/**
+ * Creates the clients of a run, with safe settings and timeouts of a few seconds so that a short run exercises them.
+ */
 interface ClientLibrary {
 
-    /** Idempotent, and waits for all replicas in sync, unless the plan says otherwise. */
+    /** Creates an idempotent producer with acks=all, unless the plan overrides these settings. */
     LoadProducer producer(LoadPlan plan, String name);
 
-    /** Reads what it assigns to itself, and has no way to go on where its position is not in the log. */
+    /** Creates a consumer with manual assignment and no offset reset policy. */
     LoadConsumer reader(LoadPlan plan, String name);
 
     /**
-     * A member of a group, which begins with the oldest record where nothing was committed.
+     * Creates a group member that starts at the earliest offset if none is committed.
      *
      * @param protocol classic or consumer
-     * @param leaves whether it leaves the group when it is closed; else the group notices by the session timeout
+     * @param leaves whether the member leaves the group on close; otherwise its session expires
      */
     LoadConsumer member(LoadPlan plan, String name, String group, String protocol, boolean leaves);
 }

@@ -2,7 +2,7 @@ package io.braid.chaos.load;
 
 import java.util.Locale;
 
-/** Errors as words that can be counted: the class, and its message without what differs each time. */
+/** Normalizes errors for counting: the class name and the message without its variable parts. */
 public final class Errors {
     private static final int LONGEST = 160;
 

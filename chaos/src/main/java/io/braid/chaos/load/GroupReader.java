@@ -13,7 +13,7 @@ import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** A member of a group: polls, and commits what it read after each poll that brought records. */
+/** A group member that commits after each poll that returns records. */
 final class GroupReader implements TailReader {
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -28,7 +28,7 @@ final class GroupReader implements TailReader {
     private volatile boolean stopping;
     private ReaderSteps steps;
 
-    /** @param progress of all members of the group: the highest next offset by partition */
+    /** @param progress the highest next offset per partition across all members of the group */
     GroupReader(
             LoadPlan plan,
             HistoryFile history,
@@ -58,7 +58,9 @@ final class GroupReader implements TailReader {
         return group;
     }
 
-    /** That of its whole group: a member that takes over at the end has nothing left to read. */
+    /**
+     * Returns the progress of the entire group, because a member that takes over at the end has nothing left to read.
+     */
     @Override
     public long nextOffset(int partition) {
         return progress.getOrDefault(partition, -1L);
@@ -96,7 +98,8 @@ final class GroupReader implements TailReader {
             consumer.commit(offsets);
             outcome = Outcome.OK;
         } catch (KafkaException e) {
-            // Some of these mean that nothing was committed; taking all for unknown only makes the check milder.
+            // Some of these errors mean that nothing was committed. Treating all as unknown only makes the check more
+            // lenient.
             history.note(Op.Note.Kind.ERROR, process, "commit: " + Errors.text(e));
             outcome = Outcome.INFO;
         }

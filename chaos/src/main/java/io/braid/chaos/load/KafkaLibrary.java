@@ -9,9 +9,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * kafka-clients. Of its time-outs only delivery.timeout.ms is long: when it passes for a batch whose request is on its way, the Java
- * producer takes a new epoch and sends the batches behind it once more under new sequences (Sender.failBatch,
- * TransactionManager.handleFailedBatch), so that what the broker had appended of them stands there twice. No broker can tell.
+ * Creates kafka-clients producers and consumers. Only delivery.timeout.ms is long: if it expires for an in-flight
+ * batch, the Java producer bumps its epoch and resends the following batches with new sequence numbers
+ * (Sender.failBatch, TransactionManager.handleFailedBatch). That creates duplicates that no broker can detect.
  */
 final class KafkaLibrary implements ClientLibrary {
 

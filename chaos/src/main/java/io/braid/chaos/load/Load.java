@@ -18,8 +18,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * All clients of a run: starts them, replaces one now and then, and in the end reads everything once more. Used by one
- * thread; each client has its own.
+ * Starts the clients of a run, occasionally replaces one, and performs the final read. Used by one thread; each client
+ * has a dedicated thread.
  */
 public final class Load implements AutoCloseable {
     private static final List<String> PROTOCOLS = List.of("classic", "consumer");
@@ -41,7 +41,7 @@ public final class Load implements AutoCloseable {
         this.random = new Random(plan.seed());
     }
 
-    /** Starts all clients; the topic must be there. */
+    /** Starts all clients. The topic must exist. */
     public void start() {
         for (int i = 0; i < plan.readers(); i++) {
             addReader();
@@ -56,7 +56,7 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    /** Replaces a member of a group, and now and then a producer, by a new one: half of them leave in order, as they were made to. */
+    /** Replaces a group member, and sometimes a producer. About half of the replaced clients shut down cleanly. */
     public void replaceOne() {
         List<GroupReader> members = tails.keySet().stream()
                 .filter(GroupReader.class::isInstance)
@@ -76,7 +76,7 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    /** Puts a new producer in the place of each one that can send no more. */
+    /** Replaces each producer that has failed permanently. */
     public void replaceBroken() {
         List<Writer> broken =
                 writers.keySet().stream().filter(Writer::brokenForGood).collect(Collectors.toList());
@@ -86,7 +86,7 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    /** Ends the producers; what is on its way gets its outcome. */
+    /** Stops the producers and waits for the outcomes of in-flight records. */
     public void stopWriting() {
         writers.keySet().forEach(Writer::stop);
         List<Thread> closing = new ArrayList<>();
@@ -99,8 +99,8 @@ public final class Load implements AutoCloseable {
     }
 
     /**
-     * After {@link #stopWriting}: waits until all readers and groups have read to the ends, ends them, and reads everything
-     * once more. What does not come to its end in time is noted as stuck.
+     * Waits until all readers and groups reach the log end offsets, stops them and performs the final read. Any step
+     * that times out is noted as stuck. Call after {@link #stopWriting}.
      */
     public void readAll(Duration timeout) {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
@@ -110,7 +110,7 @@ public final class Load implements AutoCloseable {
         }
         stopTails();
         if (ends.isEmpty()) {
-            history.note(Op.Note.Kind.STUCK, Op.FINAL_READER, "the ends of the partitions cannot be had");
+            history.note(Op.Note.Kind.STUCK, Op.FINAL_READER, "cannot fetch the log end offsets");
             return;
         }
         if (ends.values().stream().allMatch(end -> end == 0)) {
@@ -120,7 +120,7 @@ public final class Load implements AutoCloseable {
         readAll(ends, System.nanoTime() + timeout.toNanos());
     }
 
-    /** Ends all clients, waiting for no record. */
+    /** Stops all clients without waiting for in-flight records. */
     @Override
     public void close() {
         writers.keySet().forEach(Writer::stop);
@@ -177,7 +177,7 @@ public final class Load implements AutoCloseable {
                     } catch (KafkaException e) {
                         history.note(Op.Note.Kind.ERROR, name, "ended: " + Errors.text(e));
                     } catch (RuntimeException | Error e) {
-                        // No client may do this; and a run whose clients are gone would be good for nothing.
+                        // No client may throw this, and a run without clients would prove nothing.
                         history.note(Op.Note.Kind.STUCK, name, "ended: " + Errors.text(e));
                     }
                 },
@@ -201,7 +201,7 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    // ---- the end
+    // ---- final read
 
     private Map<TopicPartition, Long> ends(long deadlineNs) {
         List<TopicPartition> all = IntStream.range(0, plan.partitions())
@@ -235,10 +235,7 @@ public final class Load implements AutoCloseable {
                 history.note(
                         Op.Note.Kind.STUCK,
                         who,
-                        "does not read partition " + partition.partition() + " to its end " + end + ", is at "
-                                + group.stream()
-                                        .map(t -> t.name() + ":" + t.nextOffset(partition.partition()))
-                                        .collect(Collectors.joining(" ")));
+                        "did not reach offset " + end + " of partition " + partition.partition() + "; positions: " + group.stream().map(t -> t.name() + ":" + t.nextOffset(partition.partition())).collect(Collectors.joining(" ")));
             }
         }));
     }
@@ -263,7 +260,7 @@ public final class Load implements AutoCloseable {
                     return;
                 }
             }
-            history.note(Op.Note.Kind.STUCK, Op.FINAL_READER, "not all could be read to the ends in time");
+            history.note(Op.Note.Kind.STUCK, Op.FINAL_READER, "the final read timed out before the log end offsets");
         }
     }
 

@@ -5,14 +5,15 @@ import io.braid.perf.measure.ClientKind;
 import java.util.Map;
 
 /**
- * What the clients do.
+ * Parameters of the client load.
  *
- * @param client the library of all clients
- * @param brokers all nodes
- * @param recordsPerSecond of all producers together
- * @param recordBytes mean size of most records; one in fifty has twenty times that
- * @param producerSettings of kafka-clients, over those of a careful producer; Braid's takes none
- * @param seed for sizes, partitions and positions
+ * @param client the client library
+ * @param brokers the addresses of all nodes
+ * @param recordsPerSecond the total rate of all producers
+ * @param recordBytes the mean size of most records; one in fifty is twenty times as large
+ * @param producerSettings kafka-clients settings that override the safe defaults; must be empty for Braid's
+ *     producer
+ * @param seed the seed for sizes, partitions and positions
  */
 public record LoadPlan(
         ClientKind client,
@@ -29,10 +30,10 @@ public record LoadPlan(
     public LoadPlan {
         producerSettings = Map.copyOf(producerSettings);
         if (partitions < 1 || writers < 1 || recordsPerSecond < 1 || recordBytes < 1) {
-            throw new IllegalArgumentException("nothing to write");
+            throw new IllegalArgumentException("partitions, writers, rate and record size must be positive");
         }
         if (client == ClientKind.BRAID && !producerSettings.isEmpty()) {
-            throw new IllegalArgumentException("Braid's producer is always careful");
+            throw new IllegalArgumentException("Braid's producer does not accept kafka-clients settings");
         }
     }
 }

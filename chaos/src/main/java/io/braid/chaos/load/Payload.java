@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/** The bytes of a record: its value as text, a bar, and a filling that follows from the value. Bytes that differ anywhere are noticed. */
+/**
+ * The bytes of a record: its value as a string, a vertical bar, and padding derived from the value, so that corruption
+ * is detected.
+ */
 public final class Payload {
 
     private Payload() {}
@@ -18,7 +21,7 @@ public final class Payload {
         return payload;
     }
 
-    /** Empty if these bytes were never made by {@link #of}. */
+    /** Returns the value, or empty if {@link #of} cannot have produced these bytes. */
     public static OptionalLong read(byte[] payload) {
         int bar = 0;
         while (payload != null && bar < payload.length && payload[bar] != '|') {

@@ -15,7 +15,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.WakeupException;
 
-/** Polls for one consumer and keeps what came. Owned by the consumer's thread; {@link #nextOffset} may be asked by any. */
+/**
+ * Polls one consumer and records the results in the history. Owned by the consumer's thread; any thread may call
+ * {@link #nextOffset}.
+ */
 final class ReaderSteps {
     private final HistoryFile history;
     private final String process;
@@ -23,7 +26,7 @@ final class ReaderSteps {
     private final Map<Integer, Long> next = new ConcurrentHashMap<>();
     private int polls;
 
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // Reads are never compared.
     private record Read(long offset, byte[] value) {}
 
     ReaderSteps(HistoryFile history, String process, LoadConsumer consumer) {
@@ -32,20 +35,20 @@ final class ReaderSteps {
         this.consumer = consumer;
     }
 
-    /** Where this process would read on, or -1. */
+    /** Returns the next offset to read, or -1. */
     long nextOffset(int partition) {
         return next.getOrDefault(partition, -1L);
     }
 
-    /** Until more is read, this process reads on nowhere in the partition. */
+    /** Clears the position in the partition until the next record arrives. */
     void forget(int partition) {
         next.remove(partition);
     }
 
     /**
-     * One poll.
+     * Polls once.
      *
-     * @return whether it ended without an error; records may have come or not
+     * @return false if the poll failed
      */
     boolean poll(Duration timeout) {
         try {
@@ -59,8 +62,7 @@ final class ReaderSteps {
         } catch (WakeupException | InterruptException e) {
             return true;
         } catch (OffsetOutOfRangeException e) {
-            // Nothing is deleted in a run: every position is one that was read before. A log was cut off, or is shorter
-            // than it was.
+            // The run deletes no records and every position was read before, so the log must have been truncated.
             history.note(Op.Note.Kind.OUT_OF_RANGE, process, e.toString());
             return false;
         } catch (KafkaException e) {
@@ -78,7 +80,7 @@ final class ReaderSteps {
                 history.note(
                         Op.Note.Kind.CORRUPT,
                         process,
-                        "partition " + partition + " offset " + record.offset() + " holds other bytes");
+                        "partition " + partition + " offset " + record.offset() + " has a corrupt payload");
                 continue;
             }
             if (!run.isEmpty() && record.offset() != first + run.size()) {

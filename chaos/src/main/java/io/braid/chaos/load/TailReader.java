@@ -1,14 +1,14 @@
 package io.braid.chaos.load;
 
-/** A reader that follows the ends of partitions on a thread of its own. */
+/** A reader that tails partitions on a dedicated thread. */
 interface TailReader extends Runnable {
 
-    /** Its name in the history. */
+    /** The process name in the history. */
     String name();
 
-    /** Asks it to end; from any thread. */
+    /** Requests a stop. Thread-safe. */
     void stop();
 
-    /** Where it would read on, or -1 if it has read nothing there; from any thread. */
+    /** Returns the next offset to read, or -1 if nothing was read from the partition. Thread-safe. */
     long nextOffset(int partition);
 }

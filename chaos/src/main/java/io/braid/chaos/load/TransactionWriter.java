@@ -12,7 +12,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** One transaction after the other on a thread of its own: a record to each of some partitions, most committed, some aborted. */
+/**
+ * Runs transactions on a dedicated thread. Each writes one record to several partitions; most commit and some abort.
+ */
 public final class TransactionWriter implements Runnable {
     private static final int BYTES = 100;
     private static final int PAUSE_MS = 100;
@@ -23,7 +25,7 @@ public final class TransactionWriter implements Runnable {
     private final Random random;
     private volatile boolean stopping;
 
-    /** @param number never used before in this history */
+    /** @param number a producer number that is unique in the history */
     TransactionWriter(TransactionalLoad load, HistoryFile history, int number, long seed) {
         this.load = load;
         this.history = history;
@@ -57,7 +59,7 @@ public final class TransactionWriter implements Runnable {
         return "t" + number;
     }
 
-    /** One transaction; false when the producer cannot go on. */
+    /** Runs one transaction. Returns false if the producer must be replaced. */
     private boolean write(KafkaProducer<byte[], byte[]> producer, long value) {
         List<Integer> partitions = IntStream.range(0, TransactionalLoad.PARTITIONS)
                 .filter(partition -> random.nextInt(3) > 0)
@@ -85,13 +87,13 @@ public final class TransactionWriter implements Runnable {
             ended(value, sentMs, partitions, commits ? Outcome.OK : Outcome.FAIL, "");
             return true;
         } catch (KafkaException e) {
-            // Nobody but this producer could have committed it.
+            // Only this producer could have committed the transaction.
             ended(value, sentMs, partitions, asked ? Outcome.INFO : Outcome.FAIL, Errors.text(e));
             return false;
         }
     }
 
-    /** An answer that comes late is asked for again. */
+    /** Commits the transaction, retrying on timeout. */
     public static void commit(KafkaProducer<byte[], byte[]> producer) {
         for (int tries = 0; ; tries++) {
             try {

@@ -22,14 +22,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Transactions of a run, by kafka-clients: two producers write them to a topic of their own, two members of a group make results
- * of them in another one, exactly once. Used by one thread; each client has its own.
+ * The transactional load, which uses kafka-clients. Two producers write transactions to a dedicated topic, and two
+ * group members copy them exactly once to a result topic. Used by one thread; each client has a dedicated thread.
  */
 public final class TransactionalLoad implements AutoCloseable {
     static final int PARTITIONS = 6;
     static final String GROUP = "group-transactions";
     private static final int CLIENTS = 2;
-    /** Beyond the numbers of all other producers of a history. */
+    /** Greater than the numbers of the non-transactional producers. */
     private static final int FIRST_NUMBER = 60_000;
 
     private final String bootstrap;
@@ -39,10 +39,10 @@ public final class TransactionalLoad implements AutoCloseable {
     private final List<Transformer> transformers = new ArrayList<>();
     private final List<Thread> writing = new ArrayList<>();
     private final List<Thread> transforming = new ArrayList<>();
-    /** Offsets of the last records that were read at the end. */
+    /** The offset of the last record per partition in the final read. */
     private final Map<TopicPartition, Long> lastRecord = new HashMap<>();
 
-    /** @param topic begins the names of its topics */
+    /** @param topic the prefix of the topic names */
     public TransactionalLoad(String bootstrap, String topic, HistoryFile history, long seed) {
         this.bootstrap = bootstrap;
         this.topic = topic;
@@ -53,7 +53,7 @@ public final class TransactionalLoad implements AutoCloseable {
         }
     }
 
-    /** The topics, each with {@link #PARTITIONS} partitions, which must be there before {@link #start}. */
+    /** The topics to create before {@link #start}, each with {@link #PARTITIONS} partitions. */
     public List<String> topics() {
         return List.of(written(), made());
     }
@@ -81,7 +81,7 @@ public final class TransactionalLoad implements AutoCloseable {
                     try {
                         client.run();
                     } catch (RuntimeException | Error e) {
-                        history.note(Op.Note.Kind.STUCK, "transactions", "a client ended: " + Errors.text(e));
+                        history.note(Op.Note.Kind.STUCK, "transactions", "a client failed: " + Errors.text(e));
                     }
                 },
                 "chaos-transactions");
@@ -90,7 +90,10 @@ public final class TransactionalLoad implements AutoCloseable {
         return thread;
     }
 
-    /** With all faults mended: ends the producers, waits until there is a result of everything, and reads both topics to their ends. */
+    /**
+     * Stops the producers, waits until every record is transformed, and reads both topics to the end. Call after all
+     * faults are healed.
+     */
     public void readAll(Duration timeout) {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         writers.forEach(TransactionWriter::stop);
@@ -99,7 +102,7 @@ public final class TransactionalLoad implements AutoCloseable {
             read(reader, written(), false, deadlineNs);
             while (!isTransformed(reader)) {
                 if (System.nanoTime() > deadlineNs) {
-                    history.note(Op.Note.Kind.STUCK, GROUP, "does not come to the end of " + written());
+                    history.note(Op.Note.Kind.STUCK, GROUP, "did not reach the end of " + written());
                     break;
                 }
                 pause(200);
@@ -110,11 +113,11 @@ public final class TransactionalLoad implements AutoCloseable {
         }
     }
 
-    /** Whether the group has committed offsets at the end of everything that the reader has read. */
+    /** Whether the group's committed offsets cover every record that the reader has read. */
     private boolean isTransformed(KafkaConsumer<byte[], byte[]> reader) {
         try {
             Map<TopicPartition, OffsetAndMetadata> committed = reader.committed(Set.copyOf(partitions(written())));
-            // A transaction's end takes an offset too, which is read past but not committed.
+            // A transaction marker also occupies an offset, which the group reads past but does not commit.
             return reader.assignment().stream()
                     .allMatch(partition -> lastRecord.getOrDefault(partition, -1L)
                             < (committed.get(partition) == null
@@ -136,13 +139,13 @@ public final class TransactionalLoad implements AutoCloseable {
             while (all.stream().anyMatch(partition -> reader.position(partition) < ends.get(partition))) {
                 if (System.nanoTime() > deadlineNs) {
                     history.note(
-                            Op.Note.Kind.STUCK, Op.FINAL_READER, "an open transaction holds up readers of " + from);
+                            Op.Note.Kind.STUCK, Op.FINAL_READER, "an open transaction blocks readers of " + from);
                     break;
                 }
                 reader.poll(Duration.ofMillis(200)).forEach(record -> keep(record, found));
             }
         } catch (KafkaException e) {
-            history.note(Op.Note.Kind.STUCK, Op.FINAL_READER, from + " cannot be read: " + Errors.text(e));
+            history.note(Op.Note.Kind.STUCK, Op.FINAL_READER, "cannot read " + from + ": " + Errors.text(e));
         }
         found.forEach((partition, values) -> history.add(new Op.Found(history.nowMs(), results, partition, values)));
     }
@@ -155,7 +158,7 @@ public final class TransactionalLoad implements AutoCloseable {
             history.note(
                     Op.Note.Kind.CORRUPT,
                     Op.FINAL_READER,
-                    record.topic() + "-" + record.partition() + " offset " + record.offset() + " holds other bytes");
+                    record.topic() + "-" + record.partition() + " offset " + record.offset() + " has a corrupt payload");
         }
         lastRecord.put(new TopicPartition(record.topic(), record.partition()), record.offset());
     }
@@ -166,7 +169,7 @@ public final class TransactionalLoad implements AutoCloseable {
                 .collect(Collectors.toList());
     }
 
-    /** Ends all clients, whatever they do. */
+    /** Stops all clients. */
     @Override
     public void close() {
         writers.forEach(TransactionWriter::stop);
@@ -208,7 +211,6 @@ public final class TransactionalLoad implements AutoCloseable {
         return settings;
     }
 
-    // ---- small things
 
     static void pause(long ms) {
         try {

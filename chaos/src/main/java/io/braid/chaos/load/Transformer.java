@@ -17,8 +17,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Consumes committed transactions as a member of a group, and produces a result for each record, with the offsets in the same
- * transaction. Now and then it is gone in the middle of one, without a word, and another one comes.
+ * A consume-transform-produce loop: reads committed records as a group member, and writes one result per record and the
+ * offsets in a single transaction. Occasionally abandons a transaction and restarts with new clients.
  */
 final class Transformer implements Runnable {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -62,7 +62,7 @@ final class Transformer implements Runnable {
         }
     }
 
-    /** False when it has gone in the middle. */
+    /** Returns false if it abandoned the transaction. */
     private boolean transform(
             ConsumerRecords<byte[], byte[]> records,
             KafkaConsumer<byte[], byte[]> consumer,

@@ -10,9 +10,9 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** One producer on a thread of its own: records at an even rate, each to a random partition. */
+/** A producer on a dedicated thread that sends records at a steady rate to random partitions. */
 final class Writer implements Runnable {
-    /** So many fatal answers in a row, and the producer is given up. */
+    /** The number of consecutive fatal errors after which the producer is replaced. */
     private static final int GIVE_UP_AFTER = 50;
 
     private final LoadPlan plan;
@@ -24,7 +24,7 @@ final class Writer implements Runnable {
     private volatile boolean stopping;
     private volatile int fatal;
 
-    /** @param number never used before in this history */
+    /** @param number a producer number that is unique in the history */
     Writer(LoadPlan plan, HistoryFile history, int number, LoadProducer producer, long seed) {
         this.plan = plan;
         this.history = history;
@@ -39,14 +39,14 @@ final class Writer implements Runnable {
         stopping = true;
     }
 
-    /** Whether the producer cannot send any more, so that another one should take its place. */
+    /** Whether the producer has failed permanently and must be replaced. */
     boolean brokenForGood() {
         return fatal >= GIVE_UP_AFTER;
     }
 
     /**
-     * Waits for what is on its way, or with a timeout of zero gives it up; call when the thread has ended. Every send has
-     * its line in the history after this.
+     * Waits for in-flight records, or abandons them if the timeout is zero. Afterward, every send is in the history.
+     * Call after the thread has exited.
      */
     void close(Duration timeout) {
         producer.close(timeout);
@@ -79,7 +79,10 @@ final class Writer implements Runnable {
         inSend.returned = true;
     }
 
-    /** Whether send() is still running: an error that comes before its end means that the record was never queued. */
+    /**
+     * Tracks whether send() is still running. An error reported before it returns means that the record was never
+     * queued.
+     */
     private static final class InSend {
         private final Thread thread = Thread.currentThread();
         private volatile boolean returned;
@@ -98,7 +101,7 @@ final class Writer implements Runnable {
         }
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // an estimate: either thread may lose a count
+    @SuppressWarnings("NonAtomicVolatileUpdate") // The count is approximate, so lost updates are harmless.
     private void record(long value, int partition, long sentMs, Outcome outcome, long offset, Exception error) {
         if (error != null && !(error instanceof RetriableException)) {
             fatal++;

@@ -1,2 +1,5 @@
-/** The clients of a run: producers, readers of assigned partitions, members of groups. Read {@link io.braid.chaos.load.Load}. */
+/**
+ * The clients of a run: producers, manually assigned readers and group members. Read {@link io.braid.chaos.load.Load}
+ * first.
+ */
 package io.braid.chaos.load;

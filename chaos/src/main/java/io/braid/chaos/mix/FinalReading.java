@@ -39,7 +39,7 @@ final class FinalReading {
                 clients.consumer(Op.FINAL_READER, MixClients.Route.DIRECT, Map.of())) {
             retry(() -> awaitMetadata(offsets.partitionsFor(MixTopics.ALL_VIEW).size()));
             retry(() -> read(offsets, MixTopics.ALL_VIEW, MixTopics.PREFIX));
-            // Compaction can remove a tombstone during one reading, after the reader has seen the older value.
+            // Compaction can remove a tombstone during one pass, after the reader has seen the older value.
             retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
             retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
             for (Workload workload : workloads) {
@@ -63,7 +63,7 @@ final class FinalReading {
         }
     }
 
-    /** @param prefix of the topics whose records the source returns */
+    /** @param prefix the prefix of the topics whose records the source returns */
     private void read(KafkaConsumer<byte[], byte[]> offsets, String source, String prefix) {
         String process = Op.FINAL_READER + "-" + ++readers;
         try (RecordingReader reader = new RecordingReader(clients, process, MixClients.Route.DIRECT, COMMITTED)) {

@@ -34,8 +34,8 @@ public final class Mix implements AutoCloseable {
     /**
      * Creates no topics yet.
      *
-     * @param direct bootstrap addresses of half of the clients
-     * @param gateways bootstrap addresses of the other half
+     * @param direct the bootstrap addresses for half of the clients
+     * @param gateways the bootstrap addresses for the other half
      */
     public Mix(String direct, String gateways, HistoryFile history) {
         this.clients = new MixClients(direct, gateways, history);
@@ -99,7 +99,7 @@ public final class Mix implements AutoCloseable {
         for (Thread thread : threads) {
             thread.join(timeout.toMillis());
             if (thread.isAlive()) {
-                clients.history().note(Op.Note.Kind.STUCK, thread.getName(), "the workload does not finish");
+                clients.history().note(Op.Note.Kind.STUCK, thread.getName(), "the workload did not finish");
             }
         }
         new FinalReading(clients, timeout).run(running);

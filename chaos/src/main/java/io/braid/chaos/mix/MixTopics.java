@@ -39,7 +39,9 @@ final class MixTopics {
     static final long EMPTY_RETENTION_MS = 2_000;
     static final long RETENTION_MS = 5_000;
 
-    /** Least time for which an expiring record is readable, with a margin for drift between the tool's two clocks. */
+    /**
+     * The minimum time for which an expiring record is readable, with a margin for drift between the tool's two clocks.
+     */
     static final long KEPT_MS = RETENTION_MS - NodeClocks.MAX_AHEAD_MS - 500;
 
     private static final int ATTEMPTS = 20;

@@ -32,7 +32,7 @@ final class RecordingReader implements AutoCloseable {
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Map<TopicPartition, Long> positions = new HashMap<>();
 
-    /** @param settings of the consumer; must include {@code isolation.level} */
+    /** @param settings the consumer configuration, which must include {@code isolation.level} */
     RecordingReader(MixClients clients, String process, MixClients.Route route, Map<String, Object> settings) {
         this.history = clients.history();
         this.process = process;

@@ -13,10 +13,10 @@ import org.apache.kafka.common.TopicPartition;
 final class SeekingReader implements Workload {
 
     /**
-     * How to read.
+     * Parameters of a reader.
      *
-     * @param fetchBytes limit of a whole fetch response
-     * @param followMs longest time between two seeks back
+     * @param fetchBytes the size limit of a fetch response
+     * @param followMs the longest time between two backward seeks
      */
     record Style(String source, String isolation, MixClients.Route route, int fetchBytes, int followMs) {}
 

@@ -3,8 +3,8 @@ package io.braid.chaos.mix;
 import java.util.concurrent.ExecutionException;
 
 /**
- * One client of the feature mix. A workload records its operations as events and judges nothing; a check in {@code
- * io.braid.chaos.check} judges the events.
+ * One client of the feature mix. A workload only records its operations as events; a check in
+ * {@code io.braid.chaos.check} verifies them.
  */
 interface Workload {
 

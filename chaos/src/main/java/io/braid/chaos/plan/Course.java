@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Does what a plan says to a node, and mends it; what was begun is over when a round returns, and nodes may still be starting.
- * Used by one thread.
+ * Injects a plan's fault into a node and heals it. When a round returns, the fault is over, but nodes may still be
+ * starting. Used by one thread.
  */
 public final class Course {
     private static final long KILLED_MS = 5_000;
@@ -35,16 +35,16 @@ public final class Course {
     private final Consumer<String> notes;
     private long overNs;
 
-    /** Lets time pass while others are looked after. */
+    /** Waits while the caller keeps its clients running. */
     public interface Waiting {
         void pass(long ms) throws InterruptedException;
     }
 
     /**
-     * A course over nodes that run.
+     * Creates an executor for a running cluster.
      *
-     * @param members the nodes that are in the cluster at first, numbered from 1
-     * @param notes is told each step in one line
+     * @param members the initial number of nodes, numbered from 1
+     * @param notes receives one line per step
      */
     public Course(Machines machines, int members, Waiting waiting, Consumer<String> notes) {
         this.machines = machines;
@@ -55,22 +55,22 @@ public final class Course {
         }
     }
 
-    /** The nodes that are in the cluster now. */
+    /** Returns the current members of the cluster. */
     public Set<Integer> members() {
         return new TreeSet<>(members);
     }
 
-    /** When the fault of the last round ended, and mending began, as {@link System#nanoTime} tells it. */
+    /** Returns the {@link System#nanoTime} at which the last round's fault ended and recovery started. */
     public long overNs() {
         return overNs;
     }
 
     /**
-     * One round.
+     * Runs one round.
      *
-     * @param victim to which it is done; a full disk has always the last node
-     * @return whether it could be done here
-     * @throws IOException a node cannot be brought back, or replaced
+     * @param victim the target node; the full-disk plan always uses the last node
+     * @return false if the round is not possible here
+     * @throws IOException if a node cannot be restarted or replaced
      */
     public boolean round(Plan plan, int victim) throws IOException, InterruptedException {
         switch (plan) {
@@ -81,7 +81,7 @@ public final class Course {
                 launch(victim);
             }
             case POWER -> power(victim);
-            case SILENT_NODE -> silence("node " + victim + " and everybody", both(victim, everybodyBut(victim)));
+            case SILENT_NODE -> silence("node " + victim + " and all nodes and clients", both(victim, everybodyBut(victim)));
             case SILENT_LINK ->
                 silence("nodes " + victim + " and " + next(victim), both(victim, List.of(next(victim))));
             case SILENT_ONE_WAY -> silence("node " + victim + " to the others", from(victim, others(victim)));
@@ -98,10 +98,10 @@ public final class Course {
                 return fillDisk();
             }
             case EMPTY_DIRECTORY -> {
-                notes.accept("kill -9 of node " + victim + ", and its data removed");
+                notes.accept("kill -9 of node " + victim + ", deleting its data");
                 machines.kill(victim);
                 waiting.pass(KILLED_MS);
-                over("starts node " + victim + " without data");
+                over("starting node " + victim + " without data");
                 machines.startEmpty(victim);
             }
             case OLD_DIRECTORY -> rewind(victim);
@@ -125,7 +125,7 @@ public final class Course {
     }
 
     private void launch(int node) throws IOException {
-        over("starts node " + node);
+        over("starting node " + node);
         machines.launch(node);
     }
 
@@ -146,7 +146,7 @@ public final class Course {
         notes.accept("silence: " + where);
         ways.forEach(way -> machines.links().silence(way.from(), way.to()));
         waiting.pass(SILENT_MS);
-        over("packets arrive again");
+        over("restoring the network");
         machines.links().mendAll();
     }
 
@@ -170,7 +170,7 @@ public final class Course {
         return all;
     }
 
-    /** The member after a node, in a circle. */
+    /** Returns the member after a node, wrapping around. */
     public int next(int node) {
         return members.stream().filter(each -> each > node).findFirst().orElseGet(() -> members.iterator()
                 .next());
@@ -181,34 +181,34 @@ public final class Course {
     private boolean fillDisk() throws IOException, InterruptedException {
         String how = machines.fillDisk();
         if (how.isEmpty()) {
-            notes.accept("no full disk: none can be mounted here, which needs root");
+            notes.accept("skipping full-disk: mounting a small disk requires root");
             return false;
         }
         notes.accept("disk of node " + machines.size() + " " + how);
         waiting.pass(FULL_MS);
-        over("node " + machines.size() + " has room again");
+        over("freeing the disk of node " + machines.size());
         machines.emptyDisk();
         return true;
     }
 
-    /** The copy is of one moment, as a snapshot of a volume is. */
+    /** Restores a point-in-time copy of the data directory, like a volume snapshot. */
     private void rewind(int victim) throws IOException, InterruptedException {
         Path data = machines.data(victim);
         Path copy = data.resolveSibling(data.getFileName() + ".copy");
         machines.pause(victim);
         copy(data, copy);
         machines.resume(victim);
-        notes.accept("directory of node " + victim + " copied");
+        notes.accept("copied the data directory of node " + victim);
         waiting.pass(OLD_MS);
         notes.accept("kill -9 of node " + victim);
         machines.kill(victim);
         Directories.remove(data);
         Files.move(copy, data);
-        over("starts node " + victim + " with the old copy");
+        over("starting node " + victim + " with the old copy");
         machines.launch(victim);
         if (!machines.awaitReady(victim, START) && !machines.runs(victim)) {
-            machines.diedUnasked(); // it says why, and does not guess: as good as to take it
-            notes.accept("node " + victim + " refuses it: " + lastLine(machines.log(victim)));
+            machines.diedUnasked(); // Rejecting the copy with an explanation is as valid as accepting it.
+            notes.accept("node " + victim + " rejected the copy: " + lastLine(machines.log(victim)));
             machines.startEmpty(victim);
         }
     }
@@ -217,7 +217,7 @@ public final class Course {
         Commands.Outcome copied =
                 Commands.run(COPY, List.of("cp", "-a", "--sparse=always", from.toString(), to.toString()), Map.of());
         if (!copied.ok()) {
-            throw new IOException("no copy of " + from + ": " + copied.output());
+            throw new IOException("cannot copy " + from + ": " + copied.output());
         }
     }
 
@@ -231,11 +231,11 @@ public final class Course {
         if (successor > machines.size()) {
             return false;
         }
-        notes.accept("kill -9 of node " + victim + ", for good");
+        notes.accept("kill -9 of node " + victim + ", permanently");
         machines.kill(victim);
         members.remove(victim);
         waiting.pass(KILLED_MS);
-        over("node " + successor + " takes the place of " + victim);
+        over("node " + successor + " replaces node " + victim);
         machines.replace(victim, successor);
         members.add(successor);
         return true;

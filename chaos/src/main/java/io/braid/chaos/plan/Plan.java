@@ -6,21 +6,21 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One thing that happens to machines, over and over; what that is in detail does {@link Course}. */
+/** A machine failure that a run repeats. {@link Course} implements each one. */
 public enum Plan {
-    KILL("kill -9 of a node, started again after 5 s"),
-    STOP("SIGTERM to a node, started again at once"),
-    POWER("a machine loses power without a word, and is there again after 20 s"),
-    SILENT_NODE("for 25 s no packet reaches a node or comes from it"),
-    SILENT_LINK("for 25 s no packet passes between two nodes"),
-    SILENT_ONE_WAY("for 25 s no packet of a node reaches the others, whose packets reach it"),
-    SILENT_CLIENTS("for 25 s no packet passes between clients and one node"),
-    SILENT_ANSWERS("for 25 s a node hears its clients, and its answers are lost"),
+    KILL("kill -9 of a node, restarted after 5 s"),
+    STOP("SIGTERM to a node, restarted immediately"),
+    POWER("a machine loses power without closing its connections and returns after 20 s"),
+    SILENT_NODE("drops all packets to and from a node for 25 s"),
+    SILENT_LINK("drops all packets between two nodes for 25 s"),
+    SILENT_ONE_WAY("drops a node's outgoing packets to other nodes for 25 s"),
+    SILENT_CLIENTS("drops all packets between clients and one node for 25 s"),
+    SILENT_ANSWERS("a node receives client requests, but its responses are dropped for 25 s"),
     LONG_PAUSE("SIGSTOP to a node, SIGCONT after 70 s"),
-    FULL_DISK("a node has no room to write for 20 s"),
-    EMPTY_DIRECTORY("a node loses its disk, and comes back with an empty one"),
-    OLD_DIRECTORY("a node comes back with a copy of its directory that is 15 s old"),
-    REPLACE("a node is gone for good, and another with a new id takes its place");
+    FULL_DISK("a node's disk is full for 20 s"),
+    EMPTY_DIRECTORY("a node restarts with an empty disk"),
+    OLD_DIRECTORY("a node restarts with a 15 s old copy of its data directory"),
+    REPLACE("a node fails permanently and is replaced by a node with a new id");
 
     private final String description;
 
@@ -28,18 +28,18 @@ public enum Plan {
         this.description = description;
     }
 
-    /** One line for people. */
+    /** Returns a one-line description. */
     public String description() {
         return description;
     }
 
-    /** As on the command line: {@code silent-node}. */
+    /** Returns the command-line name, such as {@code silent-node}. */
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /**
-     * Reads names separated by commas; {@code all} is all of them.
+     * Parses comma-separated names; {@code all} selects every plan.
      *
      * @throws IllegalArgumentException for an unknown name
      */
@@ -56,7 +56,6 @@ public enum Plan {
         return Arrays.stream(values())
                 .filter(plan -> plan.text().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no plan '" + name + "'; there are "
-                        + Arrays.stream(values()).map(Plan::text).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new IllegalArgumentException("unknown plan '" + name + "'; use one of " + Arrays.stream(values()).map(Plan::text).collect(Collectors.joining(", "))));
     }
 }

@@ -1,2 +1,4 @@
-/** What happens to machines, as plans that Braid and Apache Kafka go through alike. Read {@link io.braid.chaos.plan.Plan} first. */
+/**
+ * Machine failure plans that run identically on Braid and Apache Kafka. Read {@link io.braid.chaos.plan.Plan} first.
+ */
 package io.braid.chaos.plan;

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A good history, and what the checker says when one thing in it is changed. Lines are as in a file. */
+/** Applies single changes to a valid history and checks the reported anomalies. Lines use the file format. */
 class CheckerTest {
 
-    /** Two producers, an assigned reader, a group with two members that follow each other, and the last reading. */
+    /** Two producers, an assigned reader, a group with two successive members, and the final read. */
     private static final List<String> GOOD = List.of(
             "{'f':'run','t':0,'p':'chaos','e':'seed'}",
             "{'f':'assign','t':1,'p':'r1','g':'','k':0,'o':0}",
@@ -79,22 +79,22 @@ class CheckerTest {
                         .replace("'t':71,'k':1,'v':['7.0','7.2']", "'t':71,'k':1,'v':['7.2']")
                         .replace("'k':1,'v':['7.2','7.0']", "'k':1,'v':['7.2']")
                         .expect(Anomaly.TORN_TRANSACTION),
-                change("one of unknown outcome is in one of two partitions")
+                change("a transaction with an unknown outcome is in one of two partitions")
                         .replace("'t':70,'k':0,'v':['7.0','7.2']", "'t':70,'k':0,'v':['7.0']")
                         .replace("'t':72,'k':0,'v':['7.0','7.2']", "'t':72,'k':0,'v':['7.0']")
                         .expect(Anomaly.TORN_TRANSACTION),
-                change("a committed transaction is nowhere")
+                change("a committed transaction is missing")
                         .replace("'v':['7.0','7.2']", "'v':['7.2']")
                         .replace("'v':['7.2','7.0']", "'v':['7.2']")
                         .expect(Anomaly.LOST_WRITE),
-                change("an aborted transaction is there")
+                change("an aborted transaction is visible")
                         .replace("'v':['7.0','7.2']", "'v':['7.0','7.1','7.2']")
                         .replace("'v':['7.2','7.0']", "'v':['7.2','7.1','7.0']")
                         .expect(Anomaly.ABORTED_READ),
-                change("somebody consumed an aborted transaction")
+                change("an aborted transaction was consumed")
                         .replace("'t':72,'k':0,'v':['7.0'", "'t':72,'k':0,'v':['7.1','7.0'")
                         .expect(Anomaly.ABORTED_READ),
-                change("a transaction stands twice in a partition")
+                change("a transaction appears twice in a partition")
                         .replace("'t':70,'k':0,'v':['7.0'", "'t':70,'k':0,'v':['7.0','7.0'")
                         .replace("'t':72,'k':0,'v':['7.0'", "'t':72,'k':0,'v':['7.0','7.0'")
                         .expect(Anomaly.DUPLICATE),
@@ -104,43 +104,43 @@ class CheckerTest {
                 change("a committed transaction has two results in one partition")
                         .replace("'k':1,'v':['7.2','7.0']", "'k':1,'v':['7.2','7.0','7.0']")
                         .expect(Anomaly.DOUBLED_RESULT),
-                change("a transaction that nobody sent").drop("'v':'7.0'").expect(Anomaly.FABRICATED),
-                change("acknowledged, gone from the log with all after it")
+                change("a transaction that was never sent").drop("'v':'7.0'").expect(Anomaly.FABRICATED),
+                change("an acknowledged record was truncated")
                         .replace("{'f':'end','t':50,'k':0,'o':5}", "{'f':'end','t':50,'k':0,'o':4}")
                         .replace(",'2.1','1.3']}", ",'2.1']}")
                         .expect(Anomaly.LOST_WRITE),
-                change("acknowledged, and the last reading goes past it")
+                change("the final read skips an acknowledged record")
                         .replace(
                                 "'v':['1.0','2.0','1.1','2.1','1.3']",
                                 "'v':['1.0']}\n"
                                         + "{'f':'poll','t':53,'p':'final','n':2,'k':0,'o':2,'v':['1.1','2.1','1.3']")
                         .expect(Anomaly.LOST_WRITE, Anomaly.POLL_SKIP),
-                change("read before with an unknown outcome, and gone")
+                change("a record with an unknown outcome was read, then lost")
                         .replace(
                                 "'v':['1.0','2.0','1.1','2.1','1.3']",
                                 "'v':['1.0','2.0','1.1']}\n"
                                         + "{'f':'poll','t':53,'p':'final','n':2,'k':0,'o':4,'v':['1.3']")
                         .expect(Anomaly.LOST_WRITE, Anomaly.POLL_SKIP),
-                change("the last reading stops before the end")
+                change("the final read stops before the end")
                         .replace(",'2.1','1.3']}", ",'2.1']}")
                         .expect(Anomaly.UNSEEN),
-                change("no last reading, and nobody read so far")
+                change("no final read, and no reader reached the record")
                         .cut("'k':0,'o':5}")
                         .replace("'v':['2.1','1.3']", "'v':['2.1']")
                         .drop("'p':'m2','n':2")
                         .expect(Anomaly.UNSEEN),
-                change("no last reading, and others read past it")
+                change("no final read, and other readers passed the record")
                         .cut("'k':0,'o':5}")
                         .drop("'p':'r1','n':2")
                         .replace("'o':1,'v':['2.0','1.1','2.1']", "'o':1,'v':['2.0']")
                         .drop("'p':'m2'")
                         .expect(Anomaly.LOST_WRITE, Anomaly.POLL_SKIP),
-                change("acknowledged without an offset, and not there")
+                change("acknowledged without an offset, and missing")
                         .replace(
                                 send(22, "1.2", "fail", -1),
                                 "{'f':'send','t':22,'s':17,'p':'w','k':0,'v':'1.2','r':'ok','o':-1}")
                         .expect(Anomaly.LOST_WRITE),
-                change("acknowledged without an offset, and there")
+                change("acknowledged without an offset, and present")
                         .replace(
                                 send(23, "1.3", "ok", 4),
                                 "{'f':'send','t':23,'s':18,'p':'w','k':0,'v':'1.3','r':'ok','o':-1}")
@@ -153,7 +153,7 @@ class CheckerTest {
                                 "'p':'m2','n':1,'k':0,'o':2,'v':['1.1','2.1']",
                                 "'p':'m2','n':1,'k':0,'o':2,'v':['1.1','1.3']")
                         .expect(Anomaly.INCONSISTENT_OFFSETS, Anomaly.DUPLICATE),
-                change("acknowledged at another offset than read")
+                change("acknowledged and read at different offsets")
                         .replace(send(23, "1.3", "ok", 4), send(23, "1.3", "ok", 7))
                         .expect(Anomaly.DUPLICATE),
                 change("read though its send had failed")
@@ -165,13 +165,13 @@ class CheckerTest {
                 change("read again in one poll")
                         .replace("'n':3,'k':0,'o':3,'v':['2.1','1.3']", "'n':2,'k':0,'o':2,'v':['1.1','2.1','1.3']")
                         .expect(Anomaly.INT_NONMONOTONIC_POLL),
-                change("left out")
+                change("skipped")
                         .replace("'n':3,'k':0,'o':3,'v':['2.1','1.3']", "'n':3,'k':0,'o':4,'v':['1.3']")
                         .expect(Anomaly.POLL_SKIP),
-                change("left out in one poll")
+                change("skipped within one poll")
                         .replace("'n':3,'k':0,'o':3,'v':['2.1','1.3']", "'n':2,'k':0,'o':4,'v':['1.3']")
                         .expect(Anomaly.INT_POLL_SKIP),
-                change("began beyond where it was told")
+                change("started past the assigned offset")
                         .replace("'n':4,'k':0,'o':1,'v':['2.0','1.1','2.1']", "'n':4,'k':0,'o':2,'v':['1.1','2.1']")
                         .expect(Anomaly.POLL_SKIP),
                 change("sent in one order, stored in another")
@@ -183,12 +183,12 @@ class CheckerTest {
                 change("sent to another partition")
                         .replace("'k':0,'v':'2.1'", "'k':3,'v':'2.1'")
                         .expect(Anomaly.FABRICATED),
-                change("a group forgot what it had committed")
+                change("a group lost its committed offset")
                         .replace(
                                 "'p':'m2','n':1,'k':0,'o':2,'v':['1.1','2.1']",
                                 "'p':'m2','n':1,'k':0,'o':1,'v':['2.0','1.1','2.1']")
                         .expect(Anomaly.LOST_COMMIT),
-                change("a group went past what none of its members read")
+                change("a group skipped records that no member read")
                         .replace(
                                 "'p':'m2','n':1,'k':0,'o':2,'v':['1.1','2.1']",
                                 "'p':'m2','n':1,'k':0,'o':3,'v':['2.1']")
@@ -197,8 +197,8 @@ class CheckerTest {
                 note("corrupt").expect(Anomaly.FABRICATED),
                 note("died").expect(Anomaly.NODE_DIED),
                 note("stuck").expect(Anomaly.NOT_RECOVERED),
-                // what may be
-                change("a commit of unknown outcome may be where a group goes on")
+                // valid histories
+                change("a group may resume at a commit with an unknown outcome")
                         .replace(
                                 "'p':'m2','n':1,'k':0,'o':2,'v':['1.1','2.1']",
                                 "'p':'m2','n':1,'k':0,'o':1,'v':['2.0','1.1','2.1']")
@@ -206,7 +206,7 @@ class CheckerTest {
                                 "{'f':'fault','t':15,'p':'nemesis','e':'kill -9'}",
                                 "{'f':'commit','t':15,'p':'m1','g':'g','k':0,'o':1,'r':'info'}")
                         .expect(),
-                change("a commit that was acknowledged after the assignment counts later only")
+                change("a commit acknowledged after the assignment does not apply to it")
                         .replace("'f':'commit','t':14", "'f':'commit','t':30")
                         .replace(
                                 "'p':'m2','n':1,'k':0,'o':2,'v':['1.1','2.1']",
@@ -222,7 +222,7 @@ class CheckerTest {
                                 ",'1.1','1.3']}",
                                 ",'1.1']}\n{'f':'poll','t':53,'p':'final','n':1,'k':0,'o':4,'v':['1.3']}")
                         .expect(),
-                change("a gap of offsets that held nothing is none")
+                change("skipping unused offsets is not a gap")
                         .replace(send(23, "1.3", "ok", 4), send(23, "1.3", "ok", 9))
                         .replace(
                                 "'o':3,'v':['2.1','1.3']",
@@ -237,7 +237,7 @@ class CheckerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("changes")
-    void oneChangeIsFoundAndNamed(String what, List<String> history, Set<Anomaly> expected) {
+    void reportsTheAnomalyOfEachChange(String what, List<String> history, Set<Anomaly> expected) {
         CheckReport report = check(history);
 
         assertThat(report.anomalies().keySet())
@@ -247,7 +247,7 @@ class CheckerTest {
     }
 
     @Test
-    void manyOfAKindAreCountedAndAFewTold() {
+    void countsAllAnomaliesAndKeepsAFewExamples() {
         List<String> history = new ArrayList<>(GOOD);
         for (int i = 0; i < 30; i++) {
             history.add("{'f':'died','t':60,'p':'chaos','e':'node 1'}");
@@ -260,14 +260,14 @@ class CheckerTest {
     }
 
     @Test
-    void pauseThatNeverEndedCountsToTheLastSend() {
+    void unfinishedPauseLastsUntilTheLastSend() {
         CheckReport report = check(List.of(send(10, "1.0", "ok", 0), send(500, "1.1", "info", -1)));
 
         assertThat(report.longestPauseMs()).containsEntry(0, 485L);
     }
 
     @Test
-    void whatWasBeforeTheFirstFaultIsToldApart() {
+    void reportsTheWarmUpSeparately() {
         CheckReport report = check(List.of(
                 send(10, "1.0", "ok", 0),
                 send(900, "1.1", "ok", 1),
@@ -293,7 +293,7 @@ class CheckerTest {
         return checker.finish();
     }
 
-    // ---- how a history is changed
+    // ---- history changes
 
     private static Change change(String what) {
         return new Change(what, String.join("\n", GOOD) + "\n");
@@ -312,14 +312,14 @@ class CheckerTest {
             return new Change(what, history.replace(from, to));
         }
 
-        /** Without the lines that contain it. */
+        /** Removes the lines that contain the string. */
         Change drop(String text) {
             assertThat(history).contains(text);
             return new Change(
                     what, history.lines().filter(line -> !line.contains(text)).reduce("", (a, b) -> a + b + "\n"));
         }
 
-        /** Without the line that contains it and all after it. */
+        /** Removes the line that contains the string and all later lines. */
         Change cut(String text) {
             assertThat(history).contains(text);
             return new Change(

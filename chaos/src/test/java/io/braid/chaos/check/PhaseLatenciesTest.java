@@ -19,7 +19,7 @@ class PhaseLatenciesTest {
     }
 
     @Test
-    void aSendCountsToThePhaseThatItWasSentIn() {
+    void attributesASendToThePhaseInWhichItStarted() {
         send(1, 500);
         begin("before", 100);
         for (int ms = 1; ms <= 100; ms++) {

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Node 1 has connected to node 2, whose listener is a socket of this test, through a real proxy. */
+/** Node 1 is connected through a real proxy to node 2, whose listener is a socket of this test. */
 @Timeout(20)
 class LinkProxyTest {
     private static final int COMES_MS = 15_000;
-    /** What must not come is waited for as long as this. */
+    /** The time to wait for bytes that must not arrive. */
     private static final int NOTHING_COMES_MS = 300;
 
     private final Links links = new Links();
@@ -80,7 +80,7 @@ class LinkProxyTest {
     }
 
     @Test
-    void cutHidesTheEndOfAConnection() throws IOException {
+    void cutDelaysTheCloseOfAConnection() throws IOException {
         links.cut(2, 1);
         two.close();
 
@@ -91,7 +91,7 @@ class LinkProxyTest {
     }
 
     @Test
-    void silentLinkLosesBytesAndNeverCarriesAnyAgain() throws IOException {
+    void connectionThatLostBytesCarriesNoMore() throws IOException {
         links.silence(1, 2);
 
         assertThat(heldBack(one, two)).isTrue();
@@ -103,7 +103,7 @@ class LinkProxyTest {
     }
 
     @Test
-    void idleConnectionOutlivesASilence() throws IOException {
+    void idleConnectionSurvivesPacketLoss() throws IOException {
         links.silence(1, 2);
         links.silence(2, 1);
         links.mend(1, 2);
@@ -114,7 +114,7 @@ class LinkProxyTest {
     }
 
     @Test
-    void endBehindASilenceIsLearntByTheNextBytesThatArrive() throws Exception {
+    void lostCloseIsDetectedByTheNextWrite() throws Exception {
         links.silence(1, 2);
         links.silence(2, 1);
         two.close();
@@ -131,7 +131,7 @@ class LinkProxyTest {
     }
 
     @Test
-    void connectionOpenedInASilenceIsMadeWhenPacketsArriveAgain() throws IOException {
+    void connectionOpenedDuringPacketLossCompletesAfterHealing() throws IOException {
         links.silence(2, 1);
         listener.setSoTimeout(NOTHING_COMES_MS);
         try (Socket late = new Socket(one.getInetAddress(), one.getPort())) {
@@ -147,7 +147,7 @@ class LinkProxyTest {
     }
 
     @Test
-    void droppedConnectionsEndAtBothEnds() throws IOException {
+    void droppedConnectionsCloseAtBothEnds() throws IOException {
         proxy.drop(3);
         assertThat(passes(one, two)).isTrue();
 
@@ -157,7 +157,7 @@ class LinkProxyTest {
     }
 
     @Test
-    void ownerOfAConnectionIsFoundAmongProcesses() {
+    void findsTheProcessThatOwnsAConnection() {
         assumeTrue(SocketOwners.available(), "needs /proc");
         long me = ProcessHandle.current().pid();
 

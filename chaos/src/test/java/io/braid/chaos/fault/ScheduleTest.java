@@ -17,12 +17,15 @@ class ScheduleTest {
     private static final long TEN_MINUTES_MS = 600_000;
 
     @Test
-    void sameSeedGivesTheSameScheduleAndAnotherSeedAnother() {
+    void scheduleDependsOnlyOnTheSeed() {
         assertThat(Schedule.of(7, 3, TEN_MINUTES_MS, ALL)).isEqualTo(Schedule.of(7, 3, TEN_MINUTES_MS, ALL));
         assertThat(Schedule.of(7, 3, TEN_MINUTES_MS, ALL)).isNotEqualTo(Schedule.of(8, 3, TEN_MINUTES_MS, ALL));
     }
 
-    /** A replay is worth nothing if a later version draws differently: change this only with the format of seeds. */
+    /**
+     * Replays require every version to generate the same schedule. Change this test only if the meaning of seeds
+     * changes.
+     */
     @Test
     void seedsKeepTheirMeaning() {
         Schedule schedule = Schedule.of(1, 3, 30_000, ALL);
@@ -49,7 +52,7 @@ class ScheduleTest {
     }
 
     @Test
-    void everyFaultComesEndsInTimeAndHitsNodesThatExist() {
+    void everyFaultOccursEndsInTimeAndTargetsExistingNodes() {
         Set<Fault> seen = new HashSet<>();
         for (long seed = 0; seed < 50; seed++) {
             for (Step step : Schedule.of(seed, 5, TEN_MINUTES_MS, ALL).steps()) {
@@ -63,7 +66,7 @@ class ScheduleTest {
     }
 
     @Test
-    void whatMustBeAloneIsAlone() {
+    void exclusiveFaultsDoNotOverlap() {
         for (long seed = 0; seed < 50; seed++) {
             List<Step> steps = Schedule.of(seed, 3, TEN_MINUTES_MS, ALL).steps();
             for (Step step : steps) {
@@ -77,7 +80,7 @@ class ScheduleTest {
     }
 
     @Test
-    void oneNodeHasNoNetworkAndNoFaultsMeanNone() {
+    void singleNodeHasNoNetworkFaultsAndEmptySetHasNoSteps() {
         assertThat(Schedule.of(1, 1, TEN_MINUTES_MS, ALL).steps()).isNotEmpty().noneMatch(step -> step.fault()
                 .ofTheNetwork());
         assertThat(Schedule.of(1, 3, TEN_MINUTES_MS, Set.of()).steps()).isEmpty();
@@ -93,12 +96,12 @@ class ScheduleTest {
                 "-wipe,-disk|kill,kill-controller,kill-all,restart,pause,cut,isolate,one-way,delay,drop,elect,move,clock",
                 "all,-kill,kill|all"
             })
-    void faultsAreReadAsTheyAreWritten(String text, String again) {
+    void faultNamesRoundTrip(String text, String again) {
         assertThat(Fault.text(Fault.parse(text))).isEqualTo(again);
     }
 
     @Test
-    void unknownFaultIsRefusedWithThoseThereAre() {
+    void unknownFaultIsRejectedWithTheValidNames() {
         assertThatThrownBy(() -> Fault.parse("kill,flood"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("flood")

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lines as they stand in files that were kept. */
+/** Verifies the line format of saved histories. */
 class HistoryFormatTest {
 
     static Stream<Arguments> lines() {
@@ -55,7 +55,7 @@ class HistoryFormatTest {
 
     @ParameterizedTest
     @MethodSource("lines")
-    void operationsAreLinesAndBack(Op op, String line) {
+    void operationsRoundTrip(Op op, String line) {
         assertThat(HistoryFormat.line(op)).isEqualTo(line.replace('\'', '"'));
         assertThat(HistoryFormat.parse(line.replace('\'', '"'))).isEqualTo(op);
     }
@@ -74,7 +74,7 @@ class HistoryFormatTest {
                 "{'f':'surprise','t':1,'p':'x','e':'y'}",
                 "{'f':'poll','t':20,'p':'r1','n':7,'k':2,'o':100,'v':['117']}"
             })
-    void damagedLinesAreRefused(String line) {
+    void malformedLinesAreRejected(String line) {
         assertThatThrownBy(() -> HistoryFormat.parse(line.replace('\'', '"')))
                 .isInstanceOfAny(IllegalArgumentException.class, ArithmeticException.class);
     }

@@ -13,7 +13,7 @@ class PayloadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 7, 8, 100, 3000})
-    void valueComesBackFromEverySize(int size) {
+    void valueRoundTripsAtEverySize(int size) {
         byte[] payload = Payload.of(VALUE, size);
 
         assertThat(payload.length).isEqualTo(Math.max(size, "12.345|".length()));
@@ -21,7 +21,7 @@ class PayloadTest {
     }
 
     @Test
-    void anyChangedByteIsNoticed() {
+    void anyChangedByteIsDetected() {
         byte[] payload = Payload.of(VALUE, 40);
         for (int i = 0; i < payload.length; i++) {
             byte[] changed = payload.clone();

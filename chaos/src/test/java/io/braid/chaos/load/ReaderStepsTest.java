@@ -27,10 +27,10 @@ class ReaderStepsTest {
 
     private Supplier<Map<Integer, List<Read>>> answer = Map::of;
 
-    @SuppressWarnings("ArrayRecordComponent") // compared by nobody
+    @SuppressWarnings("ArrayRecordComponent") // Reads are never compared.
     private record Read(long offset, byte[] value) {}
 
-    /** Answers each poll as the test says. */
+    /** Returns scripted results from each poll. */
     private final class Scripted implements LoadConsumer {
         @Override
         public void assign(Collection<TopicPartition> partitions) {}
@@ -79,7 +79,7 @@ class ReaderStepsTest {
     }
 
     @Test
-    void runsOfOffsetsWithoutGapsAreOneLineEach() throws IOException {
+    void eachRunOfConsecutiveOffsetsIsOneLine() throws IOException {
         answer = () -> Map.of(3, List.of(read(10, 0), read(11, 1), read(13, 2)));
 
         List<Op> ops = poll(true);
@@ -91,7 +91,7 @@ class ReaderStepsTest {
     }
 
     @Test
-    void otherBytesAreNoted() throws IOException {
+    void corruptPayloadIsRecorded() throws IOException {
         byte[] damaged = Payload.of(Value.of(1, 1), 30);
         damaged[29]++;
         answer = () -> Map.of(0, List.of(new Read(5, damaged)));
@@ -104,7 +104,7 @@ class ReaderStepsTest {
     }
 
     @Test
-    void lostPositionIsAnAnomalyAndAnyOtherErrorIsNot() throws IOException {
+    void onlyOutOfRangeErrorsAreAnomalies() throws IOException {
         answer = () -> {
             throw new OffsetOutOfRangeException(Map.of());
         };

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Three nodes and a spare one that do nothing but write down what is done to them. */
+/** Uses three fake nodes and a spare, which only record the operations on them. */
 class CourseTest {
     @TempDir
     Path directory;
@@ -28,7 +28,7 @@ class CourseTest {
     private final List<String> notes = new ArrayList<>();
     private final Course course = new Course(machines, 3, this::pass, notes::add);
 
-    /** What is silent is looked at while time passes. */
+    /** Records the wait and the links that drop packets during it. */
     private void pass(long ms) {
         done.add("pass " + ms / 1000);
         for (int from = 0; from <= 3; from++) {
@@ -55,7 +55,7 @@ class CourseTest {
         "EMPTY_DIRECTORY, kill 2; pass 5; start empty 2",
         "REPLACE, kill 2; pass 5; replace 2 by 4"
     })
-    void planDoesWhatItSaysAndMendsIt(Plan plan, String steps) throws Exception {
+    void planInjectsAndHealsItsFault(Plan plan, String steps) throws Exception {
         assertThat(course.round(plan, 2)).isTrue();
 
         assertThat(String.join("; ", done)).isEqualTo(steps);
@@ -63,7 +63,7 @@ class CourseTest {
 
     @ParameterizedTest
     @EnumSource(Plan.class)
-    void nothingIsSilentAfterARoundAndAllMembersRun(Plan plan) throws Exception {
+    void roundEndsWithAllLinksRestoredAndAllMembersRunning(Plan plan) throws Exception {
         Files.createDirectories(machines.data(2));
         course.round(plan, 2);
         done.clear();
@@ -76,7 +76,7 @@ class CourseTest {
     }
 
     @Test
-    void nodeComesBackWithWhatItHadWhenTheCopyWasMade() throws Exception {
+    void nodeRestartsWithTheOldCopyOfItsData() throws Exception {
         Path file = Files.createDirectories(machines.data(2)).resolve("log");
         Files.writeString(file, "old");
         machines.whenKilled = () -> Files.writeString(file, "new");
@@ -89,7 +89,7 @@ class CourseTest {
     }
 
     @Test
-    void nodeThatRefusesAnOldDirectoryIsStartedEmpty() throws Exception {
+    void nodeThatRejectsAnOldDirectoryIsStartedEmpty() throws Exception {
         Files.createDirectories(machines.data(2));
         Files.writeString(machines.log(2), "started\nthis copy is old: remove it\n");
         machines.refusesItsDirectory = true;
@@ -97,11 +97,11 @@ class CourseTest {
         course.round(Plan.OLD_DIRECTORY, 2);
 
         assertThat(done).endsWith("launch 2", "start empty 2");
-        assertThat(notes).last().isEqualTo("node 2 refuses it: this copy is old: remove it");
+        assertThat(notes).last().isEqualTo("node 2 rejected the copy: this copy is old: remove it");
     }
 
     @Test
-    void replacedNodesStayAwayUntilNobodyIsLeftToReplaceThem() throws Exception {
+    void nodesAreReplacedUntilNoSpareIsLeft() throws Exception {
         assertThat(course.round(Plan.REPLACE, 1)).isTrue();
         assertThat(course.members()).containsExactly(2, 3, 4);
         assertThat(course.next(4)).isEqualTo(2);
@@ -110,7 +110,7 @@ class CourseTest {
     }
 
     @Test
-    void diskThatCannotBeFilledIsNoRound() throws Exception {
+    void roundIsSkippedIfTheDiskCannotBeFilled() throws Exception {
         machines.canFill = false;
 
         assertThat(course.round(Plan.FULL_DISK, 1)).isFalse();
@@ -144,7 +144,7 @@ class CourseTest {
 
         @Override
         public void start(int first) {
-            throw new UnsupportedOperationException("they run");
+            throw new UnsupportedOperationException("the nodes are already running");
         }
 
         @Override

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 class PlanTest {
 
     @Test
-    void plansAreReadByName() {
+    void plansAreParsedByName() {
         assertThat(Plan.parse("replace,silent-node")).containsExactly(Plan.SILENT_NODE, Plan.REPLACE);
         assertThat(Plan.parse("all")).containsExactly(Plan.values());
     }
 
     @Test
-    void unknownPlanIsRefusedWithThoseThereAre() {
+    void unknownPlanIsRejectedWithTheValidNames() {
         assertThatThrownBy(() -> Plan.parse("kill,flood"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("flood")

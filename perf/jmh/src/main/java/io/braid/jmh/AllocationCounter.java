@@ -18,14 +18,14 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Counts the bytes that one operation of each benchmark allocates on the Java heap, on the thread that calls it.
+ * Counts the heap bytes that one operation of each benchmark allocates on the calling thread.
  *
- * <p>What the second compiler proves not to escape it does not allocate, and what it proves depends on what ran before. The
- * counts are therefore taken in a JVM without it ({@code -XX:TieredStopAtLevel=1}), where each {@code new} that is executed
- * counts: upper bounds of what {@code -prof gc} shows, and the same in every run, on every machine, after any warm-up.
+ * <p>The C2 compiler's escape analysis removes allocations depending on what ran earlier. Counting therefore runs
+ * without C2 ({@code -XX:TieredStopAtLevel=1}), where every executed {@code new} allocates. The counts are upper bounds
+ * for {@code -prof gc} and do not depend on the run, the machine or the warm-up.
  */
 public final class AllocationCounter {
-    /** Without them the counts depend on the machine. */
+    /** These options make the counts independent of the machine. */
     static final List<String> JVM_OPTIONS =
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms512m", "-Xmx512m", "-XX:+UseCompressedOops");
 
@@ -37,14 +37,14 @@ public final class AllocationCounter {
 
     private AllocationCounter() {}
 
-    /** Prints {@code Class.method bytes} lines to stdout, all or of the classes named. Exit code 1 when one fails. */
+    /** Prints {@code Class.method bytes} lines for the named classes, or for all. Exits with 1 if a benchmark fails. */
     public static void main(String[] classes) throws InterruptedException {
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        // Netty recycles on threads of its own kind, as event loops are, what it makes anew on others.
+        // Netty recycles objects only on its own thread type, which event loops use.
         Thread thread = new FastThreadLocalThread(() -> {
             try {
                 countAll(Arrays.asList(classes));
-            } catch (Throwable e) { // a benchmark may throw what it likes
+            } catch (Throwable e) { // A benchmark may throw anything.
                 failure.set(e);
             }
         });
@@ -91,7 +91,7 @@ public final class AllocationCounter {
         return counts;
     }
 
-    /** The smallest of a few rounds: what is made once, such as a table that grows, counts in one of them only. */
+    /** Returns the minimum of several rounds, which excludes one-time allocations such as table growth. */
     private static long bytesPerOperation(MethodHandle call) throws Throwable {
         run(call, WARM_UP);
         long least = Long.MAX_VALUE;

@@ -6,7 +6,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** What is read of a batch of 16 KB before it is appended, and again when a log is replayed. */
+/** Measures the header reads of a 16 KB batch, which occur before an append and during log replay. */
 @State(Scope.Thread)
 public class BatchHeaderBenchmark {
     private final ByteBuffer batch = BenchmarkBatches.idempotent(16, 1000);

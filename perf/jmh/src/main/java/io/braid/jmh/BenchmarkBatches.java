@@ -14,7 +14,7 @@ public final class BenchmarkBatches {
 
     private BenchmarkBatches() {}
 
-    /** An idempotent producer's batch, direct as a frame's is, with sequence 0. */
+    /** Returns an idempotent batch with sequence 0, in a direct buffer like a network frame. */
     public static ByteBuffer idempotent(int records, int valueBytes) {
         byte[] value = new byte[valueBytes];
         Arrays.fill(value, (byte) 'v');
@@ -27,7 +27,7 @@ public final class BenchmarkBatches {
         return direct;
     }
 
-    /** Makes the batch its producer's next, as if it had been sent again with other records; its CRC is not adapted. */
+    /** Advances the base sequence so that the batch becomes its producer's next one. Does not update the CRC. */
     public static void advanceSequence(ByteBuffer batch) {
         int next = batch.getInt(BASE_SEQUENCE_AT) + BatchHeader.lastOffsetDelta(batch, 0) + 1;
         batch.putInt(BASE_SEQUENCE_AT, Math.max(0, next));

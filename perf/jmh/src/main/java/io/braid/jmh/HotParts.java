@@ -9,7 +9,7 @@ import io.braid.client.producer.AccumulatorBenchmark;
 import io.braid.protocol.network.FrameBenchmark;
 import java.util.List;
 
-/** The benchmarks whose allocations are held to a baseline. */
+/** The benchmarks whose allocations are checked against a baseline. */
 final class HotParts {
     static final List<Class<?>> BENCHMARKS = List.of(
             FrameBenchmark.class,

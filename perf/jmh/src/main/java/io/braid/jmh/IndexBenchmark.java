@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** The index of a segment with 100 batches in each of 1,000 partitions: in memory while it is written, then in a file. */
+/** Measures the active and sealed index of a segment that has 100 batches in each of 1,000 partitions. */
 @State(Scope.Thread)
 public class IndexBenchmark {
     private static final int PARTITIONS = 1_000;

@@ -13,7 +13,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A batch of one record of 1 KB into the shared log, and out of its page cache. */
+/** Measures appending a batch with one 1 KB record to the shared log, and reading it from the page cache. */
 @State(Scope.Thread)
 public class LogBenchmark {
     private static final int PARTITIONS = 16;

@@ -18,7 +18,10 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** A client's table of a topic of a million partitions in 60 shards, and a broker's image of one. */
+/**
+ * Measures leader lookups for a topic with a million partitions in 60 shards, in a client's routing table and in a
+ * broker's metadata image.
+ */
 @State(Scope.Thread)
 public class RoutingBenchmark {
     private static final int PARTITIONS = 1_000_000;
@@ -63,7 +66,7 @@ public class RoutingBenchmark {
         return table.leader(table.topic(TOPIC).orElseThrow(), nextPartition());
     }
 
-    /** A shard has a new leader. */
+    /** Applies a leader change for one shard. */
     @Benchmark
     public RoutingTable clientDelta() {
         version++;

@@ -15,8 +15,8 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * A shard's log in a directory that goes with it. Its segments are large and nothing of its maintenance runs, so that what is
- * counted is the appends and reads themselves. Owned by one thread.
+ * A shared log in a temporary directory that is deleted on close. Segments are large and no maintenance runs, so
+ * measurements cover only appends and reads. Owned by one thread.
  */
 public final class TemporaryLog implements AutoCloseable {
     /** Id of the topic whose partitions {@link #append} writes to. */
@@ -44,7 +44,7 @@ public final class TemporaryLog implements AutoCloseable {
         return log;
     }
 
-    /** The partition's row, added if it has none. */
+    /** Returns the partition's row, adding it if necessary. */
     public int row(int partition) {
         return log.partitions().findOrAdd(TOPIC_MSB, TOPIC_LSB, partition);
     }
@@ -54,7 +54,7 @@ public final class TemporaryLog implements AutoCloseable {
         return append(TOPIC_MSB, TOPIC_LSB, partition, batch);
     }
 
-    /** The same for any topic. */
+    /** Appends a batch to a partition of any topic and returns its LSN. */
     public long append(long idMsb, long idLsb, int partition, ByteBuffer batch) throws IOException {
         int row = log.partitions().findOrAdd(idMsb, idLsb, partition);
         BatchHeader.setBaseOffset(batch, 0, log.partitions().nextOffset(row));

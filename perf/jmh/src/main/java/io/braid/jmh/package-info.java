@@ -1,8 +1,8 @@
 /**
- * Benchmarks of the parts that every record, request or heartbeat passes: {@code perf/jmh/run.sh} runs them, {@link
- * io.braid.jmh.AllocationCounter} counts what they allocate.
+ * Benchmarks of the code that handles every record, request or heartbeat. {@code perf/jmh/run.sh} runs them, and
+ * {@link io.braid.jmh.AllocationCounter} counts their allocations.
  *
- * <p>Read {@link io.braid.jmh.HotParts} first. A benchmark of something that is private to a package lies in that package,
- * in this module.
+ * <p>Read {@link io.braid.jmh.HotParts} first. A benchmark of package-private code is declared in that code's package,
+ * within this module.
  */
 package io.braid.jmh;

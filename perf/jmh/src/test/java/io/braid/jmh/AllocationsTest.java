@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What hot parts allocate for each operation, against {@code perf/jmh/allocations.json}. A part that allocates more fails;
- * where that is meant, {@code -Dbraid.allocations.update=true} writes the file anew, and the diff goes into the commit. One
- * that allocates less fails too, far below, so that what was won cannot be lost unseen.
+ * Compares the allocations per operation with {@code perf/jmh/allocations.json}. Any increase fails the test; if it is
+ * intended, rewrite the file with {@code -Dbraid.allocations.update=true} and commit the diff. A large decrease also
+ * fails, so that the baseline captures the improvement.
  */
-@Tag("long") // counted once, on the Java that the baseline is of
+@Tag("long") // Runs only on the Java version of the baseline.
 class AllocationsTest {
     private static final Path BASELINE = Path.of("allocations.json");
     private static final int TIMEOUT_S = 60;
@@ -29,19 +29,19 @@ class AllocationsTest {
     private Path directory;
 
     @Test
-    void hotPartsAllocateNoMoreThanTheyDid() throws Exception {
+    void allocationsMatchTheBaseline() throws Exception {
         SortedMap<String, Long> counted = count();
         if (Boolean.getBoolean("braid.allocations.update")) {
             Baseline.write(BASELINE, counted);
         }
 
         assertThat(differences(Baseline.read(BASELINE), counted))
-                .as("bytes an operation, against " + BASELINE + " (-Dbraid.allocations.update=true rewrites it)")
+                .as("bytes per operation compared with " + BASELINE + " (-Dbraid.allocations.update=true rewrites it)")
                 .isEmpty();
     }
 
     @Test
-    void anObjectMoreIsNoticed() {
+    void oneExtraObjectIsDetected() {
         SortedMap<String, Long> counted = new TreeMap<>();
         counted.put("some", 100L);
         counted.put("many", 10_000L);
@@ -79,7 +79,7 @@ class AllocationsTest {
         return found;
     }
 
-    /** In a JVM of its own, with the options that make the counts repeatable. */
+    /** Counts in a separate JVM, with the options that make the counts repeatable. */
     private SortedMap<String, Long> count() throws IOException, InterruptedException {
         Path output = directory.resolve("counts");
         Path errors = directory.resolve("errors");
@@ -95,7 +95,7 @@ class AllocationsTest {
                 .start();
         try {
             assertThat(process.waitFor(TIMEOUT_S, TimeUnit.SECONDS))
-                    .as("ends in time")
+                    .as("the counter exits in time")
                     .isTrue();
         } finally {
             process.destroyForcibly();
@@ -104,7 +104,7 @@ class AllocationsTest {
         return parse(Files.readString(output, StandardCharsets.UTF_8));
     }
 
-    /** What opens the packages of the JDK that the log needs. */
+    /** Returns this JVM's options that open the JDK packages required by the log. */
     private static List<String> ownOptions() {
         return java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("--add-") || option.startsWith("-Dchronicle."))

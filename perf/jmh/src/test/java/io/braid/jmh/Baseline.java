@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The committed counts: one JSON object, {@code {"Benchmark.method": bytes, ...}}, a line each, sorted, so that a change shows
- * as one line of a diff.
+ * The committed counts: a JSON object {@code {"Benchmark.method": bytes, ...}} with one sorted entry per line, so that
+ * each change is one line in a diff.
  */
 final class Baseline {
-    /** Netty's pools find a free buffer now and then not at once; an object has at least 16 bytes. */
+    /** Tolerates occasional misses in Netty's buffer pools, but not an extra object, which has at least 16 bytes. */
     private static final long SLACK_BYTES = 8;
 
     private static final double SLACK = 0.005;
@@ -39,7 +39,7 @@ final class Baseline {
         Files.writeString(file, body);
     }
 
-    /** What an operation with this baseline may allocate. */
+    /** Returns the most that an operation with this baseline may allocate. */
     static long limit(long bytes) {
         return bytes + Math.max(SLACK_BYTES, (long) (bytes * SLACK));
     }

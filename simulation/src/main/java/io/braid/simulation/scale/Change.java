@@ -6,7 +6,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.quorum.message.RecordBatch;
 import java.util.List;
 
-/** A command that was applied, and what it changed. Immutable, if nobody writes to {@link #delta}. */
+/** An applied command and its effects. Immutable as long as callers do not modify {@link #delta}. */
 final class Change {
     private final Command command;
     private final int entryBytes;
@@ -36,12 +36,12 @@ final class Change {
         return command;
     }
 
-    /** Of its Raft entry. */
+    /** The size of the Raft entry. */
     int entryBytes() {
         return entryBytes;
     }
 
-    /** What it cost the state machine. */
+    /** The cost of applying the command. */
     Measured applying() {
         return applying;
     }
@@ -58,7 +58,7 @@ final class Change {
         return records;
     }
 
-    /** The records as brokers get them. */
+    /** The records in the encoding that brokers receive. */
     byte[] delta() {
         return delta;
     }

@@ -3,13 +3,14 @@ package io.braid.simulation.scale;
 import java.util.Map;
 
 /**
- * How large a simulated cluster is.
+ * The size of a simulated cluster.
  *
- * @param racks brokers are spread over them in turn
- * @param partitions of all topics together; each topic has the same number, at least one
- * @param shards of the one pool the topics are in; each has three replicas, or as many as there are brokers
- * @param clients spread over the brokers in turn
- * @param topicsPerClient that each client watches
+ * @param racks the number of racks, to which brokers are assigned round-robin
+ * @param partitions the total partition count, divided evenly with at least one per topic
+ * @param shards the number of shards in the single pool; each has three replicas, or one per broker if there are
+ *     fewer brokers
+ * @param clients the number of clients, assigned to brokers round-robin
+ * @param topicsPerClient the number of topics that each client watches
  */
 record ClusterSize(int brokers, int racks, int topics, long partitions, int shards, int clients, int topicsPerClient) {
     private static final int REPLICAS = 3;
@@ -19,7 +20,7 @@ record ClusterSize(int brokers, int racks, int topics, long partitions, int shar
             throw new IllegalArgumentException("sizes must be positive");
         }
         if (partitions < topics) {
-            throw new IllegalArgumentException(topics + " topics need as many partitions, not " + partitions);
+            throw new IllegalArgumentException(topics + " topics require at least as many partitions, but got " + partitions);
         }
     }
 
@@ -31,7 +32,7 @@ record ClusterSize(int brokers, int racks, int topics, long partitions, int shar
         return Math.min(REPLICAS, brokers);
     }
 
-    /** Shards that each broker has a replica of, on average. */
+    /** The average number of shard replicas per broker. */
     int shardsPerBroker() {
         return shards * replicationFactor() / brokers;
     }
@@ -52,7 +53,7 @@ record ClusterSize(int brokers, int racks, int topics, long partitions, int shar
         return new ClusterSize(brokers, racks, topics, partitions, shards, count, topicsPerClient);
     }
 
-    /** For a line of results. */
+    /** Returns the fields for a result line. */
     Map<String, Object> describe() {
         return Figures.of(
                 "brokers", brokers,

@@ -3,19 +3,19 @@ package io.braid.simulation.scale;
 import java.util.Map;
 
 /**
- * Processor time of what machines do, in nanoseconds. What can be measured of the shipped code is, in the same run
- * ({@link CostsOfCode}); the rest, and all of it where a run is to be the same on every machine, is stated here.
+ * CPU costs in nanoseconds. {@link CostsOfCode} measures the shipped code in the same run where possible. The remaining
+ * costs are constants, as are all costs in a reproducible run.
  *
- * @param messageNs a message sent or received: system call, framing, dispatch; stated
- * @param raftEntryNs of a controller leader's thread for an entry in a pipeline of them; stated
- * @param command a command's decision and the image after it, by records
- * @param feedNs of the controller's thread to find what leads on from a version
- * @param encode an answer with a delta, by its bytes
- * @param apply a delta decoded and applied by a broker, by records
- * @param difference what differs between two images, by records
- * @param watch a client's answer made and encoded, by its bytes
- * @param route a client's answer decoded and applied, by its bytes
- * @param heartbeatNs a heartbeat taken by a controller; stated
+ * @param messageNs sending or receiving a message, including system call, framing and dispatch; a constant
+ * @param raftEntryNs the active controller's time per pipelined Raft entry; a constant
+ * @param command deciding a command and building the next image, by record count
+ * @param feedNs finding the changes after a version on the controller's thread
+ * @param encode encoding a delta response, by size
+ * @param apply decoding and applying a delta on a broker, by record count
+ * @param difference comparing two images, by record count
+ * @param watch building and encoding a watch response, by size
+ * @param route decoding and applying a watch response on a client, by size
+ * @param heartbeatNs handling a heartbeat on a controller; a constant
  */
 record Costs(
         long messageNs,
@@ -29,13 +29,13 @@ record Costs(
         Linear route,
         long heartbeatNs) {
 
-    /** A fixed part, and one that grows with what there is. */
+    /** A fixed cost plus a cost per item. */
     record Linear(double fixedNs, double eachNs) {
         long of(long count) {
             return Math.round(fixedNs + eachNs * count);
         }
 
-        /** Through two measured points; neither part is below zero. */
+        /** Fits a line through two measurements, with both coefficients at least zero. */
         static Linear through(long fewer, long fewerNs, long more, long moreNs) {
             double each = more == fewer ? 0 : Math.max(0, (double) (moreNs - fewerNs) / (more - fewer));
             return new Linear(Math.max(0, fewerNs - each * fewer), each);
@@ -46,7 +46,7 @@ record Costs(
         }
     }
 
-    /** Of the order that two shared cores of 2024 showed; the same in every run. */
+    /** Constant costs of the magnitude measured on two shared cores in 2024. */
     static final Costs STATED = new Costs(
             5_000,
             20_000,

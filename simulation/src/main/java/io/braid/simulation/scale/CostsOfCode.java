@@ -12,7 +12,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** Measures {@link Costs} of the shipped code at the size of a cluster: each by a change of one record and by a broker's loss. */
+/**
+ * Measures the {@link Costs} of the shipped code at a cluster size, using a one-record change and a broker loss as data
+ * points.
+ */
 final class CostsOfCode {
     private static final int REPETITIONS = 31;
 
@@ -109,7 +112,7 @@ final class CostsOfCode {
         return WatchedTopics.answer(subscription.firstRequest(), metadata.image(), Optional.empty());
     }
 
-    /** What a client is told when a broker is lost. */
+    /** Returns the watch response for a broker loss. */
     private ByteBuffer news() {
         return WatchedTopics.answer(
                 subscription.request(large.before().version()),

@@ -19,7 +19,7 @@ final class DelaySamples {
         return count;
     }
 
-    /** Of all samples the share that is given is at or below this; 0 without samples. */
+    /** Returns a quantile in milliseconds, or 0 if there are no samples. */
     double ms(double share) {
         if (count == 0) {
             return 0;
@@ -29,7 +29,7 @@ final class DelaySamples {
         return Figures.rounded(sorted[(int) Math.max(0, Math.ceil(share * count) - 1)] / 1e6);
     }
 
-    /** @param of whose delay it is, the beginning of the names */
+    /** @param of the prefix of the field names */
     void describe(String of, Map<String, Object> into) {
         into.put(of + "P50Ms", ms(0.5));
         into.put(of + "P99Ms", ms(0.99));

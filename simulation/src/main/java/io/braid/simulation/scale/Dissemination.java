@@ -2,14 +2,14 @@ package io.braid.simulation.scale;
 
 import java.util.Map;
 
-/** How brokers come to what the leading controller committed. */
+/** A strategy for delivering the active controller's committed changes to the brokers. */
 interface Dissemination {
-    /** For the lines of results. */
+    /** The name in result lines. */
     String name();
 
-    /** The leader's state machine has applied it: now. */
+    /** Called when the leader's state machine has applied a change. */
     void onCommitted(Change change);
 
-    /** What is peculiar to this way, for the line of results. */
+    /** Adds strategy-specific fields to a result line. */
     void describe(Map<String, Object> into);
 }

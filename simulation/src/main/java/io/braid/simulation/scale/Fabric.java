@@ -3,7 +3,10 @@ package io.braid.simulation.scale;
 import io.braid.simulation.Chance;
 import io.braid.simulation.Timeline;
 
-/** Simulated time, machines' threads and the links between machines. A message takes its latency and its bytes' time twice. */
+/**
+ * Models time, the machines' threads and the links between machines. A message takes the link latency plus its
+ * transmission time at both ends.
+ */
 final class Fabric {
     private static final int RARE = 100;
     private static final int RARE_FACTOR = 10;
@@ -35,12 +38,12 @@ final class Fabric {
         timeline.after((ns - nowNs() + 999) / 1_000, task);
     }
 
-    /** Lets the machine's thread work, and then does what comes of it. */
+    /** Occupies a thread for {@code costNs}, then runs the continuation. */
     void work(Host host, Host.Worker worker, long costNs, Runnable then) {
         at(host.work(worker, nowNs(), costNs), then);
     }
 
-    /** Sends a message; {@code onArrival} happens when the receiver's network thread has it. */
+    /** Sends a message. {@code onArrival} runs after the receiver's network thread has processed it. */
     void send(Host from, Host to, long bytes, Runnable onArrival) {
         from.work(Host.Worker.NETWORK, nowNs(), costs.messageNs());
         long left = from.send(nowNs(), bytes, links) - links.wireNs(bytes);
@@ -51,7 +54,7 @@ final class Fabric {
                         () -> work(to, Host.Worker.NETWORK, costs.messageNs(), onArrival)));
     }
 
-    /** Sends a message to nobody. */
+    /** Sends a message that never arrives. */
     void lose(Host from, long bytes) {
         from.work(Host.Worker.NETWORK, nowNs(), costs.messageNs());
         from.send(nowNs(), bytes, links);
@@ -64,7 +67,7 @@ final class Fabric {
         return factor * (least + chance.between(0, least * links.jitterPercent() / 100));
     }
 
-    /** Lets the next event happen; false when there is none. */
+    /** Runs the next event. Returns false if there is none. */
     boolean step() {
         return timeline.step();
     }

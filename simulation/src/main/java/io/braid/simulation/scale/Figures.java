@@ -3,11 +3,11 @@ package io.braid.simulation.scale;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Named values in the order they were given, with units in their names: one line of results. */
+/** Builds a result line: named values in insertion order, with units in their names. */
 final class Figures {
     private Figures() {}
 
-    /** @param namesAndValues a name, its value, the next name ... */
+    /** @param namesAndValues alternating names and values */
     static Map<String, Object> of(Object... namesAndValues) {
         Map<String, Object> figures = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -16,7 +16,7 @@ final class Figures {
         return figures;
     }
 
-    /** One thousandth is as fine as anything here is known. */
+    /** Rounds to three decimal places, which exceeds the precision of the model. */
     static double rounded(double value) {
         return Math.round(value * 1_000) / 1_000.0;
     }

@@ -5,7 +5,10 @@ import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A broker: it has an image, and tells the clients that watch here when it changes. How it comes to newer ones is not its matter. */
+/**
+ * A broker that holds a metadata image and notifies its watching clients of changes. A {@link Dissemination} supplies
+ * the newer images.
+ */
 final class Follower {
     private final int id;
     private final Host host;
@@ -33,7 +36,7 @@ final class Follower {
         return image;
     }
 
-    /** Takes a newer image, which it has just made, and lets those clients look whom the difference concerns. */
+    /** Installs a newly built image and notifies the clients that the difference affects. */
     void advance(ClusterImage next, int records) {
         ClusterImage before = image;
         WatchHistory.Difference difference = world.difference(before, next);
@@ -55,12 +58,12 @@ final class Follower {
         });
     }
 
-    /** A client that watches from its start on. */
+    /** Registers a client's initial watch. */
     void park(Watcher watcher) {
         waiting.add(watcher);
     }
 
-    /** A request of a client has come: it is answered at once if there is news, else it waits for some. */
+    /** Handles a watch request: responds immediately if there is an update, otherwise parks the request. */
     void onWatch(Watcher watcher) {
         long after = watcher.table().version();
         if (after < image.version() && concerned(watcher, after)) {

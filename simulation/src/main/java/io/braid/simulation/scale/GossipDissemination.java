@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The alternative: the leader sends each delta to a few brokers, and who gets it first passes it on to as many, at random
- * among those that its image says run (infect and die: Demers 1987). What that leaves out is repaired by anti-entropy:
- * each broker asks another one from time to time for what it lacks. The leader is asked as often as any broker: what it sent to
- * brokers that had died, and of which it did not know yet, nobody else has.
+ * The alternative to pull. The leader sends each delta to a few brokers, and each broker forwards a new delta to the
+ * same number of random unfenced brokers (infect and die, Demers 1987). Anti-entropy fills the gaps: each broker
+ * periodically requests missing deltas from a peer. The leader is queried as often as any broker, because only it has
+ * the deltas that it sent to brokers not yet known to be dead.
  */
 final class GossipDissemination implements Dissemination {
     private static final long ANTI_ENTROPY_NS = 100_000_000;
@@ -35,12 +35,12 @@ final class GossipDissemination implements Dissemination {
     private long repairs;
     private int mostHops;
 
-    /** What a broker has of gossip. */
+    /** The gossip state of one broker. */
     private static final class Peer {
         final Follower follower;
-        /** By the version they follow. */
+        /** Out-of-order changes, by the version that they follow. */
         final Map<Long, Change> early = new HashMap<>();
-        /** Of the newest change that was handed to the thread that applies them. */
+        /** The version of the latest change submitted to the applying thread. */
         long queued;
 
         Peer(Follower follower) {
@@ -109,7 +109,7 @@ final class GossipDissemination implements Dissemination {
         take(peer, change);
     }
 
-    /** Applies it once all before it are. */
+    /** Applies a change once all earlier changes are applied. */
     private void take(Peer peer, Change change) {
         peer.early.put(change.before().version(), change);
         for (Change next = peer.early.remove(peer.queued); next != null; next = peer.early.remove(peer.queued)) {
@@ -170,7 +170,7 @@ final class GossipDissemination implements Dissemination {
         }
     }
 
-    /** A broker that runs as far as the image knows, but not this one, if one is found soon. */
+    /** Picks an unfenced broker other than {@code butNot}, giving up after a few tries. */
     private int pick(ClusterImage image, int butNot) {
         int brokers = world.brokers();
         int picked = butNot;

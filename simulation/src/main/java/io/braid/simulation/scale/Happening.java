@@ -5,7 +5,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What happens to a cluster, of which the cost and the spreading are looked at. */
+/** A cluster event whose cost and propagation are measured. */
 enum Happening {
     BROKER_LOSS("broker-loss", "one broker is fenced") {
         @Override
@@ -18,7 +18,7 @@ enum Happening {
             return Set.of(0);
         }
     },
-    BROKER_RETURN("broker-return", "it registers, serves, catches up, and gets its leadership back") {
+    BROKER_RETURN("broker-return", "the broker registers, is unfenced, catches up and regains leadership") {
         @Override
         void prepare(MetadataOperations on) {
             on.fence(0);
@@ -43,7 +43,7 @@ enum Happening {
                     .collect(Collectors.toCollection(TreeSet::new));
         }
     },
-    ROLLING_RESTART("rolling-restart", "one broker after another stops in order and comes back") {
+    ROLLING_RESTART("rolling-restart", "brokers shut down cleanly and restart one at a time") {
         @Override
         void happen(MetadataOperations on) {
             for (int id = 0; id < restarts(on.size()); id++) {
@@ -58,7 +58,7 @@ enum Happening {
             on.create("clicks", 1, BIG_TOPIC_PARTITIONS);
         }
     },
-    MANY_TOPICS("topics-many", "10,000 topics of 10 partitions are created, 1,000 in a command") {
+    MANY_TOPICS("topics-many", "10,000 topics of 10 partitions are created, 1,000 per command") {
         @Override
         void happen(MetadataOperations on) {
             for (int batch = 0; batch < 10; batch++) {
@@ -86,17 +86,17 @@ enum Happening {
         return description;
     }
 
-    /** What has happened before, which is not looked at. */
+    /** Sets up the preconditions, which are not measured. */
     void prepare(MetadataOperations on) {}
 
     abstract void happen(MetadataOperations on);
 
-    /** Brokers that do not run while it spreads. */
+    /** Returns the brokers that are down while the changes propagate. */
     Set<Integer> dead(ClusterSize size) {
         return Set.of();
     }
 
-    /** How many brokers a rolling restart restarts here: brokers are alike, and the rest costs as much each. */
+    /** Returns the number of brokers in the simulated rolling restart. Every further broker would cost the same. */
     static int restarts(ClusterSize size) {
         return Math.min(RESTARTS, size.brokers());
     }

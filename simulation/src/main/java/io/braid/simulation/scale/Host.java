@@ -4,21 +4,21 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * A machine of the model: a network card that sends and receives one message after another, and threads that work one task
- * after another. Times in nanoseconds. Mutable; owned by its {@link Fabric}.
+ * A modeled machine whose network card and threads each process their work sequentially. Times are in nanoseconds.
+ * Mutable; owned by its {@link Fabric}.
  */
 final class Host {
-    /** Threads for which a machine has tasks. */
+    /** The threads of a machine. */
     enum Worker {
         /** A controller's Raft state machine. */
         RAFT,
-        /** Metadata: a controller's thread, a broker's session, a client's event loop. */
+        /** The metadata thread: a controller's thread, a broker's session or a client's event loop. */
         METADATA,
-        /** Network threads: two of them, taken for one that is twice as quick. */
+        /** Two network threads, modeled as one thread of twice the speed. */
         NETWORK
     }
 
-    /** What a worker has to do. */
+    /** The load of one worker. */
     private static final class Lane {
         long freeAtNs;
         long busyNs;
@@ -33,7 +33,7 @@ final class Host {
     private long sentBytes;
     private long sentMessages;
 
-    /** @param rack negative for a machine that is in no rack of the cluster */
+    /** @param rack negative for a machine outside the cluster's racks */
     Host(int rack) {
         this.rack = rack;
         for (Worker worker : Worker.values()) {
@@ -45,7 +45,7 @@ final class Host {
         return rack;
     }
 
-    /** When the worker is done with a task that comes now. */
+    /** Queues a task and returns its completion time. */
     long work(Worker worker, long nowNs, long costNs) {
         long ns = worker == Worker.NETWORK ? costNs / NETWORK_THREADS : costNs;
         Lane lane = lanes.get(worker);
@@ -54,7 +54,7 @@ final class Host {
         return lane.freeAtNs;
     }
 
-    /** When the last byte of a message that is written now has left. */
+    /** Queues a message and returns the time at which its last byte is sent. */
     long send(long nowNs, long bytes, LinkModel links) {
         sentBytes += bytes + LinkModel.HEADER_BYTES;
         sentMessages++;
@@ -62,7 +62,7 @@ final class Host {
         return sendsUntilNs;
     }
 
-    /** When the last byte of a message whose first one comes now is here. */
+    /** Returns the arrival time of the last byte of a message that starts arriving now. */
     long receive(long nowNs, long bytes, LinkModel links) {
         receivesUntilNs = Math.max(receivesUntilNs, nowNs) + links.wireNs(bytes);
         return receivesUntilNs;
@@ -80,7 +80,7 @@ final class Host {
         return sentMessages;
     }
 
-    /** Until when its card has something to send. */
+    /** Returns the time at which the send queue is empty. */
     long sendsUntilNs() {
         return sendsUntilNs;
     }

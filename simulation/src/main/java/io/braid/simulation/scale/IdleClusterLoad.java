@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What a controller has to do while nothing happens: heartbeats every 500 ms, and long polls that end after 1.5 s. Stateless. */
+/**
+ * Computes the controller's load in an idle cluster: heartbeats every 500 ms and long polls that expire after 1.5 s.
+ * Stateless.
+ */
 final class IdleClusterLoad {
     private static final double HEARTBEATS_PER_SECOND = 2;
     private static final double POLLS_PER_SECOND = 1 / 1.5;

@@ -3,7 +3,7 @@ package io.braid.simulation.scale;
 import java.util.List;
 import java.util.Map;
 
-/** Lines of results, to choose from. Immutable. */
+/** A filterable list of result lines. Immutable. */
 final class Lines {
     private final List<Map<String, Object>> all;
 
@@ -28,7 +28,7 @@ final class Lines {
         return all.stream().map(line -> number(line, name)).toList();
     }
 
-    /** The largest of them; 0 if there are none. */
+    /** Returns the maximum of a field, or 0 if there are no lines. */
     double most(String name) {
         return all.stream().mapToDouble(line -> number(line, name)).max().orElse(0);
     }

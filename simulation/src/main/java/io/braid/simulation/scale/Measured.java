@@ -6,20 +6,20 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * What an operation costs when it is repeated on the same input.
+ * The cost of an operation that is repeated on the same input.
  *
- * @param ns processor time of the thread, median: without waiting for a processor or a disk; what others do to the caches shows
- * @param allocatedBytes least of all repetitions; does not depend on what else runs
+ * @param ns the median thread CPU time, which excludes waiting but includes cache interference from other work
+ * @param allocatedBytes the minimum over all repetitions, which is independent of other work
  */
 record Measured(long ns, long allocatedBytes) {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int WARM_UP = 3;
-    /** Enough of them, so that the garbage of others does not show. */
+    /** Large enough that unrelated garbage does not distort the measurement. */
     private static final long RETAINED_BYTES = 48 << 20;
 
     private static final int MAX_COPIES = 20_000;
 
-    /** Objects that results go to, so that no compiler leaves the work out. */
+    /** Receives results, so that the compiler cannot eliminate the work. */
     @SuppressWarnings("unused")
     private static volatile Object sink;
 
@@ -45,7 +45,7 @@ record Measured(long ns, long allocatedBytes) {
         return new Measured(times[repetitions / 2], least);
     }
 
-    /** A single run, with its result dropped. */
+    /** Measures a single run. */
     static Measured once(Runnable operation) {
         long allocated = THREADS.getCurrentThreadAllocatedBytes();
         long began = THREADS.getCurrentThreadCpuTime();
@@ -54,7 +54,7 @@ record Measured(long ns, long allocatedBytes) {
                 THREADS.getCurrentThreadCpuTime() - began, THREADS.getCurrentThreadAllocatedBytes() - allocated);
     }
 
-    /** Bytes of heap that each made object keeps alive, beside what was there before. */
+    /** Returns the additional heap bytes that each created object retains. */
     static long retained(Supplier<?> make) {
         long allocated = THREADS.getCurrentThreadAllocatedBytes();
         sink = make.get();

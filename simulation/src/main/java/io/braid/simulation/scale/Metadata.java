@@ -14,8 +14,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The shipped state machine, fed with commands as a controller is: each is encoded as a Raft entry, decoded, and applied.
- * What it changed is kept until it is taken. Mutable; a {@link #fork} goes its own way.
+ * Drives the shipped state machine like a controller: each command is encoded as a Raft entry, decoded and applied.
+ * Changes accumulate until {@link #takeChanges}. Mutable; a {@link #fork} is independent.
  */
 final class Metadata {
     private static final Uuid CLIENT = new Uuid(8, 6);
@@ -50,7 +50,7 @@ final class Metadata {
     /**
      * Applies the command.
      *
-     * @throws IllegalStateException if it, or one of its items, is refused
+     * @throws IllegalStateException if the command or one of its items is rejected
      */
     CommandResult apply(Command command) {
         byte[] entry = CommandCodec.encode(next(command));
@@ -67,7 +67,7 @@ final class Metadata {
                 .findFirst();
         if (!result.ok() || refused.isPresent()) {
             throw new IllegalStateException(
-                    command.getClass().getSimpleName() + " was refused: " + result.message() + refused);
+                    command.getClass().getSimpleName() + " was rejected: " + result.message() + refused);
         }
         if (!applied[0].records().isEmpty()) {
             changes.add(new Change(command, entry.length, cost, before.image(), state.image(), applied[0].records()));
@@ -79,13 +79,13 @@ final class Metadata {
         return new Proposal(new RequestId(CLIENT, sequence, sequence), command);
     }
 
-    /** What applying the command to the present state costs, which stays as it is. */
+    /** Measures the cost of applying the command, without changing the state. */
     Measured cost(Command command, int repetitions) {
         Proposal proposal = next(command);
         return Measured.of(repetitions, () -> state.apply(index + 1, proposal));
     }
 
-    /** What changed since this was asked last. */
+    /** Returns the changes since the previous call. */
     List<Change> takeChanges() {
         List<Change> taken = changes;
         changes = new ArrayList<>();

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What brokers, controllers and administrators ask the metadata for, as the shipped ones would. Mutable as its metadata. */
+/**
+ * Issues the metadata commands that real brokers, controllers and administrators would send. Modifies its
+ * {@link Metadata}.
+ */
 final class MetadataOperations {
     private final Metadata metadata;
     private final ClusterSize size;
@@ -26,15 +29,12 @@ final class MetadataOperations {
         return size;
     }
 
-    /** The broker is not heard of any more, or leaves in order: the same command. */
+    /** Fences a broker, as after a session expiry or a controlled shutdown. */
     void fence(int broker) {
         metadata.apply(new Command.FenceBroker(broker, epoch(broker)));
     }
 
-    /**
-     * A fenced broker runs again, and catches up in every shard; each leader reports all of its own by one command. Then the leaders
-     * are balanced.
-     */
+    /** Restarts a fenced broker and adds it to every ISR, with one command per leader. Then balances the leaders. */
     void comeBack(int broker, boolean stoppedInOrder) {
         long clean = stoppedInOrder ? epoch(broker) : -1;
         metadata.apply(SizedCluster.registration(broker, size, ++incarnations, clean));

@@ -11,7 +11,7 @@ import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.style.Styler;
 
-/** Draws series on two logarithmic axes, as SVG and PNG; needs no display. */
+/** Plots series on log-log axes as SVG and PNG. Works without a display. */
 final class Plots {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 420;
@@ -24,10 +24,10 @@ final class Plots {
         this.directory = directory;
     }
 
-    /** One curve; points at which y is 0 are left out, since there is no place for them. */
+    /** One curve. Points with a zero coordinate are omitted, because the axes are logarithmic. */
     record Curve(String name, List<Double> x, List<Double> y) {}
 
-    /** Those that were drawn, in order: names of files without an ending. */
+    /** Returns the file names of the plots in drawing order, without extensions. */
     List<String> names() {
         return names;
     }

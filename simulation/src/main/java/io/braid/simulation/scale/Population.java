@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Clients by kind: those of a kind watch the same topics, drawn by the seed. Immutable. */
+/** The clients, grouped into kinds. Clients of one kind watch the same randomly chosen topics. Immutable. */
 final class Population {
     private static final int MOST_KINDS = 100;
 
@@ -45,7 +45,7 @@ final class Population {
         return kinds.get(kind);
     }
 
-    /** What clients of each kind hold that have this image's truth. */
+    /** Returns the routing table of each kind of client for an image. */
     List<RoutingTable> tables(ClusterImage image) {
         return kinds.stream().map(kind -> kind.tableOf(image)).toList();
     }

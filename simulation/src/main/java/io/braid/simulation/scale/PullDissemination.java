@@ -14,8 +14,8 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * As it is shipped: every broker has a long poll at the leading controller, which answers all of them with the batches that
- * it keeps ({@link MetadataFeed}); a broker applies them ({@link MetadataPuller}) and asks again.
+ * The shipped strategy. Every broker long-polls the active controller, which responds with batches from its
+ * {@link MetadataFeed}. The broker applies them with {@link MetadataPuller} and polls again.
  */
 final class PullDissemination implements Dissemination {
     private static final int MAX_WAIT_MS = 1_500;
@@ -55,7 +55,7 @@ final class PullDissemination implements Dissemination {
         asked.forEach(this::answer);
     }
 
-    /** On the controller's thread: looks up what leads on; a network thread encodes it. */
+    /** Looks up the next batches on the controller's thread and encodes the response on a network thread. */
     private void answer(Follower follower) {
         Fabric fabric = world.fabric();
         fabric.work(world.leader(), Host.Worker.METADATA, fabric.costs().feedNs(), () -> {

@@ -16,19 +16,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code braid simulate scale}: one size in full, and series of smaller ones that differ in one thing each. */
+/**
+ * {@code braid simulate scale}: runs the full cluster size, then series of smaller sizes that each vary one dimension.
+ */
 @Command(
         name = "scale",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description =
-                "Drives the metadata of a large cluster in one process: how large it is, what events cost, how news"
-                        + " spread to brokers and clients. A JSON line for each result.")
+                "Simulates the metadata of a large cluster in one process, and measures its size, the cost of" + " events and their propagation to brokers and clients. Prints one JSON line per result.")
 public final class ScaleCommand implements Callable<Integer> {
     @Option(
             names = "--brokers",
             defaultValue = "1000",
-            description = "Brokers of the full size (default: ${DEFAULT-VALUE}).")
+            description = "Number of brokers at full size (default: ${DEFAULT-VALUE}).")
     private int brokers;
 
     @Option(names = "--racks", defaultValue = "10", description = "Racks (default: ${DEFAULT-VALUE}).")
@@ -37,7 +38,7 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(
             names = "--partitions",
             defaultValue = "100000000",
-            description = "Partitions of all topics (default: ${DEFAULT-VALUE}).")
+            description = "Total number of partitions (default: ${DEFAULT-VALUE}).")
     private long partitions;
 
     @Option(names = "--topics", defaultValue = "200000", description = "Topics (default: ${DEFAULT-VALUE}).")
@@ -52,40 +53,39 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(
             names = "--topics-per-client",
             defaultValue = "10",
-            description = "Topics that a client watches (default: ${DEFAULT-VALUE}).")
+            description = "Number of topics that each client watches (default: ${DEFAULT-VALUE}).")
     private int topicsPerClient;
 
     @Option(
             names = "--seed",
             defaultValue = "1",
-            description = "What is random is drawn from it (default: ${DEFAULT-VALUE}).")
+            description = "Random seed (default: ${DEFAULT-VALUE}).")
     private long seed;
 
     @Option(
             names = "--fan-out",
             split = ",",
             defaultValue = "2,4,8",
-            description = "Fan-outs of gossip (default: ${DEFAULT-VALUE}).")
+            description = "Gossip fan-outs to compare (default: ${DEFAULT-VALUE}).")
     private List<Integer> fanOuts;
 
     @Option(
             names = "--costs",
             defaultValue = "MEASURED",
             description =
-                    "Processor time of the shipped code: measured in this run, or stated, with which the same seed"
-                            + " gives the same delays (default: ${DEFAULT-VALUE}).")
+                    "Source of CPU costs: MEASURED in this run, or STATED constants, with which a seed always" + " gives the same delays (default: ${DEFAULT-VALUE}).")
     private CostsFrom costs;
 
-    @Option(names = "--no-series", description = "The full size only.")
+    @Option(names = "--no-series", description = "Runs only the full size.")
     private boolean fullOnly;
 
-    @Option(names = "--report", paramLabel = "DIR", description = "Writes the lines, a report and its plots there.")
+    @Option(names = "--report", paramLabel = "DIR", description = "Writes the result lines, a report and plots to this directory.")
     private Path report;
 
     @Spec
     private CommandSpec spec;
 
-    /** 0, or an exception where an image or a table is not as it must be. */
+    /** Returns 0, or throws if an image or routing table is incorrect. */
     @Override
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();

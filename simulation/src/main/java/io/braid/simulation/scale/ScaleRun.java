@@ -8,21 +8,21 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * All experiments with one cluster of a size: what it weighs, what happens to it, how that spreads. Results go out line by
- * line, as they come.
+ * Runs all experiments for one cluster size: metadata size, event cost and propagation. Emits each result line as soon
+ * as it is available.
  */
 final class ScaleRun {
-    /** Whether times of the shipped code are measured, or stated so that runs are alike. */
+    /** Whether CPU costs are measured, or are constants that make runs reproducible. */
     enum CostsFrom {
         MEASURED,
         STATED
     }
 
     /**
-     * What is done besides.
+     * The experiments to run.
      *
-     * @param fanOuts of the gossip that pull is compared with
-     * @param spreading what is let spread
+     * @param fanOuts the gossip fan-outs to compare with pull
+     * @param spreading the events whose propagation is simulated
      * @param sharing see {@link Shared}
      */
     record Plan(
@@ -40,7 +40,7 @@ final class ScaleRun {
     private final long seed;
     private final Consumer<Map<String, Object>> lines;
 
-    /** @param series which the size belongs to, for the lines */
+    /** @param series the series name for the result lines */
     ScaleRun(String series, ClusterSize size, Plan plan, long seed, Consumer<Map<String, Object>> lines) {
         this.series = series;
         this.size = size;
@@ -83,7 +83,7 @@ final class ScaleRun {
         line("subscription", sizes.subscription("a topic of 10,000,000 partitions", big, more.image()));
     }
 
-    /** The same wave by pull, and by gossip with each fan-out. */
+    /** Propagates the same changes by pull, and by gossip with each fan-out. */
     private void spread(Wave wave, Population population, Costs costs) {
         List<Spread> spreads = new ArrayList<>();
         spreads.add(world(wave, population, costs).run(world -> new PullDissemination(world, plan.sharing())));

@@ -3,16 +3,16 @@ package io.braid.simulation.scale;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sizes that differ from a middle one in one thing each, so that it shows what grows with what. Stateless. */
+/** Cluster sizes that each differ from a baseline in one dimension, to show how costs scale. Stateless. */
 final class Series {
-    /** One size of a series, which is named after what differs. */
+    /** One size in a series, which is named after the dimension that varies. */
     record Point(String series, ClusterSize size) {}
 
     private static final int SPREAD_TOPICS = 1_000;
 
     private Series() {}
 
-    /** Series that end where a full size does, and have its middle, a tenth of it, in common. */
+    /** Returns series that extend up to the full size and share a baseline of about a tenth of it. */
     static List<Point> below(ClusterSize full) {
         int perTopic = full.partitionsPerTopic();
         ClusterSize middle = full.withBrokers(Math.max(1, full.brokers() / 10))

@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Results of pure functions, made once for all machines that would make the same: a thousand brokers that go from one
- * version to another by the same bytes come to equal images, of which one is kept. With sharing off each makes its own.
+ * Memoizes pure functions across machines. A thousand brokers that apply the same delta to the same version get equal
+ * images, so one copy suffices. With sharing disabled, each machine computes its own result.
  *
- * @param <K> all that the result depends on
+ * @param <K> all inputs of the function
  */
 final class Shared<K, V> {
     private final boolean sharing;

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** How large things are: the image in memory, its snapshot, and what clients hold of it. */
+/** Measures the size of the in-memory image, its snapshot and the clients' routing tables. */
 final class SizeFigures {
     private static final int REPETITIONS = 5;
 
@@ -32,7 +32,7 @@ final class SizeFigures {
         this.links = links;
     }
 
-    /** Heap of an image, and its snapshot as a controller's file and as brokers take it. */
+    /** Measures the image's heap size and its snapshot, both as a controller's file and as sent to brokers. */
     Map<String, Object> image() {
         List<byte[]> chunks = new ArrayList<>();
         SnapshotCodec.encode(metadata.image(), chunks::add);
@@ -94,9 +94,9 @@ final class SizeFigures {
     }
 
     /**
-     * What it takes a client to begin to watch some topics.
+     * Measures a client's cost of starting to watch some topics.
      *
-     * @param what they are, for the line of results
+     * @param what a description of the topics for the result line
      */
     Map<String, Object> subscription(String what, WatchedTopics subscription, ClusterImage image) {
         ByteBuffer answer = WatchedTopics.answer(subscription.firstRequest(), image, Optional.empty());
@@ -119,7 +119,7 @@ final class SizeFigures {
                 "allClientsHeapBytes", heap * size.clients());
     }
 
-    /** A number of the topics that there are from the start. */
+    /** Picks random topics from the initial ones. */
     WatchedTopics topics(int count, Chance chance) {
         Set<String> names = new TreeSet<>();
         while (names.size() < Math.min(count, size.topics())) {

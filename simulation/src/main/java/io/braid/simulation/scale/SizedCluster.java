@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** Commands that make a cluster of a size, in batches as an administrator's tool would send them. Stateless. */
+/** Creates a cluster of a given size with batched commands, as an admin tool would. Stateless. */
 final class SizedCluster {
     /** The listener that clients use. */
     static final String LISTENER = "PLAINTEXT";
 
-    /** The first part of the names of the topics there are from the start. */
+    /** The name component that the initial topics share. */
     static final String FAMILY = "orders";
 
-    /** Topics in one command. */
+    /** The number of topics per command. */
     static final int BATCH = 1_000;
 
     private static final int CLIENT_PORT = 9_092;
@@ -42,7 +42,7 @@ final class SizedCluster {
         return metadata;
     }
 
-    /** @param cleanShutdownEpoch of the incarnation before it, if that stopped in order; else -1 */
+    /** @param cleanShutdownEpoch the epoch of the previous incarnation if it shut down cleanly, otherwise -1 */
     static Command.RegisterBroker registration(int id, ClusterSize size, int incarnation, long cleanShutdownEpoch) {
         String host = "broker-" + id + ".eu-west-1.kafka.example.net";
         return new Command.RegisterBroker(

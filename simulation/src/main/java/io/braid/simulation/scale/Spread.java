@@ -2,7 +2,7 @@ package io.braid.simulation.scale;
 
 import java.util.Map;
 
-/** What came of a wave that spread in some way. */
+/** The result of propagating a set of changes with one strategy. */
 final class Spread {
     private final Spreading world;
     private final Dissemination way;
@@ -20,12 +20,15 @@ final class Spread {
         return world.clientDelays();
     }
 
-    /** The same for two runs only if they went the same way. */
+    /** Returns a hash that is equal only for identical runs. */
     long fingerprint() {
         return world.fabric().fingerprint();
     }
 
-    /** Delays are from the commit of each change, for each broker, and for each client that is told something. */
+    /**
+     * Returns the result line. Delays are measured from the commit of each change to each broker and each notified
+     * client.
+     */
     Map<String, Object> figures() {
         Host leader = world.leader();
         long brokerBytes = 0;

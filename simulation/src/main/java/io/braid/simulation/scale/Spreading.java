@@ -15,14 +15,14 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * One wave of changes on its way from the leading controller to all brokers that run, and from these to the clients, on a
- * modelled network. Everything begins level with the image before the wave; clients of brokers that do not run are at others.
- * Used once.
+ * Propagates one set of changes over a modeled network, from the active controller to all live brokers and from there
+ * to the clients. All participants start with the image before the changes, and clients connect only to live brokers.
+ * Single use.
  */
 final class Spreading {
     private static final long MOST_EVENTS = 200_000_000;
 
-    /** What a client is told: bytes of the answer, and the table it makes of it. */
+    /** An update for a client: the size of the response and the resulting routing table. */
     record News(long bytes, RoutingTable table) {}
 
     private record NewsKey(int kind, long after, long version) {}
@@ -49,7 +49,7 @@ final class Spreading {
     private long clientAnswers;
     private long lastCommitNs;
 
-    /** @param sharing whether machines that would make equal things get the same one */
+    /** @param sharing whether machines share equal results */
     Spreading(
             ClusterSize size,
             Wave wave,
@@ -95,28 +95,28 @@ final class Spreading {
         return wave.before();
     }
 
-    /** Those that run. */
+    /** Returns the live brokers. */
     List<Follower> followers() {
         return followers;
     }
 
-    /** All there are. */
+    /** Returns the number of brokers, including dead ones. */
     int brokers() {
         return size.brokers();
     }
 
-    /** Whether every broker that runs has everything. */
+    /** Whether every live broker has all changes. */
     boolean complete() {
         return level == followers.size();
     }
 
-    /** Commits all changes, each once the one before it is applied, and lets everything come to rest. */
+    /** Commits the changes one after another and runs until no events remain. */
     Spread run(Function<Spreading, Dissemination> way) {
         Dissemination dissemination = way.apply(this);
         commit(0, dissemination);
         while (fabric.step()) {
             if (fabric.events() > MOST_EVENTS) {
-                throw new IllegalStateException("it does not come to rest: " + dissemination.name());
+                throw new IllegalStateException("propagation does not terminate: " + dissemination.name());
             }
         }
         check();
@@ -137,7 +137,7 @@ final class Spreading {
         });
     }
 
-    /** A broker's image went from one version to another. */
+    /** Called when a broker's image advances from one version to another. */
     void onReached(long from, long to) {
         for (int i = changeAfter.get(from); i < committedNs.length; i++) {
             if (wave.changes().get(i).after().version() > to) {
@@ -148,7 +148,7 @@ final class Spreading {
         level++;
     }
 
-    /** A client has a table that tells of the first change after a version, and maybe of later ones. */
+    /** Called when a client's table reflects at least the first change after a version. */
     void onTold(long after) {
         clientDelays.add(fabric.nowNs() - committedNs[changeAfter.get(after)]);
     }
@@ -183,12 +183,12 @@ final class Spreading {
         return watcher.subscription().requestBytes();
     }
 
-    /** Whatever way it went, everybody must know the truth now. */
+    /** Checks that every broker and client has the final state. */
     private void check() {
         Set<ClusterImage> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Follower follower : followers) {
             if (seen.add(follower.image()) && !follower.image().equals(wave.after())) {
-                throw new IllegalStateException("broker " + follower.id() + " has another image than the controller");
+                throw new IllegalStateException("the image of broker " + follower.id() + " differs from the controller's");
             }
         }
         Set<RoutingTable> tables = Collections.newSetFromMap(new IdentityHashMap<>());

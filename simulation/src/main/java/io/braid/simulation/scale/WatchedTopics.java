@@ -27,8 +27,8 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * The topics that a client watches, and the shipped code on both ends of its watch: what a broker answers, and the table that
- * the client makes of it. Immutable.
+ * The topics that a client watches, with the shipped code for both ends of the watch: the broker's response and the
+ * client's routing table. Immutable.
  */
 final class WatchedTopics {
     private static final int WAIT_MS = 10_000;
@@ -51,12 +51,12 @@ final class WatchedTopics {
         return topics;
     }
 
-    /** The request for what comes after a version. */
+    /** Returns the request for the changes after a version. */
     MetadataWatchRequest request(long afterVersion) {
         return new MetadataWatchRequest(afterVersion, WAIT_MS, topics, List.of());
     }
 
-    /** The first request of a client, which knows nothing. */
+    /** Returns the initial request of a client without metadata. */
     MetadataWatchRequest firstRequest() {
         return new MetadataWatchRequest(MetadataWatchRequest.FROM_NOTHING, WAIT_MS, List.of(), topics);
     }
@@ -69,7 +69,7 @@ final class WatchedTopics {
         return WatchAnswers.concerns(difference, names, WatchScope.of(image, topics));
     }
 
-    /** The answer as it goes over the wire. */
+    /** Returns the encoded response. */
     static ByteBuffer answer(
             MetadataWatchRequest request, ClusterImage image, Optional<WatchHistory.Difference> difference) {
         return encode(ANSWERS.answer(CALLER, image, request, difference));
@@ -81,24 +81,23 @@ final class WatchedTopics {
         return RoutingNews.apply(table, response);
     }
 
-    /** The table of a client that has just begun to watch. */
+    /** Returns the routing table after a client's first response. */
     RoutingTable tableOf(ClusterImage image) {
         return apply(RoutingTable.EMPTY, answer(firstRequest(), image, Optional.empty()));
     }
 
-    /** @throws IllegalStateException if the table says of a partition anything else than the image */
+    /** @throws IllegalStateException if the table disagrees with the image */
     void check(RoutingTable table, ClusterImage image) {
         for (String name : topics) {
             TopicImage truth = image.topic(name).orElseThrow();
-            TopicRoute route = table.topic(name).orElseThrow(() -> new IllegalStateException("no topic " + name));
+            TopicRoute route = table.topic(name).orElseThrow(() -> new IllegalStateException("the routing table lacks topic " + name));
             int step = Math.max(1, truth.partitionCount() / MOST_CHECKED);
             for (int partition = 0; partition < truth.partitionCount(); partition += step) {
                 ShardImage shard = image.shardOf(truth, partition);
                 if (route.partitionCount() != truth.partitionCount()
                         || table.leader(route, partition) != shard.leader()
                         || table.leaderEpoch(route, partition) != shard.leaderEpoch()) {
-                    throw new IllegalStateException("a client routes " + name + "-" + partition + " to "
-                            + table.leader(route, partition) + ", the image has " + shard);
+                    throw new IllegalStateException("a client routes " + name + "-" + partition + " to " + table.leader(route, partition) + ", but the image has " + shard);
                 }
             }
         }
@@ -106,7 +105,7 @@ final class WatchedTopics {
         image.brokers().stream().filter(b -> !b.fenced()).forEach(b -> running.add(b.id()));
         if (!table.brokers().keySet().equals(running)) {
             throw new IllegalStateException(
-                    "a client knows the brokers " + table.brokers().keySet());
+                    "a client has the wrong set of brokers: " + table.brokers().keySet());
         }
     }
 

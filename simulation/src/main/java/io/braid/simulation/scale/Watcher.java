@@ -2,7 +2,7 @@ package io.braid.simulation.scale;
 
 import io.braid.client.routing.RoutingTable;
 
-/** A client: it has a routing table, and one watch on its way to a broker, always. */
+/** A client with a routing table and exactly one outstanding watch request. */
 final class Watcher {
     private final Host host;
     private final int kind;
@@ -11,7 +11,7 @@ final class Watcher {
     private final Follower broker;
     private RoutingTable table;
 
-    /** @param kind clients of a kind watch the same topics */
+    /** @param kind the client's kind; clients of one kind watch the same topics */
     Watcher(Host host, int kind, WatchedTopics subscription, Spreading world, Follower broker, RoutingTable table) {
         this.host = host;
         this.kind = kind;

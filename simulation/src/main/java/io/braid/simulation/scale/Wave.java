@@ -7,15 +7,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What one happening did to the metadata.
+ * The metadata changes that one cluster event caused.
  *
- * @param before the image that everybody has when it begins
- * @param changes in order, at least one
- * @param dead brokers that do not run meanwhile
+ * @param before the image that all participants start with
+ * @param changes at least one change, in order
+ * @param dead the brokers that are down during propagation
  */
 record Wave(Happening happening, ClusterImage before, List<Change> changes, Set<Integer> dead) {
 
-    /** Lets it happen to a fork of the metadata. */
+    /** Applies the event to a fork of the metadata. */
     static Wave of(Happening happening, Metadata metadata, ClusterSize size) {
         Metadata own = metadata.fork();
         MetadataOperations operations = new MetadataOperations(own, size);
@@ -38,7 +38,7 @@ record Wave(Happening happening, ClusterImage before, List<Change> changes, Set<
         return changes.stream().mapToLong(change -> change.delta().length).sum();
     }
 
-    /** One line of results; a rolling restart is of some brokers, which the line names. */
+    /** Returns the result line. A rolling restart covers only some brokers, and the line states how many. */
     Map<String, Object> figures(ClusterSize size) {
         long appliedNs = 0;
         long allocated = 0;

@@ -1,7 +1,8 @@
 /**
- * How large a cluster's metadata may grow: the shipped state machine, image, deltas, snapshots, watch and routing tables at
- * sizes that no test machine holds, with modelled links and processors between them. Read
- * {@link io.braid.simulation.scale.ScaleCommand} first, then {@link io.braid.simulation.scale.ScaleRun}; docs/internals/simulation.md says
- * what is shipped code and what is a model. Everything here belongs to the thread that runs it.
+ * Measures how metadata scales. Runs the shipped state machine, image, deltas, snapshots, watches and routing tables at
+ * cluster sizes that no test machine could host, with modeled links and CPUs. Read
+ * {@link io.braid.simulation.scale.ScaleCommand} first, then {@link io.braid.simulation.scale.ScaleRun};
+ * docs/internals/simulation.md explains which parts are shipped code and which are modeled. Owned by the calling
+ * thread.
  */
 package io.braid.simulation.scale;

@@ -14,7 +14,10 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Small clusters, in which every machine makes everything by itself. That all end with the truth is checked by each run. */
+/**
+ * Uses small clusters in which each machine computes its own results. Every run checks that all participants reach the
+ * final state.
+ */
 class ScaleRunTest {
     private static final ClusterSize SMALL = new ClusterSize(12, 4, 30, 600, 40, 25, 3);
 
@@ -38,7 +41,7 @@ class ScaleRunTest {
     }
 
     @Test
-    void everyHappeningReachesEveryoneInEveryWay() {
+    void everyScenarioReachesAllParticipantsWithEveryStrategy() {
         List<Map<String, Object>> spreads = run(1, List.of(Happening.values()), false);
 
         assertThat(spreads).hasSize(3 * Happening.values().length);
@@ -50,18 +53,18 @@ class ScaleRunTest {
     }
 
     @Test
-    void theSameSeedGivesTheSameAndAnotherSeedOther() {
+    void resultsDependOnlyOnTheSeed() {
         assertThat(run(2, LOSSES, false)).isEqualTo(run(2, LOSSES, false));
         assertThat(run(2, LOSSES, false)).isNotEqualTo(run(3, LOSSES, false));
     }
 
     @Test
-    void whatIsSharedChangesNothing() {
+    void sharingDoesNotChangeTheResults() {
         assertThat(run(4, LOSSES, true)).isEqualTo(run(4, LOSSES, false));
     }
 
     @Test
-    void everyBrokerHearsOfEveryChangeOnce() {
+    void everyBrokerReceivesEveryChangeOnce() {
         Spread pull = spread(Happening.RACK_LOSS, 5, world -> new PullDissemination(world, false));
         Spread gossip = spread(Happening.RACK_LOSS, 5, world -> new GossipDissemination(world, 3, false));
 
@@ -73,9 +76,9 @@ class ScaleRunTest {
         assertThat(pull.clientDelays().ms(0.01)).isPositive();
     }
 
-    /** With a fan-out of one the leader tells a change to nobody who lives in one case of four at first. */
+    /** With a fan-out of one, the leader initially sends one change in four only to a dead broker. */
     @Test
-    void whatOnlyDeadBrokersWereToldReachesEveryoneAllTheSame() {
+    void changeSentOnlyToDeadBrokersStillReachesAllBrokers() {
         for (long seed = 1; seed <= 20; seed++) {
             Spread gossip = spread(Happening.RACK_LOSS, seed, world -> new GossipDissemination(world, 1, false));
 
@@ -84,17 +87,17 @@ class ScaleRunTest {
     }
 
     @Test
-    void recordsOfALossFollowTheShardsOfTheBroker() {
+    void recordCountOfABrokerLossDependsOnItsShards() {
         Wave wave = Wave.of(Happening.BROKER_LOSS, SizedCluster.make(SMALL), SMALL);
 
         assertThat(wave.changes()).hasSize(1);
         assertThat(wave.records()).isBetween(1L, 2L + 2L * SMALL.shardsPerBroker());
         Wave big = Wave.of(Happening.BIG_TOPIC, SizedCluster.make(SMALL), SMALL);
-        assertThat(big.records()).as("of ten million partitions").isEqualTo(1);
+        assertThat(big.records()).as("records for a topic with ten million partitions").isEqualTo(1);
     }
 
     @Test
-    void theReportHasTablesAndPlots(@TempDir Path directory) throws Exception {
+    void reportHasTablesAndPlots(@TempDir Path directory) throws Exception {
         List<Map<String, Object>> lines = new ArrayList<>();
         new ScaleRun("full", SMALL, plan(LOSSES, true, true), 1, lines::add).run();
         for (int brokers : new int[] {4, 8}) {

@@ -27,8 +27,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A fetch of a session whose ready partitions each have a batch of 1 KB: take them, look at the shard, read, encode. Without
- * the hops between threads.
+ * Measures a session fetch in which each ready partition has a 1 KB batch: collecting the partitions, taking the shard
+ * snapshot, reading and encoding. Excludes thread handoffs.
  */
 @State(Scope.Thread)
 public class FetchAnswerBenchmark {
@@ -48,7 +48,7 @@ public class FetchAnswerBenchmark {
     private TemporaryLog temporary;
     private FetchSession session;
 
-    /** In the first seconds; later the records are old, and the kernel is asked whether it has them. */
+    /** True for the first seconds. Later the records are old, and the check queries the page cache. */
     boolean hot;
 
     @Setup(Level.Iteration)
@@ -75,7 +75,7 @@ public class FetchAnswerBenchmark {
         return answer(1);
     }
 
-    /** The operation is the whole answer. */
+    /** One operation is the entire response. */
     @Benchmark
     public long sixteenPartitions() {
         return answer(PARTITIONS);

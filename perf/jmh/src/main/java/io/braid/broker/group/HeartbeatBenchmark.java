@@ -29,7 +29,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** A heartbeat of a member that has nothing to say, in a stable group: classic, and KIP-848 with 100,000 partitions. */
+/**
+ * Measures an unchanged member's heartbeat in a stable group, for the classic protocol and for KIP-848 with 100,000
+ * partitions.
+ */
 @State(Scope.Thread)
 public class HeartbeatBenchmark {
     private static final String GROUP = "g";
@@ -72,7 +75,7 @@ public class HeartbeatBenchmark {
                 .setGroupId(GROUP)
                 .setMemberId(MEMBER)
                 .setMemberEpoch(joined.memberEpoch());
-        for (int i = 0; i < 3; i++) { // until it has been told of its partitions
+        for (int i = 0; i < 3; i++) { // Repeat until the member has received its assignment.
             beat.setMemberEpoch(heartbeat(beat).memberEpoch());
         }
     }
@@ -107,7 +110,7 @@ public class HeartbeatBenchmark {
         require(classicGroup().errorCode());
     }
 
-    /** Keeps the last answer. */
+    /** Keeps the last response. */
     private static final class Answered<R> implements Reply<R> {
         R answer;
 

@@ -9,7 +9,10 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** What an event loop does with one partition of a produce request: 16 records of 1 KB checked, and made an append. */
+/**
+ * Measures the event loop's work for one partition of a produce request: validating 16 records of 1 KB and creating the
+ * append.
+ */
 @State(Scope.Thread)
 public class ProduceCheckBenchmark {
     private static final BatchRules RULES = new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null);

@@ -21,7 +21,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What a shard thread does with checked batches of 1 KB, of one request or of several: sequence, offset, append, commit. */
+/**
+ * Measures the shard thread's work for validated 1 KB batches: sequence check, offset assignment, append and commit.
+ */
 @State(Scope.Thread)
 public class ShardAppendBenchmark {
     private static final int PARTITIONS = 16;
@@ -60,7 +62,7 @@ public class ShardAppendBenchmark {
         return append();
     }
 
-    /** As one document; the operation is all sixteen. */
+    /** One operation appends all sixteen batches together. */
     @Benchmark
     public long sixteenPartitions() throws IOException {
         for (int partition = 0; partition < PARTITIONS; partition++) {

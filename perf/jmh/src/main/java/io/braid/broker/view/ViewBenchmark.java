@@ -29,7 +29,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Answers of 1 MB from a view of 100,000 topics, to which records of 100 bytes were written one by one in no order: some 5,000 records each. */
+/**
+ * Measures 1 MB responses of about 5,000 records from a view of 100,000 topics. The 100-byte records were written
+ * individually in random topic order.
+ */
 @State(Scope.Thread)
 public class ViewBenchmark {
     private static final int TOPICS = 100_000;
@@ -71,7 +74,7 @@ public class ViewBenchmark {
         temporary.close();
     }
 
-    /** The next answer, from the beginning again after the last. */
+    /** Reads the next response, wrapping around at the end. */
     @Benchmark
     public long answer() throws IOException {
         FetchedRecords records =

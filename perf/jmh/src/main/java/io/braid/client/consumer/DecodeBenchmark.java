@@ -7,14 +7,14 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Our consumer's way of a fetched batch of 16 records of 1 KB: walked, checked, and read record by record. */
+/** Measures how the native consumer traverses, validates and decodes a batch of 16 records of 1 KB. */
 @State(Scope.Thread)
 public class DecodeBenchmark {
     private final ByteBuffer batch = BenchmarkBatches.idempotent(16, 1000);
     private final AssignedPartition partition = new AssignedPartition(new AssignedTopic("orders"), 3);
     private final Frame frame = new Frame(batch.remaining(), () -> {});
 
-    /** The operation is the batch. What the user's objects take is not counted: they are null. */
+    /** One operation is the entire batch. Keys and values deserialize to null, so application objects are excluded. */
     @Benchmark
     public long sixteenRecords() {
         ByteBuffer view = batch.duplicate();

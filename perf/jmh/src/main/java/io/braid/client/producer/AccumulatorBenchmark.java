@@ -17,8 +17,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Our producer's way of a record of 1 KB without the socket: appended, drained with others into a request, acknowledged. The
- * operation is one record; every {@value #REQUEST} of them are one request.
+ * Measures the native producer's path for a 1 KB record without the socket: append, drain and acknowledgment. One
+ * operation is one record, and {@value #REQUEST} records form a request.
  */
 @State(Scope.Thread)
 public class AccumulatorBenchmark {
@@ -34,7 +34,7 @@ public class AccumulatorBenchmark {
     private TopicState topic;
     private int appended;
     private long nowNs;
-    private final LongSupplier clock = this::tick; // made once: it would count as an allocation of each record
+    private final LongSupplier clock = this::tick; // Created once, so that it is not counted for each record.
     private long offset;
 
     private long tick() {
@@ -80,7 +80,7 @@ public class AccumulatorBenchmark {
         return append(appended % FEW);
     }
 
-    /** Each record is its partition's only one in the request. */
+    /** Each record in a request goes to a different partition. */
     @Benchmark
     public long tenThousandPartitions() {
         return append((int) (appended * 7_919L % MANY));
@@ -89,7 +89,7 @@ public class AccumulatorBenchmark {
     private long append(int partition) {
         Accumulator.Appended done = accumulator.append(topic, partition, 1, key, value, List.of(), listener, clock);
         if (done == Accumulator.Appended.NO_MEMORY) {
-            throw new IllegalStateException("no memory");
+            throw new IllegalStateException("the buffer pool is exhausted");
         }
         if (++appended % REQUEST == 0) {
             drainAndAcknowledge();

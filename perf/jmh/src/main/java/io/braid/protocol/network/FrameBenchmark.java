@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Bytes of a socket to a request, and a response to bytes: a produce of 16 KB to one partition, a fetch of a session. */
+/** Measures request decoding and response encoding, for a 16 KB single-partition produce and an incremental fetch. */
 @State(Scope.Thread)
 public class FrameBenchmark {
     private static final short PRODUCE_VERSION = 12;
@@ -57,7 +57,7 @@ public class FrameBenchmark {
         return request;
     }
 
-    /** As a session sends it while it follows one of its partitions. */
+    /** Returns an incremental fetch request that updates one partition. */
     private static FetchRequestData fetchRequest() {
         FetchRequestData.FetchPartition partition = new FetchRequestData.FetchPartition()
                 .setPartition(3)
@@ -87,7 +87,7 @@ public class FrameBenchmark {
         return whole.flip().position(Integer.BYTES).slice();
     }
 
-    /** Takes frames as a connection would, and is done with them at once. */
+    /** Accepts frames like a connection and releases them immediately. */
     private final class Counting implements FrameReader.Handler {
         @Override
         public boolean ready() {
@@ -107,7 +107,7 @@ public class FrameBenchmark {
 
         @Override
         public void awaitMemory() {
-            throw new IllegalStateException("there is memory enough");
+            throw new IllegalStateException("unexpected wait for memory");
         }
 
         @Override
@@ -121,7 +121,7 @@ public class FrameBenchmark {
         }
     }
 
-    /** A frame comes in as many reads as its reader asks for. */
+    /** Delivers one frame in as many reads as the reader requests. */
     @Benchmark
     public long readFrame() {
         sent.readerIndex(0);
