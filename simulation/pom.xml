@@ -25,6 +25,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -35,7 +36,7 @@
         <configuration>
           <archive>
             <manifest>
-              <mainClass>io.braid.simulation.Main</mainClass>
+              <mainClass>io.braid.simulation.cli.Main</mainClass>
               <addClasspath>true</addClasspath>
             </manifest>
           </archive>

@@ -2,6 +2,7 @@ package io.braid.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,9 +120,7 @@ class LinkProxyTest {
         links.silence(1, 2);
         links.silence(2, 1);
         two.close();
-        while (proxy.halfOpen() == 0) {
-            Thread.sleep(1);
-        }
+        await().pollInterval(Duration.ofMillis(1)).atMost(Duration.ofSeconds(20)).until(() -> proxy.halfOpen() > 0);
         assertThat(silent(one)).isTrue();
 
         links.mendAll();

@@ -1,5 +1,8 @@
-package io.braid.simulation;
+package io.braid.simulation.cli;
 
+import io.braid.simulation.Simulation;
+import io.braid.simulation.Feature;
+import io.braid.simulation.Bug;
 import io.braid.simulation.scale.ScaleCommand;
 import java.io.PrintWriter;
 import java.util.Arrays;

@@ -1,0 +1,2 @@
+/** The entry point of {@code braid simulate}, which combines the fault simulation with the {@code scale} subcommand. */
+package io.braid.simulation.cli;
