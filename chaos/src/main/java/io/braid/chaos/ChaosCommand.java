@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Injects faults into a local cluster while clients produce and consume, then checks their history.",
-            "Exits with 0 if no record was lost, duplicated or reordered. Otherwise exits with 1 and" + " keeps the history."
+            "Exits with 0 if no record was lost, duplicated or reordered. Otherwise exits with 1 and"
+                    + " keeps the history."
         },
         subcommands = {CheckCommand.class})
 public final class ChaosCommand implements Callable<Integer> {
@@ -59,7 +60,8 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--faults",
             paramLabel = "NAME,...",
             defaultValue = "all",
-            description = "Faults to inject. Prefix a name with '-' to exclude it; 'list' prints the names (default:" + " ${DEFAULT-VALUE}).")
+            description = "Faults to inject. Prefix a name with '-' to exclude it; 'list' prints the names (default:"
+                    + " ${DEFAULT-VALUE}).")
     private String faults;
 
     @Option(
@@ -79,7 +81,8 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Empty directory for node data, node logs and the history; kept after the run (default: a" + " temporary directory, kept only on failure).")
+            description = "Empty directory for node data, node logs and the history; kept after the run (default: a"
+                    + " temporary directory, kept only on failure).")
     private Path data;
 
     @Option(
@@ -99,7 +102,8 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--plant",
             paramLabel = "NAME",
             defaultValue = "none",
-            description = "Plants a bug that loses or duplicates records, to verify that the checker detects it; 'list'" + " prints the names.")
+            description = "Plants a bug that loses or duplicates records, to verify that the checker detects it; 'list'"
+                    + " prints the names.")
     private String plant;
 
     @Option(
@@ -284,7 +288,8 @@ public final class ChaosCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         if (!ScenarioOptions.ALL.contains(scenarios.scenario)) {
-            throw new ParameterException(spec.commandLine(), "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling or grow");
+            throw new ParameterException(
+                    spec.commandLine(), "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling or grow");
         }
         if (scenarios.plans != null) {
             chosenPlans();
@@ -297,21 +302,22 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         if (nodes < 1 || nodes > 9 || minutes <= 0 || partitions < 1 || rate < 3) {
             throw new ParameterException(
-                    spec.commandLine(), "--nodes must be 1 to 9, --minutes and --partitions must be positive, and --rate must be at least 3");
+                    spec.commandLine(),
+                    "--nodes must be 1 to 9, --minutes and --partitions must be positive, and --rate must be at least 3");
         }
         if (planted != PlantedBug.NONE && scenarios.kafkaHome.isPresent()) {
             throw new ParameterException(spec.commandLine(), "--plant cannot be combined with --kafka-home");
         }
         if (!planted.producerSettings().isEmpty() && library != ClientKind.KAFKA) {
-            throw new ParameterException(spec.commandLine(), "this planted bug is a kafka-clients setting; use --client kafka");
+            throw new ParameterException(
+                    spec.commandLine(), "this planted bug is a kafka-clients setting; use --client kafka");
         }
         if (gateways
                 && (scenarios.kafkaHome.isPresent()
                         || scenarios.plans != null
                         || !scenarios.scenario.equals(ScenarioOptions.CHAOS))) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    "--gateways cannot be combined with --kafka-home, --plans or --scenario");
+                    spec.commandLine(), "--gateways cannot be combined with --kafka-home, --plans or --scenario");
         }
         return new RunPlan(
                 seed == null ? System.currentTimeMillis() % 1_000_000 : seed,
@@ -343,7 +349,9 @@ public final class ChaosCommand implements Callable<Integer> {
     private Path braid() {
         String command = System.getProperty("braid.command");
         if (command == null) {
-            throw new ParameterException(spec.commandLine(), "cannot locate bin/braid to start the nodes; run this command as bin/braid chaos");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "cannot locate bin/braid to start the nodes; run this command as bin/braid chaos");
         }
         return Path.of(command).toAbsolutePath();
     }

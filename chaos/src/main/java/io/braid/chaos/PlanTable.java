@@ -46,8 +46,7 @@ final class PlanTable {
     @Override
     public String toString() {
         List<String> lines = new ArrayList<>();
-        lines.add(
-                "| plan | longest pause, Braid | Apache Kafka | recovery time, Braid | Apache Kafka | anomalies |");
+        lines.add("| plan | longest pause, Braid | Apache Kafka | recovery time, Braid | Apache Kafka | anomalies |");
         lines.add("|---|---|---|---|---|---|");
         runs.forEach((plan, each) -> {
             Run braid = each.get("braid");

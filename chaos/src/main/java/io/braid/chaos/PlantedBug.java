@@ -66,6 +66,7 @@ enum PlantedBug {
         return Arrays.stream(values())
                 .filter(plant -> plant.text().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown planted bug '" + name + "'; use one of " + Arrays.stream(values()).map(PlantedBug::text).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new IllegalArgumentException("unknown planted bug '" + name + "'; use one of "
+                        + Arrays.stream(values()).map(PlantedBug::text).collect(Collectors.joining(", "))));
     }
 }

@@ -3,8 +3,8 @@ package io.braid.chaos;
 import io.braid.chaos.check.Anomaly;
 import io.braid.chaos.check.CheckReport;
 import io.braid.chaos.fault.Fault;
+import io.braid.protocol.json.Json;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -86,28 +86,11 @@ final class ReportText {
             anomalies.put(anomaly.getKey().text(), anomaly.getValue());
         }
         members.put("violations", anomalies);
-        return value(members);
+        return Json.of(members);
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency.
     private static void line(StringBuilder text, String format, Object... arguments) {
         text.append(String.format(format, arguments)).append('\n');
-    }
-
-    private static String value(Object value) {
-        if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(e -> value(e.getKey()) + ":" + value(e.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
-        }
-        if (value instanceof List<?> list) {
-            return list.stream().map(ReportText::value).collect(Collectors.joining(",", "[", "]"));
-        }
-        if (value instanceof Number || value instanceof Boolean) {
-            return value.toString();
-        }
-        return '"'
-                + value.toString().replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n")
-                + '"';
     }
 }

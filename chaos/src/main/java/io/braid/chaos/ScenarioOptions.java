@@ -18,15 +18,16 @@ final class ScenarioOptions {
             names = "--scenario",
             paramLabel = "NAME",
             defaultValue = CHAOS,
-            description =
-                    "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;" + " grow: adds a fourth broker and balances shards onto it (default: ${DEFAULT-VALUE}).")
+            description = "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;"
+                    + " grow: adds a fourth broker and balances shards onto it (default: ${DEFAULT-VALUE}).")
     String scenario;
 
     @Option(
             names = "--plans",
             paramLabel = "NAME,...",
-            description =
-                    "Runs these machine failure plans instead of random faults and prints the longest pause of" + " each. Each plan runs on a new cluster for --minutes, and for at least one round. Use 'all'" + " for all plans or 'list' to print the names.")
+            description = "Runs these machine failure plans instead of random faults and prints the longest pause of"
+                    + " each. Each plan runs on a new cluster for --minutes, and for at least one round. Use 'all'"
+                    + " for all plans or 'list' to print the names.")
     String plans;
 
     @Option(
@@ -39,8 +40,8 @@ final class ScenarioOptions {
     @Option(
             names = "--kafka-home",
             paramLabel = "DIR",
-            description =
-                    "Runs Apache Kafka from this distribution or directory of jars instead of Braid. Only process" + " and election faults apply.")
+            description = "Runs Apache Kafka from this distribution or directory of jars instead of Braid. Only process"
+                    + " and election faults apply.")
     Optional<Path> kafkaHome = Optional.empty();
 
     @Option(
@@ -55,10 +56,14 @@ final class ScenarioOptions {
     @Option(
             names = "--stop-command",
             paramLabel = "CMD",
-            description = "Command that stops a node and waits for it to exit; {} is replaced by the node number, 1 to" + " --nodes.")
+            description = "Command that stops a node and waits for it to exit; {} is replaced by the node number, 1 to"
+                    + " --nodes.")
     String stopCommand;
 
-    @Option(names = "--start-command", paramLabel = "CMD", description = "Command that starts a node and waits until it is ready.")
+    @Option(
+            names = "--start-command",
+            paramLabel = "CMD",
+            description = "Command that starts a node and waits until it is ready.")
     String startCommand;
 
     @Option(

@@ -114,7 +114,11 @@ final class ConditionWorkload implements Workload {
         long expected = SimBatches.firstValue(entry.payload());
         if (entry.offset() != expected || rejected.get(producerId).contains(expected)) {
             throw Oracle.broken(
-                    INVARIANT, "%s expected offset %d; the rejected offsets were %s", entry, expected, rejected.get(producerId));
+                    INVARIANT,
+                    "%s expected offset %d; the rejected offsets were %s",
+                    entry,
+                    expected,
+                    rejected.get(producerId));
         }
     }
 

@@ -28,7 +28,8 @@ final class ControllerDisk {
         SnapshotCodec.encode(snapshot, decoder::accept);
         MetadataState loaded = decoder.finish();
         if (!loaded.equals(snapshot)) {
-            throw new Violation("images converge", "the snapshot at index " + index + " changed in an encoding round trip");
+            throw new Violation(
+                    "images converge", "the snapshot at index " + index + " changed in an encoding round trip");
         }
         return loaded;
     }

@@ -65,7 +65,9 @@ final class Convergence {
             boolean same = log.size() == committed.size()
                     && (log.isEmpty() || log.get(log.size() - 1).sameAs(committed.get(committed.size() - 1)));
             if (!same || holder == null || holder.replica().commitLsn() != Lsns.end(committed)) {
-                missing.add("broker " + replica + " to have all " + committed.size() + " committed entries of shard " + shard.id() + "; it has " + log.size() + " and commit LSN " + (holder == null ? "none" : holder.replica().commitLsn()));
+                missing.add("broker " + replica + " to have all " + committed.size() + " committed entries of shard "
+                        + shard.id() + "; it has " + log.size() + " and commit LSN "
+                        + (holder == null ? "none" : holder.replica().commitLsn()));
             }
         }
     }

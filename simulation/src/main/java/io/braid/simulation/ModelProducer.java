@@ -54,11 +54,6 @@ final class ModelProducer {
         return partition;
     }
 
-    /** The number of acknowledged batches. */
-    int acknowledged() {
-        return acknowledged;
-    }
-
     boolean idle() {
         return unacknowledged.isEmpty();
     }

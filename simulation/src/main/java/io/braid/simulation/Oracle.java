@@ -176,7 +176,8 @@ final class Oracle {
         }
         ClusterImage image = imageOfVersion.get(after.version());
         if (image == null || !image.equals(after)) {
-            throw broken("images converge", "broker %d has a different image at version %d", broker.id(), after.version());
+            throw broken(
+                    "images converge", "broker %d has a different image at version %d", broker.id(), after.version());
         }
     }
 

@@ -130,6 +130,7 @@ final class PipelinedProducer {
 
     @Override
     public String toString() {
-        return "an acknowledgment of sequences " + unacknowledged.keySet() + " for producer " + producerId + " in " + partition;
+        return "an acknowledgment of sequences " + unacknowledged.keySet() + " for producer " + producerId + " in "
+                + partition;
     }
 }

@@ -63,11 +63,6 @@ final class QuorumModel {
         return leader;
     }
 
-    /** Index of the last committed entry; the first is 1. */
-    int lastIndex() {
-        return committed.size();
-    }
-
     Proposal entry(int index) {
         return committed.get(index - 1);
     }

@@ -320,7 +320,9 @@ final class SimController extends SimProcess {
                 liveness.forget(gone.brokerId(), gone.brokerEpoch());
             } else if (fencing.add(gone.brokerId())) {
                 cluster.tally.count("brokers fenced");
-                trace.log("controller %d expires the session of broker %d epoch=%d", id, gone.brokerId(), gone.brokerEpoch());
+                trace.log(
+                        "controller %d expires the session of broker %d epoch=%d",
+                        id, gone.brokerId(), gone.brokerEpoch());
                 submit(
                         own(new Command.FenceBroker(gone.brokerId(), gone.brokerEpoch())),
                         result -> fencing.remove(gone.brokerId()));

@@ -32,10 +32,6 @@ abstract class SimProcess {
         return alive;
     }
 
-    final boolean paused() {
-        return paused;
-    }
-
     /** Alive and not paused. */
     final boolean running() {
         return alive && !paused;

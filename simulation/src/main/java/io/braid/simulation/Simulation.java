@@ -130,7 +130,8 @@ public final class Simulation {
         if (!missing.isEmpty()) {
             throw new Violation(
                     "liveness",
-                    "after " + HEAL_LIMIT_US / 1_000_000 + " s without faults, still waiting for " + String.join("; ", missing));
+                    "after " + HEAL_LIMIT_US / 1_000_000 + " s without faults, still waiting for "
+                            + String.join("; ", missing));
         }
     }
 

@@ -104,7 +104,9 @@ final class TransactionOracle {
                     number,
                     committed ? "committed" : "aborted",
                     where,
-                    before == committed ? "the producer never requested a commit" : "has the opposite outcome elsewhere");
+                    before == committed
+                            ? "the producer never requested a commit"
+                            : "has the opposite outcome elsewhere");
         }
         transaction.committed = Optional.of(committed);
     }

@@ -37,7 +37,9 @@ class ScenarioTest {
         scenario.run(50);
         scenario.cluster.startBroker(leader);
         scenario.run(500);
-        assertThat(scenario.shard(SHARD).leaderEpoch()).as("the epoch before the session expires").isEqualTo(epoch);
+        assertThat(scenario.shard(SHARD).leaderEpoch())
+                .as("the epoch before the session expires")
+                .isEqualTo(epoch);
         scenario.until("a new epoch starts", () -> scenario.shard(SHARD).leaderEpoch() > epoch);
     }
 
@@ -113,7 +115,8 @@ class ScenarioTest {
                     "the replica leaves the ISR",
                     () -> !scenario.shard(SHARD).isr().contains(wiped));
             scenario.until(
-                    "the replica rejoins the ISR", () -> scenario.shard(SHARD).isr().contains(wiped));
+                    "the replica rejoins the ISR",
+                    () -> scenario.shard(SHARD).isr().contains(wiped));
             assertThat(scenario.written(wiped, SHARD)).isPositive();
         }
         scenario.converge();
@@ -130,13 +133,16 @@ class ScenarioTest {
         int leader = scenario.leader(SHARD);
         scenario.separate(leader, scenario.othersThan(leader));
         int before = scenario.written(leader, SHARD);
-        scenario.until("the leader appends entries that it cannot commit", () -> scenario.written(leader, SHARD) > before + 3);
+        scenario.until(
+                "the leader appends entries that it cannot commit", () -> scenario.written(leader, SHARD) > before + 3);
         scenario.cluster.broker(leader).shard(SHARD).store().checkpoint();
-        scenario.until("another broker is the leader", () -> scenario.leader(SHARD) != leader && scenario.leader(SHARD) >= 0);
+        scenario.until(
+                "another broker is the leader", () -> scenario.leader(SHARD) != leader && scenario.leader(SHARD) >= 0);
         int committed = scenario.committed(SHARD);
         scenario.until("the new leader commits", () -> scenario.committed(SHARD) > committed + 3);
         scenario.cluster.network.heal();
-        scenario.until("the old leader truncates its log", () -> scenario.counted("truncations below a checkpoint") > 0);
+        scenario.until(
+                "the old leader truncates its log", () -> scenario.counted("truncations below a checkpoint") > 0);
         scenario.cluster.killBroker(leader);
         scenario.cluster.startBroker(leader);
     }
@@ -188,8 +194,10 @@ class ScenarioTest {
         for (int other : scenario.cluster.brokerIds()) {
             scenario.cluster.startBroker(other);
         }
-        scenario.until("another broker is the leader", () -> scenario.leader(SHARD) >= 0 && scenario.leader(SHARD) != damaged);
-        scenario.until("the replica rejoins the ISR", () -> scenario.shard(SHARD).isr().contains(damaged));
+        scenario.until(
+                "another broker is the leader", () -> scenario.leader(SHARD) >= 0 && scenario.leader(SHARD) != damaged);
+        scenario.until(
+                "the replica rejoins the ISR", () -> scenario.shard(SHARD).isr().contains(damaged));
         scenario.cluster.quorum.leader().propose(new Command.ElectLeaders(Command.Election.PREFERRED, List.of(SHARD)));
         scenario.until("the replica is the leader again", () -> scenario.leader(SHARD) == damaged);
         scenario.converge();
@@ -225,7 +233,8 @@ class ScenarioTest {
         }
         scenario.cluster.startBroker(preferred);
         scenario.until(
-                "the new incarnation is unfenced and the other brokers are fenced", () -> scenario.image().brokers().stream()
+                "the new incarnation is unfenced and the other brokers are fenced",
+                () -> scenario.image().brokers().stream()
                         .allMatch(broker -> broker.fenced() == (broker.id() != preferred)));
         scenario.run(500);
         scenario.cluster.quiet(false);
@@ -244,7 +253,8 @@ class ScenarioTest {
         }
         long incarnation = scenario.image().broker(old).orElseThrow().epoch();
         scenario.cluster.quorum.leader().propose(new Command.FenceBroker(old, incarnation));
-        scenario.until("another broker is the leader", () -> scenario.leader(SHARD) != old && scenario.leader(SHARD) >= 0);
+        scenario.until(
+                "another broker is the leader", () -> scenario.leader(SHARD) != old && scenario.leader(SHARD) >= 0);
         long committed = scenario.committedLsn(SHARD);
         scenario.until("the new leader commits", () -> scenario.committedLsn(SHARD) > committed + 3);
         SimShard lagging = scenario.cluster.broker(old).shard(SHARD);
@@ -267,7 +277,9 @@ class ScenarioTest {
         scenario.until(
                 "another broker is the coordinator",
                 () -> scenario.coordinator(transactions.transactionalId(half)) != coordinator);
-        scenario.until("the transaction has ended in both shards", () -> transactions.halfEnded().orElse(-1) != half);
+        scenario.until(
+                "the transaction has ended in both shards",
+                () -> transactions.halfEnded().orElse(-1) != half);
         scenario.converge();
     }
 

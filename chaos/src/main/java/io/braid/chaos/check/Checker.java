@@ -104,7 +104,6 @@ public final class Checker implements OpVisitor {
                 new Cursor(
                         assign.group(),
                         assign.atMs(),
-                        true,
                         assign.offset() < 0 ? Cursor.BY_COMMIT : assign.offset() - 1,
                         -1));
     }
@@ -218,7 +217,7 @@ public final class Checker implements OpVisitor {
         Reader reader = new Reader(poll.process(), poll.partition());
         Cursor cursor = cursors.get(reader);
         if (cursor == null) {
-            cursor = new Cursor("", poll.atMs(), true, first - 1, -1);
+            cursor = new Cursor("", poll.atMs(), first - 1, -1);
         } else if (cursor.last() == Cursor.BY_COMMIT) {
             begin(poll, cursor);
         } else if (first <= cursor.last()) {
@@ -270,7 +269,8 @@ public final class Checker implements OpVisitor {
         if (known > 0) {
             anomalies.add(
                     gap.anomaly(),
-                    gap.process() + " moved from offset " + gap.after() + " to " + gap.before() + ", skipping " + known + " known values in partition " + gap.partition() + " at " + gap.atMs() + " ms");
+                    gap.process() + " moved from offset " + gap.after() + " to " + gap.before() + ", skipping " + known
+                            + " known values in partition " + gap.partition() + " at " + gap.atMs() + " ms");
         }
     }
 
@@ -279,7 +279,9 @@ public final class Checker implements OpVisitor {
         if (forgotten >= 0) {
             anomalies.add(
                     Anomaly.LOST_COMMIT,
-                    start.process() + " of " + start.group().group() + ", assigned at " + start.assignedMs() + " ms, started at offset " + start.offset() + ", before committed offset " + forgotten + ", in partition " + start.group().partition() + " at " + start.atMs() + " ms");
+                    start.process() + " of " + start.group().group() + ", assigned at " + start.assignedMs()
+                            + " ms, started at offset " + start.offset() + ", before committed offset " + forgotten
+                            + ", in partition " + start.group().partition() + " at " + start.atMs() + " ms");
         }
     }
 
@@ -291,7 +293,8 @@ public final class Checker implements OpVisitor {
             if (before != value) {
                 anomalies.add(
                         Anomaly.NONMONOTONIC_SEND,
-                        name(value) + " appears at offset " + offset + ", after " + name(before) + ", in partition " + partition);
+                        name(value) + " appears at offset " + offset + ", after " + name(before) + ", in partition "
+                                + partition);
             }
             ProducerSends producer = producer(value);
             int sequence = Value.sequence(value);
@@ -302,11 +305,15 @@ public final class Checker implements OpVisitor {
             if (outcome == ProducerSends.NOT_SENT || producer.partition(sequence) != partition) {
                 anomalies.add(
                         Anomaly.FABRICATED,
-                        name(value) + " was read at offset " + offset + " of partition " + partition + " but was " + (outcome == ProducerSends.NOT_SENT ? "never sent" : "sent to partition " + producer.partition(sequence)));
+                        name(value) + " was read at offset " + offset + " of partition " + partition + " but was "
+                                + (outcome == ProducerSends.NOT_SENT
+                                        ? "never sent"
+                                        : "sent to partition " + producer.partition(sequence)));
             } else if (outcome == ProducerSends.FAIL) {
                 anomalies.add(
                         Anomaly.ABORTED_READ,
-                        name(value) + " was read at offset " + offset + " of partition " + partition + " although its send failed");
+                        name(value) + " was read at offset " + offset + " of partition " + partition
+                                + " although its send failed");
             }
         });
     }
@@ -340,7 +347,6 @@ public final class Checker implements OpVisitor {
             }
         }
     }
-
 
     private ProducerSends producer(long value) {
         return producers.computeIfAbsent(Value.producer(value), p -> new ProducerSends());

@@ -5,15 +5,14 @@ package io.braid.chaos.check;
  *
  * @param group the consumer group, or empty
  * @param assignedMs the time of the assignment
- * @param fresh whether nothing has been read since the assignment
  * @param last the last offset read or the offset before the start position; -2 if the committed offset determines
  *     the start
  * @param poll the number of the poll that read {@code last}
  */
-record Cursor(String group, long assignedMs, boolean fresh, long last, int poll) {
+record Cursor(String group, long assignedMs, long last, int poll) {
     static final long BY_COMMIT = -2;
 
     Cursor moved(long to, int inPoll) {
-        return new Cursor(group, assignedMs, false, to, inPoll);
+        return new Cursor(group, assignedMs, to, inPoll);
     }
 }

@@ -192,8 +192,8 @@ public final class BraidMachines extends LocalCluster implements Machines {
 
     private static void must(Commands.Outcome outcome, String... command) throws IOException {
         if (!outcome.ok()) {
-            throw new IOException(
-                    "braid " + String.join(" ", command) + " exited with " + outcome.status() + ": " + outcome.output());
+            throw new IOException("braid " + String.join(" ", command) + " exited with " + outcome.status() + ": "
+                    + outcome.output());
         }
     }
 
@@ -274,7 +274,6 @@ public final class BraidMachines extends LocalCluster implements Machines {
         proxies.close();
         smallDisk.close();
     }
-
 
     @Override
     public void launch(int node, List<String> more) throws IOException {

@@ -167,7 +167,8 @@ public final class ClusterAdmin implements AutoCloseable {
         return there.equals(wanted.stream().sorted().toList())
                         && quorum.get().voters().size() == wanted.size()
                 ? Optional.empty()
-                : Optional.of("expected controllers " + wanted + ", but the caught-up voters are " + there + " of " + quorum.get().voters());
+                : Optional.of("expected controllers " + wanted + ", but the caught-up voters are " + there + " of "
+                        + quorum.get().voters());
     }
 
     @Override

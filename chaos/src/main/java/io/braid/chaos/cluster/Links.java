@@ -76,10 +76,6 @@ public final class Links {
         return silent.contains(new Direction(from, to, lane));
     }
 
-    synchronized boolean isCut(int from, int to, Lane lane) {
-        return cut.containsKey(new Direction(from, to, lane));
-    }
-
     /**
      * Blocks while the direction is cut, then for its delay.
      *

@@ -108,7 +108,8 @@ public final class BraidFaults {
     private void mendNetwork(Step step) {
         boolean drop = step.chance() % 2 == 0 && step.fault() != Fault.DELAY;
         List<Integer> others = step.fault() == Fault.ISOLATE ? others(step.node()) : List.of(step.other());
-        log.note("healing " + step.fault().text() + " of node " + step.node() + (drop ? " and closing its connections" : ""));
+        log.note("healing " + step.fault().text() + " of node " + step.node()
+                + (drop ? " and closing its connections" : ""));
         for (int other : others) {
             if (drop) {
                 cluster.drop(step.node(), other);

@@ -115,6 +115,7 @@ public enum Fault {
         return Arrays.stream(values())
                 .filter(fault -> fault.text().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown fault '" + name + "'; use one of " + Arrays.stream(values()).map(Fault::text).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new IllegalArgumentException("unknown fault '" + name + "'; use one of "
+                        + Arrays.stream(values()).map(Fault::text).collect(Collectors.joining(", "))));
     }
 }

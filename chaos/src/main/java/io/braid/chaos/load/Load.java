@@ -235,7 +235,10 @@ public final class Load implements AutoCloseable {
                 history.note(
                         Op.Note.Kind.STUCK,
                         who,
-                        "did not reach offset " + end + " of partition " + partition.partition() + "; positions: " + group.stream().map(t -> t.name() + ":" + t.nextOffset(partition.partition())).collect(Collectors.joining(" ")));
+                        "did not reach offset " + end + " of partition " + partition.partition() + "; positions: "
+                                + group.stream()
+                                        .map(t -> t.name() + ":" + t.nextOffset(partition.partition()))
+                                        .collect(Collectors.joining(" ")));
             }
         }));
     }

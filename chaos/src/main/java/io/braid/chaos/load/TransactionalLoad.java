@@ -138,8 +138,7 @@ public final class TransactionalLoad implements AutoCloseable {
             Map<TopicPartition, Long> ends = any.endOffsets(all);
             while (all.stream().anyMatch(partition -> reader.position(partition) < ends.get(partition))) {
                 if (System.nanoTime() > deadlineNs) {
-                    history.note(
-                            Op.Note.Kind.STUCK, Op.FINAL_READER, "an open transaction blocks readers of " + from);
+                    history.note(Op.Note.Kind.STUCK, Op.FINAL_READER, "an open transaction blocks readers of " + from);
                     break;
                 }
                 reader.poll(Duration.ofMillis(200)).forEach(record -> keep(record, found));
@@ -158,7 +157,8 @@ public final class TransactionalLoad implements AutoCloseable {
             history.note(
                     Op.Note.Kind.CORRUPT,
                     Op.FINAL_READER,
-                    record.topic() + "-" + record.partition() + " offset " + record.offset() + " has a corrupt payload");
+                    record.topic() + "-" + record.partition() + " offset " + record.offset()
+                            + " has a corrupt payload");
         }
         lastRecord.put(new TopicPartition(record.topic(), record.partition()), record.offset());
     }
@@ -210,7 +210,6 @@ public final class TransactionalLoad implements AutoCloseable {
         settings.put("reconnect.backoff.max.ms", 500);
         return settings;
     }
-
 
     static void pause(long ms) {
         try {

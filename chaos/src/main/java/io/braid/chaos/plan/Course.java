@@ -81,7 +81,8 @@ public final class Course {
                 launch(victim);
             }
             case POWER -> power(victim);
-            case SILENT_NODE -> silence("node " + victim + " and all nodes and clients", both(victim, everybodyBut(victim)));
+            case SILENT_NODE ->
+                silence("node " + victim + " and all nodes and clients", both(victim, everybodyBut(victim)));
             case SILENT_LINK ->
                 silence("nodes " + victim + " and " + next(victim), both(victim, List.of(next(victim))));
             case SILENT_ONE_WAY -> silence("node " + victim + " to the others", from(victim, others(victim)));

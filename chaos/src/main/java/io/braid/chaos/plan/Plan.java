@@ -56,6 +56,7 @@ public enum Plan {
         return Arrays.stream(values())
                 .filter(plan -> plan.text().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown plan '" + name + "'; use one of " + Arrays.stream(values()).map(Plan::text).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> new IllegalArgumentException("unknown plan '" + name + "'; use one of "
+                        + Arrays.stream(values()).map(Plan::text).collect(Collectors.joining(", "))));
     }
 }

@@ -138,12 +138,7 @@ class MixCheckerTest {
         return Stream.of(
                 valid("compacted", old, update, finalTable(1, "1=2 table@1"), finalTable(2, "1=2 table@1")),
                 valid("tombstone removed", old, tombstone, finalTable(1), finalTable(2)),
-                valid(
-                        "tombstone removed during a read",
-                        old,
-                        tombstone,
-                        finalTable(1, "0=1 table@0"),
-                        finalTable(2)),
+                valid("tombstone removed during a read", old, tombstone, finalTable(1, "0=1 table@0"), finalTable(2)),
                 invalid(
                         "deleted key returns",
                         Anomaly.STALE_KEY,

@@ -120,7 +120,9 @@ class LinkProxyTest {
         links.silence(1, 2);
         links.silence(2, 1);
         two.close();
-        await().pollInterval(Duration.ofMillis(1)).atMost(Duration.ofSeconds(20)).until(() -> proxy.halfOpen() > 0);
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> proxy.halfOpen() > 0);
         assertThat(silent(one)).isTrue();
 
         links.mendAll();

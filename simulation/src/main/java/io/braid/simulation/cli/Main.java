@@ -1,8 +1,8 @@
 package io.braid.simulation.cli;
 
-import io.braid.simulation.Simulation;
-import io.braid.simulation.Feature;
 import io.braid.simulation.Bug;
+import io.braid.simulation.Feature;
+import io.braid.simulation.Simulation;
 import io.braid.simulation.scale.ScaleCommand;
 import java.io.PrintWriter;
 import java.util.Arrays;
@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
         name = "braid simulate",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Simulates a cluster under faults, deterministically and in one thread, and checks all invariants.",
+        description =
+                "Simulates a cluster under faults, deterministically and in one thread, and checks all invariants.",
         subcommands = ScaleCommand.class)
 public final class Main implements Callable<Integer> {
     private static final int SHOWN = 10;

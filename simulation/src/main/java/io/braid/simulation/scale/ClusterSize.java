@@ -20,7 +20,8 @@ record ClusterSize(int brokers, int racks, int topics, long partitions, int shar
             throw new IllegalArgumentException("sizes must be positive");
         }
         if (partitions < topics) {
-            throw new IllegalArgumentException(topics + " topics require at least as many partitions, but got " + partitions);
+            throw new IllegalArgumentException(
+                    topics + " topics require at least as many partitions, but got " + partitions);
         }
     }
 

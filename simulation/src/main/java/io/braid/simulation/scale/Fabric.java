@@ -75,8 +75,4 @@ final class Fabric {
     long events() {
         return timeline.steps();
     }
-
-    long fingerprint() {
-        return timeline.fingerprint();
-    }
 }

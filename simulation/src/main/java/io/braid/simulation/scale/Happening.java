@@ -7,7 +7,8 @@ import java.util.stream.IntStream;
 
 /** A cluster event whose cost and propagation are measured. */
 enum Happening {
-    BROKER_LOSS("broker-loss", "one broker is fenced") {
+    /** One broker is fenced. */
+    BROKER_LOSS("broker-loss") {
         @Override
         void happen(MetadataOperations on) {
             on.fence(0);
@@ -18,7 +19,8 @@ enum Happening {
             return Set.of(0);
         }
     },
-    BROKER_RETURN("broker-return", "the broker registers, is unfenced, catches up and regains leadership") {
+    /** The broker registers, is unfenced, catches up and regains leadership. */
+    BROKER_RETURN("broker-return") {
         @Override
         void prepare(MetadataOperations on) {
             on.fence(0);
@@ -29,7 +31,8 @@ enum Happening {
             on.comeBack(0, false);
         }
     },
-    RACK_LOSS("rack-loss", "every broker of one rack is fenced") {
+    /** Every broker of one rack is fenced. */
+    RACK_LOSS("rack-loss") {
         @Override
         void happen(MetadataOperations on) {
             dead(on.size()).forEach(on::fence);
@@ -43,7 +46,8 @@ enum Happening {
                     .collect(Collectors.toCollection(TreeSet::new));
         }
     },
-    ROLLING_RESTART("rolling-restart", "brokers shut down cleanly and restart one at a time") {
+    /** Brokers shut down cleanly and restart one at a time. */
+    ROLLING_RESTART("rolling-restart") {
         @Override
         void happen(MetadataOperations on) {
             for (int id = 0; id < restarts(on.size()); id++) {
@@ -52,13 +56,15 @@ enum Happening {
             }
         }
     },
-    BIG_TOPIC("topic-big", "one topic of 10,000,000 partitions is created") {
+    /** One topic of 10,000,000 partitions is created. */
+    BIG_TOPIC("topic-big") {
         @Override
         void happen(MetadataOperations on) {
             on.create("clicks", 1, BIG_TOPIC_PARTITIONS);
         }
     },
-    MANY_TOPICS("topics-many", "10,000 topics of 10 partitions are created, 1,000 per command") {
+    /** 10,000 topics of 10 partitions are created, 1,000 per command. */
+    MANY_TOPICS("topics-many") {
         @Override
         void happen(MetadataOperations on) {
             for (int batch = 0; batch < 10; batch++) {
@@ -71,19 +77,13 @@ enum Happening {
     private static final int RESTARTS = 10;
 
     private final String id;
-    private final String description;
 
-    Happening(String id, String description) {
+    Happening(String id) {
         this.id = id;
-        this.description = description;
     }
 
     String id() {
         return id;
-    }
-
-    String description() {
-        return description;
     }
 
     /** Sets up the preconditions, which are not measured. */

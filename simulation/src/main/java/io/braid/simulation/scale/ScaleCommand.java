@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
         name = "scale",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Simulates the metadata of a large cluster in one process, and measures its size, the cost of" + " events and their propagation to brokers and clients. Prints one JSON line per result.")
+        description = "Simulates the metadata of a large cluster in one process, and measures its size, the cost of"
+                + " events and their propagation to brokers and clients. Prints one JSON line per result.")
 public final class ScaleCommand implements Callable<Integer> {
     @Option(
             names = "--brokers",
@@ -56,10 +56,7 @@ public final class ScaleCommand implements Callable<Integer> {
             description = "Number of topics that each client watches (default: ${DEFAULT-VALUE}).")
     private int topicsPerClient;
 
-    @Option(
-            names = "--seed",
-            defaultValue = "1",
-            description = "Random seed (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seed", defaultValue = "1", description = "Random seed (default: ${DEFAULT-VALUE}).")
     private long seed;
 
     @Option(
@@ -72,14 +69,17 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(
             names = "--costs",
             defaultValue = "MEASURED",
-            description =
-                    "Source of CPU costs: MEASURED in this run, or STATED constants, with which a seed always" + " gives the same delays (default: ${DEFAULT-VALUE}).")
+            description = "Source of CPU costs: MEASURED in this run, or STATED constants, with which a seed always"
+                    + " gives the same delays (default: ${DEFAULT-VALUE}).")
     private CostsFrom costs;
 
     @Option(names = "--no-series", description = "Runs only the full size.")
     private boolean fullOnly;
 
-    @Option(names = "--report", paramLabel = "DIR", description = "Writes the result lines, a report and plots to this directory.")
+    @Option(
+            names = "--report",
+            paramLabel = "DIR",
+            description = "Writes the result lines, a report and plots to this directory.")
     private Path report;
 
     @Spec

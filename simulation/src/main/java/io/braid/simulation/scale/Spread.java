@@ -20,11 +20,6 @@ final class Spread {
         return world.clientDelays();
     }
 
-    /** Returns a hash that is equal only for identical runs. */
-    long fingerprint() {
-        return world.fabric().fingerprint();
-    }
-
     /**
      * Returns the result line. Delays are measured from the commit of each change to each broker and each notified
      * client.

@@ -188,7 +188,8 @@ final class Spreading {
         Set<ClusterImage> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Follower follower : followers) {
             if (seen.add(follower.image()) && !follower.image().equals(wave.after())) {
-                throw new IllegalStateException("the image of broker " + follower.id() + " differs from the controller's");
+                throw new IllegalStateException(
+                        "the image of broker " + follower.id() + " differs from the controller's");
             }
         }
         Set<RoutingTable> tables = Collections.newSetFromMap(new IdentityHashMap<>());

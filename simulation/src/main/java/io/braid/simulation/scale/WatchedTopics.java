@@ -90,14 +90,16 @@ final class WatchedTopics {
     void check(RoutingTable table, ClusterImage image) {
         for (String name : topics) {
             TopicImage truth = image.topic(name).orElseThrow();
-            TopicRoute route = table.topic(name).orElseThrow(() -> new IllegalStateException("the routing table lacks topic " + name));
+            TopicRoute route = table.topic(name)
+                    .orElseThrow(() -> new IllegalStateException("the routing table lacks topic " + name));
             int step = Math.max(1, truth.partitionCount() / MOST_CHECKED);
             for (int partition = 0; partition < truth.partitionCount(); partition += step) {
                 ShardImage shard = image.shardOf(truth, partition);
                 if (route.partitionCount() != truth.partitionCount()
                         || table.leader(route, partition) != shard.leader()
                         || table.leaderEpoch(route, partition) != shard.leaderEpoch()) {
-                    throw new IllegalStateException("a client routes " + name + "-" + partition + " to " + table.leader(route, partition) + ", but the image has " + shard);
+                    throw new IllegalStateException("a client routes " + name + "-" + partition + " to "
+                            + table.leader(route, partition) + ", but the image has " + shard);
                 }
             }
         }

@@ -93,7 +93,9 @@ class ScaleRunTest {
         assertThat(wave.changes()).hasSize(1);
         assertThat(wave.records()).isBetween(1L, 2L + 2L * SMALL.shardsPerBroker());
         Wave big = Wave.of(Happening.BIG_TOPIC, SizedCluster.make(SMALL), SMALL);
-        assertThat(big.records()).as("records for a topic with ten million partitions").isEqualTo(1);
+        assertThat(big.records())
+                .as("records for a topic with ten million partitions")
+                .isEqualTo(1);
     }
 
     @Test
