@@ -1,5 +1,5 @@
-# A node of Braid. The distribution is built outside, by bin/braid (deploy/docker/build.sh does both): the image needs no
-# registry but that of its base, which may be any Linux with bash and a Java runtime, 17 or newer.
+# A Braid node. deploy/docker/build.sh builds the distribution on the host and then this image, so the build needs no registry other
+# than the base image's. The base can be any Linux with bash and Java 17 or newer.
 ARG BASE=eclipse-temurin:17-jre
 FROM ${BASE}
 
@@ -10,7 +10,7 @@ RUN groupadd --system --gid 10001 braid \
 COPY broker/target/dist /opt/braid
 COPY deploy/docker/ready /opt/braid/bin/ready
 
-# The archive of classes, made by a run that does what a node does: it halves the start.
+# Create the class data archive, which halves the startup time.
 RUN BRAID_CDS=now /opt/braid/bin/braid version && ls /opt/braid/cds/braid-* && ln -s /opt/braid/bin/braid /usr/local/bin/braid
 
 # Defaults for a single node. A configuration file, KAFKA_<KEY> and BRAID_<KEY> all override them (docs/reference/configuration.md).
@@ -32,6 +32,6 @@ EXPOSE 9092 9093 9094 9095 9644
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=2s --timeout=5s --start-period=60s --retries=5 CMD ["/opt/braid/bin/ready"]
 
-# The script replaces itself by the JVM, which is process 1 and gets the signals.
+# The launcher execs the JVM, which therefore runs as process 1 and receives signals.
 ENTRYPOINT ["/opt/braid/bin/braid"]
 CMD ["start"]

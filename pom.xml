@@ -23,6 +23,7 @@
     <module>perf</module>
     <module>chaos</module>
     <module>distribution</module>
+    <module>distribution/tools</module>
     <module>perf/jmh</module>
     <module>containers</module>
   </modules>

@@ -2,9 +2,8 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>archive</id>
   <formats><format>tar.gz</format></formats>
-  <baseDirectory>braid-${project.version}</baseDirectory>
   <dependencySets>
-    <!-- Their manifests name each other by these file names. -->
+    <!-- The jar manifests refer to these file names. -->
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
@@ -15,35 +14,38 @@
   </dependencySets>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/../bin</directory>
+      <directory>${braid.root}/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../command-line/src/main/dist/conf</directory>
+      <directory>${braid.root}/command-line/src/main/dist/conf</directory>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../deploy/systemd</directory>
+      <directory>${braid.root}/deploy/systemd</directory>
       <outputDirectory>systemd</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../docs</directory>
+      <directory>${braid.root}/docs</directory>
       <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${braid.root}</directory>
       <outputDirectory>.</outputDirectory>
       <includes><include>README.md</include><include>LICENSE*</include><include>NOTICE*</include></includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
+  <files>
+    <file><source>${project.build.directory}/THIRD-PARTY.txt</source><fileMode>0644</fileMode></file>
+  </files>
 </assembly>

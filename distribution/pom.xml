@@ -9,23 +9,50 @@
   <artifactId>braid-distribution</artifactId>
   <packaging>pom</packaging>
   <name>Braid :: distribution</name>
-  <description>A release: target/braid-VERSION.tar.gz, which runs wherever it is unpacked (docs/guides/install.md)</description>
+  <description>The server archive, target/braid-VERSION.tar.gz (docs/guides/install.md)</description>
 
   <properties>
-    <!-- The archive is for installing by hand; the modules are what a repository gets. -->
+    <!-- The tools module inherits this build and overrides these two properties. -->
+    <braid.root>${project.basedir}/..</braid.root>
+    <archive.name>braid-${project.version}</archive.name>
+    <!-- Only the modules are published to a Maven repository, not the archives. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-command-line</artifactId></dependency>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-simulation</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-perf</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-chaos</artifactId><version>${project.version}</version></dependency>
+    <!-- Bundled in the console. Declared here only for the license list; the provided scope keeps it out of lib. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>preact</artifactId>
+      <version>${preact.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <version>2.7.0</version>
+        <executions>
+          <execution>
+            <id>third-party</id>
+            <phase>prepare-package</phase>
+            <goals><goal>add-third-party</goal></goals>
+            <configuration>
+              <acceptPomPackaging>true</acceptPomPackaging>
+              <excludedGroups>io\.braid</excludedGroups>
+              <excludedScopes>test</excludedScopes>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <force>true</force>
+              <failOnMissing>true</failOnMissing>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
@@ -34,12 +61,13 @@
             <phase>package</phase>
             <goals><goal>single</goal></goals>
             <configuration>
-              <descriptors><descriptor>archive.xml</descriptor></descriptors>
-              <finalName>braid-${project.version}</finalName>
+              <descriptors><descriptor>${braid.root}/distribution/archive.xml</descriptor></descriptors>
+              <finalName>${archive.name}</finalName>
+              <outputDirectory>${braid.root}/distribution/target</outputDirectory>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
               <tarLongFileMode>posix</tarLongFileMode>
-              <!-- The same bytes whoever builds it. -->
+              <!-- Keeps the archive reproducible across users. -->
               <overrideUid>0</overrideUid>
               <overrideGid>0</overrideGid>
               <overrideUserName>root</overrideUserName>

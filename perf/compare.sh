@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Braid beside Apache Kafka 4.3.1 on this machine: perf/compare.sh [--quick] [--only WORKLOAD,...] [--list] [...]; --help says more.
-# Fetches Apache Kafka by Maven into perf/target, then calls `bin/braid perf compare`, which does everything else.
-#   perf/compare.sh --fetch  only fetches it, and prints where it is
-#   KAFKA_HOME               a distribution, or a directory of jars, that is used instead
+# Benchmarks Braid against Apache Kafka 4.3.1 on this machine. Downloads Kafka into perf/target with Maven, then runs
+# `bin/braid perf compare`.
+#   perf/compare.sh [--quick] [--only WORKLOAD,...] [--list] ...   see --help
+#   perf/compare.sh --fetch                                        only downloads Kafka and prints its path
+# Set KAFKA_HOME to use an existing distribution or jar directory.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 kafka=${KAFKA_HOME:-$here/target/kafka-4.3.1}
 if [ ! -d "$kafka" ]; then
-  echo "compare: fetching Apache Kafka 4.3.1" >&2
+  echo "compare: downloading Apache Kafka 4.3.1" >&2
   mvn -B -ntp -q -f "$here/kafka/pom.xml" dependency:copy-dependencies -DoutputDirectory="$kafka.part" >&2
   mv "$kafka.part" "$kafka"
 fi
@@ -15,5 +16,5 @@ if [ "${1:-}" = --fetch ]; then
   echo "$kafka"
   exit
 fi
-BRAID_CDS=now "$here/../bin/braid" version > /dev/null # starts are measured with the class-data archive
+BRAID_CDS=now "$here/../bin/braid" version > /dev/null # Measure startup with the class data archive.
 exec "$here/../bin/braid" perf compare --kafka-home "$kafka" "$@"

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Makes the archive of classes with the Java of JAVA_HOME, by the rehearsal of a node, a cluster and their clients, and starts a node
-# from it: tests/archive.sh
+# Creates the class data archive with the JDK in JAVA_HOME and starts a node with it: tests/archive.sh
 set -euo pipefail
 braid=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/bin/braid
 work=$(mktemp -d "${TMPDIR:-/tmp}/braid-archive.XXXXXX")
@@ -12,8 +11,8 @@ fail() { echo "FAIL archive: $*" >&2; cat "$work"/cds/*.log "$work/out" >&2 2> /
 export BRAID_CDS_DIR=$work/cds
 version=$(BRAID_CDS=now "$braid" version)
 archive=$(find "$work/cds" -name 'braid-*' -type f -size +1M)
-[ -n "$archive" ] || fail "none was made"
-# With an archive that cannot be used, the JVM would go on without; here it has to say so.
+[ -n "$archive" ] || fail "no archive was created"
+# By default, the JVM silently ignores an unusable archive. Make it fail instead.
 case $archive in
   *.aot) strict=-XX:AOTMode=on ;;
   *) strict=-Xshare:on ;;
@@ -23,10 +22,10 @@ BRAID_JVM_OPTS=$strict "$braid" start --data "$work/data" --set listeners=PLAINT
   --set raft.listener=127.0.0.1:0 --set inter.broker.listener=127.0.0.1:0 --set admin.listener=127.0.0.1:0 > "$work/out" 2>&1 &
 node=$!
 until grep -q '^braid ready' "$work/out"; do
-  kill -0 "$node" 2> /dev/null || fail "a node does not start from it"
+  kill -0 "$node" 2> /dev/null || fail "the node did not start with the archive"
   sleep 0.1
 done
 kill "$node"
-wait "$node" || fail "the node did not stop in order"
+wait "$node" || fail "the node did not stop cleanly"
 node=
-echo "ok: $version starts from its archive"
+echo "ok: $version starts with its class data archive"

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# Breaks a cluster for a while and checks what clients saw, and sees that planted bugs are found: tests/chaos.sh [MINUTES [SEED]]
-# 0.6 of the time with kafka-clients, 0.3 with Braid's own clients (the rest is for the second start); CLIENTS="kafka" or "braid" chooses.
-# Then a node falls silent, for a minute; MACHINE_PLANS names what else happens to machines, "" for nothing.
-# PLANTS names the bugs, "" for none.
-# Leaves the history and the nodes' output in braid-chaos-failed when something is wrong.
+# Injects faults into a cluster and checks the clients' history: tests/chaos.sh [MINUTES [SEED]]
+# Spends 60% of the time with kafka-clients and 30% with Braid's clients; the rest allows for the second startup. Then runs the
+# machine failure plans, and checks that planted bugs are detected. Environment variables:
+#   CLIENTS        the client libraries (default: "kafka braid")
+#   MACHINE_PLANS  the plans (default: silent-node, which takes a minute); "" for none
+#   PLANTS         the planted bugs (default: "unclean no-idempotence"); "" for none
+# On failure, leaves the history and node logs in braid-chaos-failed.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 braid=$here/../bin/braid
@@ -43,9 +45,9 @@ fi
 for plant in ${PLANTS-unclean no-idempotence}; do
   if "$braid" chaos --plant "$plant" --seed 1 --minutes 0.5 --data "$work/$plant" > "$work/$plant.out" 2>&1; then
     cat "$work/$plant.out" >&2
-    echo "FAIL chaos: the planted bug $plant was not found" >&2
+    echo "FAIL chaos: the planted bug $plant was not detected" >&2
     exit 1
   fi
   grep -Eq '^VIOLATION (lost-write|duplicate)' "$work/$plant.out" || { cat "$work/$plant.out" >&2; echo "FAIL chaos: $plant" >&2; exit 1; }
-  echo "ok: the planted bug $plant is found: $(sed -n 's/^VIOLATION //p' "$work/$plant.out" | paste -sd, -)"
+  echo "ok: the planted bug $plant was detected: $(sed -n 's/^VIOLATION //p' "$work/$plant.out" | paste -sd, -)"
 done

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Installs a release as docs/guides/install.md says, but below a directory of its own, and upgrades it: tests/install.sh [ARCHIVE]
-# Without ARCHIVE it is built. As root, the node runs as the user nobody. MVN: the command that builds.
+# Installs the server archive in a temporary directory as described in docs/guides/install.md, upgrades it, and checks the tools
+# archive next to it: tests/install.sh [ARCHIVE]
+# Without ARCHIVE, builds the archives with $MVN. When run as root, runs the node as the user nobody.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 work=$(mktemp -d "${TMPDIR:-/tmp}/braid-install.XXXXXX")
@@ -11,12 +12,12 @@ fail() { echo "FAIL install: $*" >&2; tail -n 5 "$work/out" 2> /dev/null >&2 || 
 
 archive=${1:-}
 if [ -z "$archive" ]; then
-  (cd "$root" && ${MVN:-mvn -B -ntp} -q -Dquick -Dmaven.test.skip=true -pl distribution -am package) > "$work/build" 2>&1 ||
+  (cd "$root" && ${MVN:-mvn -B -ntp} -q -Dquick -Dmaven.test.skip=true -pl distribution,distribution/tools -am package) > "$work/build" 2>&1 ||
     { tail -n 20 "$work/build" >&2; fail "cannot build the archive"; }
-  archive=$(ls "$root"/distribution/target/braid-*.tar.gz)
+  archive=$(ls "$root"/distribution/target/braid-[0-9]*.tar.gz)
 fi
 name=$(basename "$archive" .tar.gz)
-[ "$(tar -tzf "$archive" | cut -d/ -f1 | sort -u)" = "$name" ] || fail "$archive has more than the directory $name"
+[ "$(tar -tzf "$archive" | cut -d/ -f1 | sort -u)" = "$name" ] || fail "$archive contains files outside $name"
 
 mkdir -p "$work/opt" "$work/etc" "$work/data" "$work/cache" "$work/bin"
 chmod 755 "$work"
@@ -24,23 +25,39 @@ tar -xzf "$archive" -C "$work/opt"
 ln -s "$name" "$work/opt/braid"
 ln -s "$work/opt/braid/bin/braid" "$work/bin/braid"
 home=$work/opt/braid
-for part in bin/braid conf/node.properties systemd/braid.service docs/guides/install.md README.md; do
-  [ -f "$home/$part" ] || fail "no $part"
+for part in bin/braid conf/node.properties systemd/braid.service docs/guides/install.md README.md THIRD-PARTY.txt; do
+  [ -f "$home/$part" ] || fail "$part is missing"
 done
-python3 - "$home/docs" << 'PYTHON' || fail "pages whose links lead nowhere"
+python3 - "$home/docs" << 'PYTHON' || fail "the docs contain broken links"
 import pathlib, re, sys
 docs = pathlib.Path(sys.argv[1]).resolve()
 dead = [f"{page.relative_to(docs)}: {link}" for page in docs.rglob("*.md") for link in re.findall(r"\]\(([^)#\s]+)", page.read_text())
         if "://" not in link and not (page.parent / link).exists()]
 sys.exit("\n".join(dead) or 0)
 PYTHON
-# What a jar names in its class path must be there, under this name.
-for jar in "$home"/lib/braid-*.jar; do
-  for needed in $(unzip -p "$jar" META-INF/MANIFEST.MF | tr -d '\r' | sed -e ':a' -e '$!N;s/\n //;ta' -e 'P;D' | sed -n 's/^Class-Path: //p'); do
-    [ -f "$home/lib/$needed" ] || fail "$(basename "$jar") needs $needed"
+
+# check_libraries DIRECTORY: every jar on a manifest's class path must exist, and every library must have a known license.
+check_libraries() {
+  local jar needed
+  for jar in "$1"/lib/braid-*.jar; do
+    for needed in $(unzip -p "$jar" META-INF/MANIFEST.MF | tr -d '\r' | sed -e ':a' -e '$!N;s/\n //;ta' -e 'P;D' | sed -n 's/^Class-Path: //p'); do
+      [ -f "$1/lib/$needed" ] || fail "$(basename "$jar") needs $needed"
+    done
   done
+  grep -q ':preact:' "$1/THIRD-PARTY.txt" || fail "THIRD-PARTY.txt omits Preact"
+  if grep -i 'unknown license' "$1/THIRD-PARTY.txt"; then fail "a library has no known license"; fi
+}
+check_libraries "$home"
+if find "$home/lib" | grep -E '/(braid-(perf|chaos|simulation)|xchart|async-profiler)-'; then fail "the server archive contains tools"; fi
+echo "ok: $name is complete, $(du -h "$archive" | cut -f1)"
+
+tools=braid-tools-${name#braid-}
+tar -xzf "$(dirname "$archive")/$tools.tar.gz" -C "$work"
+check_libraries "$work/$tools"
+for tool in perf chaos simulate; do
+  "$work/$tools/bin/braid" "$tool" --help > "$work/out" 2>&1 || fail "braid $tool does not run from $tools"
 done
-echo "ok: $name has what it needs, $(du -h "$archive" | cut -f1)"
+echo "ok: $tools runs perf, chaos and simulate"
 
 sed "s|^#log.dirs=.*|log.dirs=$work/data|" "$home/conf/node.properties" > "$work/etc/node.properties"
 cat >> "$work/etc/node.properties" << 'END'
@@ -55,7 +72,7 @@ if [ "$(id -u)" = 0 ] && command -v setpriv > /dev/null; then
   as=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups)
   chown nobody "$work/data" "$work/cache"
 fi
-# Stands for systemd's own: what it is called with is what systemd hears.
+# A fake systemd-notify that records its arguments.
 mkdir "$work/systemd"
 printf '#!/bin/sh\necho "$@" > "%s/notified"\n' "$work/data" > "$work/systemd/systemd-notify"
 chmod +x "$work/systemd/systemd-notify"
@@ -67,10 +84,10 @@ start() {
   pid=$!
   for _ in $(seq 1800); do
     if [ -s "$work/data/notified" ]; then break; fi
-    kill -0 "$pid" 2> /dev/null || fail "the node ended"
+    kill -0 "$pid" 2> /dev/null || fail "the node exited"
     sleep 0.1
   done
-  [ "$(cat "$work/data/notified")" = --ready ] || fail "systemd is not told that the node serves"
+  [ "$(cat "$work/data/notified")" = --ready ] || fail "the node did not notify systemd that it is ready"
   BRAID_BOOTSTRAP=$(sed -n 's/^braid ready .* kafka=\([^ ]*\) .*/\1/p' "$work/out")
   export BRAID_BOOTSTRAP
 }
@@ -86,18 +103,18 @@ braid=$work/bin/braid
 "$braid" topics create kept --partitions 1 > /dev/null
 echo "before the upgrade" | "$braid" produce kept > /dev/null
 stop
-echo "ok: a service of a user without privileges, told of by systemd-notify, stopped cleanly"
+echo "ok: the node runs unprivileged, notifies systemd and stops cleanly"
 
-mv "$work/opt/$name" "$work/opt/$name-next" # the next release, under its own name
+mv "$work/opt/$name" "$work/opt/$name-next" # Simulates the next release.
 ln -sfn "$name-next" "$work/opt/braid"
 start
-[ "$("$braid" consume kept --from-beginning --exit-at-end)" = "before the upgrade" ] || fail "records are lost in an upgrade"
+[ "$("$braid" consume kept --from-beginning --exit-at-end)" = "before the upgrade" ] || fail "the upgrade lost records"
 stop
-find "$work/opt" -newer "$work/etc/node.properties" -type f | grep . && fail "a node writes into its installation"
-echo "ok: another release over the same data; nothing is written beside it"
+find "$work/opt" -newer "$work/etc/node.properties" -type f | grep . && fail "the node wrote to its installation directory"
+echo "ok: an upgrade keeps the data, and the installation directory is not modified"
 
 if command -v systemd-analyze > /dev/null; then
   sed "s|/opt/braid|$home|" "$home/systemd/braid.service" > "$work/braid.service"
   systemd-analyze verify "$work/braid.service" 2> "$work/verified" || { cat "$work/verified" >&2; fail "the unit is not valid"; }
-  echo "ok: systemd takes the unit"
+  echo "ok: systemd accepts the unit"
 fi

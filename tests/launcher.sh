@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What bin/braid does around the JVM, with a stand-in for java that takes no time: tests/launcher.sh
+# Tests bin/braid with a fake java command: tests/launcher.sh
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 work=$(mktemp -d "${TMPDIR:-/tmp}/braid-launcher.XXXXXX")
@@ -17,14 +17,14 @@ eventually() { # SECONDS COMMAND ...
     if "$@"; then return; fi
     sleep 0.1
   done
-  fail "never: $*"
+  fail "timed out waiting for: $*"
 }
 
 mkdir -p "$work/java/bin" "$work/braid/bin" "$work/braid/lib"
 echo 'JAVA_VERSION="17.0.1"' > "$work/java/release"
 cat > "$work/java/bin/java" << 'END'
 #!/usr/bin/env bash
-# Notes what it is asked for in $CALLS. A node runs until it is killed, a rehearsal for $REHEARSAL seconds.
+# Logs each call to $CALLS. A node runs until it is killed, and a training run for $REHEARSAL seconds.
 case " $* " in
   *" rehearse "*) echo rehearse >> "$CALLS"; echo "$$" > "$CALLS.rehearsal"; exec sleep "${REHEARSAL:-0}" ;;
   *" -Xshare:dump "* | *" -XX:AOTMode=create "*)
@@ -44,7 +44,7 @@ unset BRAID_CDS BRAID_CDS_DIR BRAID_JAVA BRAID_JVM_OPTS
 archives() { find "$work/braid/cds" -name '*.[ja][so][at]' -size +0 2> /dev/null | wc -l; }
 made() { [ "$(archives)" = 1 ] && [ -z "$(find "$work/braid/cds" -name '*.making')" ]; }
 calls() { grep -c "^$1" "$CALLS" || true; }
-start() { # a node; its pid in $node
+start() { # Starts a node and sets $node to its pid.
   "$braid" start > "$work/out" 2>&1 &
   node=$!
   nodes+=("$node")
@@ -52,8 +52,17 @@ start() { # a node; its pid in $node
 }
 
 "$braid" version
-[ "$(cat "$CALLS" | wc -l)" = 1 ] && [ "$(archives)" = 0 ] || fail "a client's command makes an archive"
-echo "ok: a command starts at once"
+[[ $(wc -l < "$CALLS") -eq 1 && $(archives) -eq 0 ]] || fail "a client command created an archive"
+echo "ok: a client command starts immediately"
+
+for tool in perf chaos simulate; do
+  if "$braid" "$tool" 2> "$work/err"; then fail "braid $tool succeeded without its jar"; fi
+  grep -q 'braid-tools-1.tar.gz' "$work/err" || fail "braid $tool did not name the tools archive"
+done
+touch "$work/braid/lib/braid-chaos-1.jar"
+"$braid" perf chaos --seed 1
+tail -n 1 "$CALLS" | grep -q 'braid-chaos-1.jar --seed 1$' || fail "braid perf chaos did not run braid chaos"
+echo "ok: a missing tool names its archive, and braid perf chaos is an alias"
 
 KAFKA_OPTS=$'-javaagent:missing.jar\n -Djava.security.auth.login.config=jaas.conf' "$braid" version
 tail -n 1 "$CALLS" | grep -v javaagent | grep -q -e '-Djava.security.auth.login.config=jaas.conf' ||
@@ -61,43 +70,43 @@ tail -n 1 "$CALLS" | grep -v javaagent | grep -q -e '-Djava.security.auth.login.
 echo "ok: KAFKA_OPTS passes the JAAS file, but no agent"
 
 REHEARSAL=600 start
-[ "$(calls rehearse)" = 0 ] || fail "the archive comes before the node"
+[ "$(calls rehearse)" = 0 ] || fail "archive creation delayed the node"
 REHEARSAL=600 start
 eventually 60 test -s "$CALLS.rehearsal"
 sleep 2
-[ "$(calls rehearse)" = 1 ] || fail "two archives are made at once"
+[ "$(calls rehearse)" = 1 ] || fail "two archives were created concurrently"
 for one in "${nodes[@]}"; do kill -9 "$one"; done
 gone() { ! kill -0 "$(cat "$CALLS.rehearsal")" 2> /dev/null && [ -z "$(ls -A "$work/braid/cds")" ]; }
 eventually 60 gone
-echo "ok: a node starts at once, and when it is killed nothing is left of the archive that was being made"
+echo "ok: a node starts immediately, and killing it removes the incomplete archive"
 
 start
 eventually 60 made
 kill "$node"
 "$braid" version
 grep '^other' "$CALLS" | tail -n 1 | grep -q -- '-XX:SharedArchiveFile=.*\.jsa' || fail "the archive is not used"
-echo "ok: the first node makes the archive, later commands use it"
+echo "ok: the first node creates the archive, and later commands use it"
 
 rm -rf "$work/braid/cds"
 BRAID_CDS=now "$braid" version 2> "$work/err"
-made || fail "BRAID_CDS=now makes no archive"
+made || fail "BRAID_CDS=now created no archive"
 touch -d '2001-01-01' "$work/braid/lib/braid-command-line-1.jar"
 BRAID_CDS=now "$braid" version 2> "$work/err"
-made || fail "the archive of a former build stays"
-echo "ok: BRAID_CDS=now makes it first, in place of a former build's"
+made || fail "the previous build's archive was not deleted"
+echo "ok: BRAID_CDS=now creates the archive first and replaces the previous build's"
 
 rm -rf "$work/braid/cds"
 DUMP=fails BRAID_CDS=now "$braid" version 2> "$work/err"
-grep -q 'no dump' "$work/braid/cds/rehearsal.log" || fail "no log of an archive that could not be made"
+grep -q 'no dump' "$work/braid/cds/rehearsal.log" || fail "a failed archive creation left no log"
 dumps=$(calls dump)
 BRAID_CDS=now "$braid" version
-[ "$(calls dump)" = "$dumps" ] || fail "what failed is tried again at once"
-BRAID_CDS=now BRAID_CDS_DIR=$CALLS/none "$braid" version || fail "a directory that cannot be written stops a command"
-echo "ok: without an archive everything works too"
+[ "$(calls dump)" = "$dumps" ] || fail "a failed archive creation was retried immediately"
+BRAID_CDS=now BRAID_CDS_DIR=$CALLS/none "$braid" version || fail "an unwritable archive directory made a command fail"
+echo "ok: commands work without an archive"
 
 rm -rf "$work/braid/cds"
 echo 'JAVA_VERSION="25"' > "$work/java/release"
 BRAID_CDS=now "$braid" version
-made || fail "BRAID_CDS=now makes no archive on Java 25"
+made || fail "BRAID_CDS=now created no archive on Java 25"
 grep '^other' "$CALLS" | tail -n 1 | grep -q -- '-XX:AOTCache=.*\.aot' || fail "Java 25 does not use its archive"
-echo "ok: Java 25 has one of its own kind"
+echo "ok: Java 25 uses an AOT cache"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs every subcommand of `braid perf` at a small size against a node, or with nodes of its own, and looks whether the result lines make
-# sense; how fast anything was is not looked at: tests/perf.sh [SUBCOMMAND ...]
+# Smoke-tests the subcommands of `braid perf` at a small size. Checks that the result lines are plausible, but not the speed.
+#   tests/perf.sh [SUBCOMMAND ...]
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 braid=$here/../bin/braid
@@ -11,9 +11,9 @@ trap cleanup EXIT
 only=" $* "
 export BRAID_HEAP=${BRAID_HEAP:-512m}
 
-BRAID_CDS=${BRAID_CDS:-now} "$braid" version # builds
+BRAID_CDS=${BRAID_CDS:-now} "$braid" version # Builds the distribution.
 export BRAID_BUILD=off
-# The compiler for short runs: all of this is start-up.
+# These runs are too short to benefit from C2.
 tool() { BRAID_JVM_OPTS="-XX:TieredStopAtLevel=1" "$braid" perf "$@"; }
 
 start() {
@@ -32,14 +32,14 @@ start() {
   secured=$(sed -n 's/^braid ready .* kafka=[^ ,]*,\([^ ]*\) .*/\1/p' "$work/out")
 }
 
-# check NAME 'CONDITION' ARGUMENT ...: the tool ends well, and for each of its lines, called x, the Python expression holds.
+# check NAME 'CONDITION' ARGUMENT ...: the tool must succeed, and the Python expression must hold for each result line x.
 check() {
   local name=$1 condition=$2
   shift 2
   case $only in "  " | *" ${name%% *} "*) ;; *) return 0 ;; esac
   if ! tool "$@" > "$work/lines" 2> "$work/errors"; then
     tail -n 20 "$work/lines" "$work/errors" >&2
-    echo "FAIL perf $name: it did not end well" >&2
+    echo "FAIL perf $name: the command failed" >&2
     exit 1
   fi
   python3 - "$condition" "$work/lines" <<'PYTHON' || { cat "$work/lines" >&2; echo "FAIL perf $name: $condition" >&2; exit 1; }
@@ -64,7 +64,7 @@ for client in kafka braid; do
   check "end-to-end $client" 'x["good"] and x["records"] > 0 and x["latencyFrom"] == "due" and 0 < x["p50Ms"] <= x["p9999Ms"]' \
     end-to-end "${on[@]}" "${load[@]}" --rate 200 --client $client
 done
-check "end-to-end by three consumers" 'x["good"] and x["consumers"] == 3 and x["latencies"] == 3 * x["records"]' \
+check "end-to-end with three consumers" 'x["good"] and x["consumers"] == 3 and x["latencies"] == 3 * x["records"]' \
   end-to-end "${on[@]}" "${load[@]}" --rate 200 --consumers 3
 check "catch-up" 'x["good"] and x["mbPerS"] > 0 and x["diskMb"] >= 0 and x["besideP99Ms"] > 0 and x["failed"] == 0' \
   catch-up "${on[@]}" "${load[@]}" --rate 200 --gb 0.01 --data "$work/data"
@@ -82,11 +82,11 @@ check "groups rebalance" 'x["joinMs"] > 0 and x["oneJoinsMs"] > 0 and x["oneLeav
   groups rebalance "${on[@]}" --members 3 --partitions 12 --seconds 1
 check "groups many" 'x["joinsPerS"] > 0 and x["heartbeats"] > 0 and x["cpuMicrosPerHeartbeat"] > 0' \
   groups many "${on[@]}" --groups 20 --warm-up 0 --seconds 1
-login=(--bootstrap "$secured" --pid "$pid" --command-config "$work/secure/client.properties")
-check "produce kafka by SASL_SSL" 'x["records"] > 0 and x["failed"] == 0' produce "${login[@]}" "${load[@]}"
-check "consume braid by SASL_SSL" 'x["good"] and x["records"] > 0' consume "${login[@]}" --partitions 4 --gb 0.01 --client braid
-check "connections by SASL_SSL" 'x["connections"] == 50 and x["connectFailures"] == 0 and x["failed"] == 0' \
-  connections "${login[@]}" "${load[@]}" --rate 200 --connections 50
+secure_options=(--bootstrap "$secured" --pid "$pid" --command-config "$work/secure/client.properties")
+check "produce kafka over SASL_SSL" 'x["records"] > 0 and x["failed"] == 0' produce "${secure_options[@]}" "${load[@]}"
+check "consume braid over SASL_SSL" 'x["good"] and x["records"] > 0' consume "${secure_options[@]}" --partitions 4 --gb 0.01 --client braid
+check "connections over SASL_SSL" 'x["connections"] == 50 and x["connectFailures"] == 0 and x["failed"] == 0' \
+  connections "${secure_options[@]}" "${load[@]}" --rate 200 --connections 50
 check "profile" 'x["seconds"] > 0 and x["samples"] >= 0' profile --pid "$pid" --seconds 1
 kill "$pid"
 wait "$pid" && pid=
@@ -105,11 +105,11 @@ check "views" 'x["what"] in ("latency", "ratio") or x["records"] == 4000 and x["
 
 report=$here/../perf/src/test/resources/report/raw.jsonl
 tool report "$report" --out "$work/report" > /dev/null
-[ -s "$work/report/README.md" ] && [ -s "$work/report/memory.svg" ] && [ -s "$work/report/memory.png" ] || { echo "FAIL perf report" >&2; exit 1; }
+[[ -s $work/report/README.md && -s $work/report/memory.svg && -s $work/report/memory.png ]] || { echo "FAIL perf report" >&2; exit 1; }
 echo "ok: perf report"
 tool compare --kafka-home /nowhere --list > "$work/list"
 grep -q '^produce-16k ' "$work/list" || { cat "$work/list"; echo "FAIL perf compare --list" >&2; exit 1; }
 echo "ok: perf compare --list"
 tool compare --kafka-home /nowhere --brokers braid --tiny --heap "$BRAID_HEAP" --client-heap 512m --out "$work/compare" \
   --only tls-produce-128k > "$work/lines" 2>&1 || { cat "$work/lines" >&2; echo "FAIL perf compare" >&2; exit 1; }
-echo "ok: perf compare by TLS"
+echo "ok: perf compare over TLS"

@@ -1,8 +1,8 @@
-"""Plots the dashboards of deploy/grafana from a running Prometheus, panel by panel, with the panels' own queries.
+"""Renders the dashboards in deploy/grafana from a running Prometheus, using each panel's own queries.
 
-    plot.py PROMETHEUS_URL MINUTES OUTPUT_DIRECTORY [END, seconds since 1970; now]
+    plot.py PROMETHEUS_URL MINUTES OUTPUT_DIRECTORY [END]     END is in seconds since the epoch (default: now)
 
-Needs matplotlib. For pictures in docs/ where Grafana's image cannot be had.
+Generates the images in docs/ without Grafana. Requires matplotlib.
 """
 
 import json
@@ -24,10 +24,10 @@ LEGEND = 10
 UNITS = {"bytes": "B", "Bps": "B/s", "s": "s", "reqps": "/s", "short": "", "percentunit": "%"}
 
 
-def query(url, expression, begin, end):
-    parameters = urllib.parse.urlencode({"query": expression, "start": begin, "end": end, "step": STEP_S})
-    with urllib.request.urlopen(f"{url}/api/v1/query_range?{parameters}") as answer:
-        return json.load(answer)["data"]["result"]
+def query(url, expression, start, end):
+    parameters = urllib.parse.urlencode({"query": expression, "start": start, "end": end, "step": STEP_S})
+    with urllib.request.urlopen(f"{url}/api/v1/query_range?{parameters}") as response:
+        return json.load(response)["data"]["result"]
 
 
 def label(template, series):
@@ -51,7 +51,7 @@ def largest(result):
 
 
 def with_gaps(points):
-    """Times and values, with a hole where there was no value: a line would say that there was one."""
+    """Returns times and values, with NaN for missing samples so that the line is interrupted."""
     times, values = [], []
     for t, value in points:
         if times and t - times[-1] > 2 * STEP_S:
@@ -75,19 +75,19 @@ def stat(axes, panel, results):
     axes.set_yticks([])
 
 
-def lines(axes, panel, results, begin, end):
+def lines(axes, panel, results, start, end):
     defaults = panel["fieldConfig"]["defaults"]
     stacked = defaults["custom"]["stacking"]["mode"] == "normal"
     if stacked and results:
         times = sorted({t for _, series in results for t, _ in series["values"]})
         rows = [dict((t, float(v)) for t, v in series["values"]) for _, series in results]
-        axes.stackplot([(t - begin) / 60 for t in times], [[row.get(t, 0) for t in times] for row in rows],
+        axes.stackplot([(t - start) / 60 for t in times], [[row.get(t, 0) for t in times] for row in rows],
                        labels=[name for name, _ in results], alpha=0.6)
     else:
         for name, series in sorted(results, key=largest, reverse=True):
             times, values = with_gaps(series["values"])
-            axes.plot([(t - begin) / 60 for t in times], values, label=name, linewidth=1.1)
-    axes.set_xlim(0, (end - begin) / 60)
+            axes.plot([(t - start) / 60 for t in times], values, label=name, linewidth=1.1)
+    axes.set_xlim(0, (end - start) / 60)
     axes.set_ylim(bottom=0)
     axes.yaxis.set_major_formatter(matplotlib.ticker.FuncFormatter(lambda v, _: scaled(v, defaults["unit"])))
     axes.tick_params(labelsize=7)
@@ -97,7 +97,7 @@ def lines(axes, panel, results, begin, end):
         axes.legend(handles[:LEGEND], names[:LEGEND], fontsize=6, loc="upper left", ncol=2 if len(handles) > 5 else 1)
 
 
-def plot(url, dashboard, begin, end, output):
+def plot(url, dashboard, start, end, output):
     panels = dashboard["panels"]
     height = max(p["gridPos"]["y"] + p["gridPos"]["h"] for p in panels)
     figure = plt.figure(figsize=(13, height * 0.36))
@@ -108,11 +108,11 @@ def plot(url, dashboard, begin, end, output):
                                 at["w"] / 24 - 0.055, (at["h"] - 2.1) / (height + 1.5)])
         axes.set_title(panel["title"], fontsize=8, loc="left")
         results = [(label(target["legendFormat"], series), series)
-                   for target in panel["targets"] for series in query(url, target["expr"], begin, end)]
+                   for target in panel["targets"] for series in query(url, target["expr"], start, end)]
         if panel["type"] == "stat":
             stat(axes, panel, results)
         else:
-            lines(axes, panel, results, begin, end)
+            lines(axes, panel, results, start, end)
     figure.savefig(output, dpi=80)
     plt.close(figure)
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Standard output is for what a command prints; what the client library logs is seen with BRAID_JVM_OPTS=-Dbraid.log.kafka=WARN. -->
+<!-- Standard output is reserved for results. To see the logs of kafka-clients, set BRAID_JVM_OPTS=-Dbraid.log.kafka=WARN. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">

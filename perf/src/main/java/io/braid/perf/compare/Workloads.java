@@ -188,17 +188,17 @@ final class Workloads {
         List<Workload> all = new ArrayList<>();
         all.add(Workload.both(
                 "failover",
-                "48 partitions alone",
+                "48 loaded partitions",
                 Math.min(2, extent.rounds()),
                 concat("partitions --nodes 3 --counts 0", timing)));
         all.add(Workload.both(
                 "failover-beside-" + extent.failoverPartitions(),
-                "48 beside " + number(extent.failoverPartitions()),
+                "48 loaded, " + number(extent.failoverPartitions()) + " idle",
                 1,
                 concat("partitions --nodes 3 --counts " + extent.failoverPartitions(), timing)));
         all.add(Workload.braidOnly(
                 "failover-beside-" + extent.partitions(),
-                "48 beside " + number(extent.partitions()),
+                "48 loaded, " + number(extent.partitions()) + " idle",
                 1,
                 concat("partitions --nodes 3 --counts " + extent.partitions(), timing)));
         return own("failover", all.toArray(new Workload[0]));

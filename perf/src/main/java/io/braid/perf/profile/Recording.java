@@ -28,17 +28,17 @@ final class Recording {
         try (InputStream in = Recording.class.getResourceAsStream(SETTINGS)) {
             Files.write(settings, in.readAllBytes());
         }
-        String answer = jcmd.run("JFR.start", "name=" + NAME, "settings=" + settings, "disk=true");
-        if (!answer.contains("Started recording")) {
-            throw new IOException("cannot start a flight recording: " + answer);
+        String output = jcmd.run("JFR.start", "name=" + NAME, "settings=" + settings, "disk=true");
+        if (!output.contains("Started recording")) {
+            throw new IOException("cannot start a flight recording: " + output);
         }
     }
 
     /** Stops recording and writes the recording to a file. */
     static void end(Jcmd jcmd, Path file) throws IOException, InterruptedException {
-        String answer = jcmd.run("JFR.stop", "name=" + NAME, "filename=" + file);
+        String output = jcmd.run("JFR.stop", "name=" + NAME, "filename=" + file);
         if (!Files.exists(file)) {
-            throw new IOException("the flight recording was not written: " + answer);
+            throw new IOException("the flight recording was not written: " + output);
         }
     }
 

@@ -79,9 +79,9 @@ final class StackSampler {
     /** Stops sampling and returns the stacks. */
     List<SampledStack> stop(long pid) throws IOException, InterruptedException {
         Path file = directory.resolve("stacks-" + pid);
-        String answer = run(pid, "stop,file=" + file + ",collapsed,threads,ann");
+        String output = run(pid, "stop,file=" + file + ",collapsed,threads,ann");
         if (!Files.exists(file)) {
-            throw new IOException("the profiler produced no output: " + answer.strip());
+            throw new IOException("the profiler produced no output: " + output.strip());
         }
         try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
             return lines.map(SampledStack::parse).toList();
