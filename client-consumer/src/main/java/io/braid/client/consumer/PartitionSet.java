@@ -1,5 +1,6 @@
 package io.braid.client.consumer;
 
+import io.braid.protocol.range.Ranges;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;

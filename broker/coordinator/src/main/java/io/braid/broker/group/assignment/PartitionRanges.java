@@ -1,5 +1,6 @@
 package io.braid.broker.group.assignment;
 
+import io.braid.protocol.range.Ranges;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 
@@ -48,11 +49,7 @@ public final class PartitionRanges {
 
     /** Returns the number of partitions. */
     public int size() {
-        int size = 0;
-        for (int i = 0; i < bounds.length; i += 2) {
-            size += bounds[i + 1] - bounds[i];
-        }
-        return size;
+        return (int) Ranges.count(bounds);
     }
 
     public int rangeCount() {
@@ -70,9 +67,7 @@ public final class PartitionRanges {
     }
 
     public boolean contains(int partition) {
-        int at = Arrays.binarySearch(bounds, partition);
-        // Even indexes hold inclusive starts and odd ones exclusive ends, so an odd insertion point is inside a range.
-        return at >= 0 ? (at & 1) == 0 : ((-at - 1) & 1) == 1;
+        return Ranges.contains(bounds, partition);
     }
 
     public boolean containsAll(PartitionRanges other) {
@@ -93,49 +88,11 @@ public final class PartitionRanges {
     }
 
     public PartitionRanges intersect(PartitionRanges other) {
-        if (other == this) {
-            return this;
-        }
-        Builder builder = new Builder();
-        for (int i = 0, j = 0; i < bounds.length && j < other.bounds.length; ) {
-            int first = Math.max(bounds[i], other.bounds[j]);
-            int end = Math.min(bounds[i + 1], other.bounds[j + 1]);
-            if (first < end) {
-                builder.add(first, end);
-            }
-            if (bounds[i + 1] < other.bounds[j + 1]) {
-                i += 2;
-            } else {
-                j += 2;
-            }
-        }
-        return builder.buildOr(this);
+        return other == this ? this : combine(other, Ranges.Rule.INTERSECT);
     }
 
     public PartitionRanges minus(PartitionRanges other) {
-        if (other.isEmpty()) {
-            return this;
-        }
-        Builder builder = new Builder();
-        int j = 0;
-        for (int i = 0; i < bounds.length; i += 2) {
-            int first = bounds[i];
-            int end = bounds[i + 1];
-            while (j < other.bounds.length && other.bounds[j + 1] <= first) {
-                j += 2;
-            }
-            for (int k = j; first < end; k += 2) {
-                if (k >= other.bounds.length || other.bounds[k] >= end) {
-                    builder.add(first, end);
-                    break;
-                }
-                if (other.bounds[k] > first) {
-                    builder.add(first, other.bounds[k]);
-                }
-                first = other.bounds[k + 1];
-            }
-        }
-        return builder.buildOr(this);
+        return other.isEmpty() ? this : combine(other, Ranges.Rule.MINUS);
     }
 
     /** Returns the union of both sets. */
@@ -143,22 +100,16 @@ public final class PartitionRanges {
         if (isEmpty() || other == this) {
             return other;
         }
-        if (other.isEmpty()) {
+        return other.isEmpty() ? this : combine(other, Ranges.Rule.UNION);
+    }
+
+    /** Returns this instance if the result equals it, so that an unchanged set keeps its identity. */
+    private PartitionRanges combine(PartitionRanges other, Ranges.Rule rule) {
+        int[] result = Ranges.combine(bounds, other.bounds, rule);
+        if (Arrays.equals(result, bounds)) {
             return this;
         }
-        Builder builder = new Builder();
-        int i = 0;
-        int j = 0;
-        while (i < bounds.length || j < other.bounds.length) {
-            if (j >= other.bounds.length || (i < bounds.length && bounds[i] <= other.bounds[j])) {
-                builder.add(bounds[i], bounds[i + 1]);
-                i += 2;
-            } else {
-                builder.add(other.bounds[j], other.bounds[j + 1]);
-                j += 2;
-            }
-        }
-        return builder.buildOr(this);
+        return result.length == 0 ? EMPTY : new PartitionRanges(result);
     }
 
     /** Returns the lowest {@code count} partitions, or all if there are fewer. */

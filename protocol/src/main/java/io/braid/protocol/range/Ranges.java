@@ -1,4 +1,4 @@
-package io.braid.client.consumer;
+package io.braid.protocol.range;
 
 import java.util.Arrays;
 
@@ -6,13 +6,13 @@ import java.util.Arrays;
  * Operations on sets of ints, stored as ascending pairs of from and to (exclusive). Ranges are non-empty and
  * non-adjacent. Stateless.
  */
-final class Ranges {
-    static final int[] NONE = {};
+public final class Ranges {
+    public static final int[] NONE = {};
 
     private Ranges() {}
 
     /** A binary set operation. */
-    enum Rule {
+    public enum Rule {
         UNION,
         MINUS,
         INTERSECT;
@@ -26,7 +26,7 @@ final class Ranges {
         }
     }
 
-    static long count(int[] bounds) {
+    public static long count(int[] bounds) {
         long count = 0;
         for (int i = 0; i < bounds.length; i += 2) {
             count += bounds[i + 1] - bounds[i];
@@ -34,13 +34,13 @@ final class Ranges {
         return count;
     }
 
-    static boolean contains(int[] bounds, int value) {
+    public static boolean contains(int[] bounds, int value) {
         int at = Arrays.binarySearch(bounds, value);
         return at >= 0 ? at % 2 == 0 : (-at - 1) % 2 == 1;
     }
 
     /** Merges the bounds of both sets in one pass. */
-    static int[] combine(int[] first, int[] second, Rule rule) {
+    public static int[] combine(int[] first, int[] second, Rule rule) {
         int[] result = new int[first.length + second.length];
         int used = 0;
         int i = 0;
@@ -65,7 +65,7 @@ final class Ranges {
     }
 
     /** Returns a string such as {@code [0-2 5]}. */
-    static String toString(int[] bounds) {
+    public static String toString(int[] bounds) {
         StringBuilder text = new StringBuilder("[");
         for (int i = 0; i < bounds.length; i += 2) {
             text.append(i == 0 ? "" : " ").append(bounds[i]);
