@@ -7,6 +7,7 @@ import io.braid.broker.cleaner.LogCleaner;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
@@ -188,7 +189,7 @@ final class BrokerRole implements AutoCloseable {
         this.recovered = CompletableFuture.runAsync(
                 () -> {
                     try {
-                        shards.recover();
+                        shards.recover(recoveryThreads());
                     } catch (IOException e) {
                         throw new java.io.UncheckedIOException(e);
                     }
@@ -407,6 +408,13 @@ final class BrokerRole implements AutoCloseable {
         HighWatermarks here = new LedHighWatermarks(metadata::image, shards);
         int self = config.node().nodeId();
         return (broker, partitions) -> (broker == self ? here : replication.peers()).ask(broker, partitions);
+    }
+
+    private int recoveryThreads() {
+        return config.values().isGiven(NodeKeys.RECOVERY_THREADS.name())
+                ? config.log().recoveryThreadsPerDirectory()
+                        * config.log().directories().size()
+                : Runtime.getRuntime().availableProcessors();
     }
 
     private void pollDirectories() {

@@ -16,6 +16,7 @@ import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.ReservedPort;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.network.SocketOptions;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -91,6 +92,7 @@ final class ClientListeners implements AutoCloseable {
             Optional<Gateway> forwarding = Optional.of(gateway).filter(any -> gateways.contains(listener.name()));
             ProtocolServer bound = port.handOver(() -> ProtocolServer.bind(
                     server,
+                    new SocketOptions(network.backlog(), network.sendBufferBytes(), network.receiveBufferBytes()),
                     forwarding.map(Gateway::catalog).orElse(table.catalog()),
                     group,
                     forwarding.map(handlers.responses()::before).orElse(gate),

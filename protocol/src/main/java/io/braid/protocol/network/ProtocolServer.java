@@ -39,9 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class ProtocolServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ProtocolServer.class);
 
-    /** Lets thousands of clients connect while an event loop is busy. The operating system may impose a lower limit. */
-    private static final int ACCEPT_BACKLOG = 4096;
-
     /** The number of connections that one step of the idle scan checks. */
     private static final int LOOKED_AT_ONCE = 500;
 
@@ -80,16 +77,27 @@ public final class ProtocolServer implements AutoCloseable {
             RequestHandler handler,
             NetworkListener listener)
             throws IOException {
+        return bind(config, SocketOptions.DEFAULT, catalog, group, handler, listener);
+    }
+
+    /** Binds with socket options other than the defaults. */
+    public static ProtocolServer bind(
+            ServerConfig config,
+            SocketOptions socket,
+            ApiCatalog catalog,
+            EventLoopGroup group,
+            RequestHandler handler,
+            NetworkListener listener)
+            throws IOException {
         ProtocolServer server = new ProtocolServer(config, catalog, handler, listener);
-        server.start(group);
+        server.start(group, socket);
         return server;
     }
 
-    private void start(EventLoopGroup group) throws IOException {
-        ChannelFuture bound = new ServerBootstrap()
+    private void start(EventLoopGroup group, SocketOptions socket) throws IOException {
+        ChannelFuture bound = socket.applyTo(new ServerBootstrap())
                 .group(group)
                 .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)

@@ -183,8 +183,8 @@ public final class NodeKeys {
                     integer(1, 256),
                     "2",
                     "threads",
-                    "The number of shards per log directory that are recovered concurrently. Dynamic updates are"
-                            + " accepted but have no effect.")
+                    "The number of shards per log directory that are recovered concurrently. If it is not set, the"
+                            + " broker uses one thread per processor instead. Dynamic updates are accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Long> PRODUCER_ID_EXPIRATION_MS = key(
                     "producer.id.expiration.ms",
@@ -266,19 +266,19 @@ public final class NodeKeys {
             integer(-1, Integer.MAX_VALUE),
             "-1",
             "bytes",
-            "The size of the socket send buffer (SO_SNDBUF). The value -1 uses the OS default.");
+            "The size of the send buffer (SO_SNDBUF) of client connections. The value -1 uses the OS default.");
     public static final ConfigKey<Integer> SOCKET_RECEIVE_BUFFER_BYTES = key(
             "socket.receive.buffer.bytes",
             integer(-1, Integer.MAX_VALUE),
             "-1",
             "bytes",
-            "The size of the socket receive buffer (SO_RCVBUF). The value -1 uses the OS default.");
+            "The size of the receive buffer (SO_RCVBUF) of client connections. The value -1 uses the OS default.");
     public static final ConfigKey<Integer> SOCKET_LISTEN_BACKLOG = key(
             "socket.listen.backlog.size",
             integer(1, 65535),
-            "1024",
+            "4096",
             "connections",
-            "The maximum number of connections that can wait to be accepted.");
+            "The maximum number of connections that can wait to be accepted on each client listener.");
     public static final ConfigKey<Long> QUEUED_MAX_REQUEST_BYTES = key(
             "queued.max.request.bytes",
             ConfigType.of(

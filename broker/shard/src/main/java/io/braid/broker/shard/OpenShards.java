@@ -83,9 +83,9 @@ final class OpenShards {
     }
 
     /** See {@link Shards#recover}. */
-    void recover() throws IOException {
+    void recover(int threads) throws IOException {
         List<Integer> ids = directories.shardsOnDisk();
-        int parallel = Math.max(1, Math.min(ids.size(), Runtime.getRuntime().availableProcessors()));
+        int parallel = Math.max(1, Math.min(ids.size(), threads));
         ExecutorService pool = Executors.newFixedThreadPool(parallel);
         try {
             var opened = ids.stream().map(id -> pool.submit(() -> open(id))).toList();

@@ -101,12 +101,12 @@ public final class Shards implements ShardLooks, AutoCloseable {
     // ---- life cycle
 
     /**
-     * Opens and recovers all shards on disk in parallel. Blocks until all are open.
+     * Opens and recovers all shards on disk, up to {@code threads} at a time. Blocks until all are open.
      *
      * @throws IOException if a shard cannot be opened
      */
-    public void recover() throws IOException {
-        open.recover();
+    public void recover(int threads) throws IOException {
+        open.recover(threads);
     }
 
     /**
