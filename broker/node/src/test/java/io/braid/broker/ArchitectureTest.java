@@ -46,7 +46,8 @@ class ArchitectureTest {
      * cycles.
      */
     private static final List<List<String>> LOG_LAYERS = List.of(
-            List.of("config", "rows", "disk"),
+            List.of("config", "disk"),
+            List.of("rows"),
             List.of("table", "files"),
             List.of("index", "entry"),
             List.of("sorted"),
