@@ -7,7 +7,7 @@
   <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Braid</name>
-  <description>A Kafka-compatible event-streaming broker whose partitions cost next to nothing</description>
+  <description>A Kafka-compatible event-streaming broker for millions of partitions</description>
 
   <modules>
     <module>protocol</module>
@@ -50,7 +50,7 @@
     <logback.version>1.5.32</logback.version>
     <micrometer.version>1.16.6</micrometer.version>
     <netty.version>4.2.20.Final</netty.version>
-    <!-- The ones that kafka-clients is built with. -->
+    <!-- The versions that kafka-clients is built with. -->
     <jackson.version>2.21.7</jackson.version>
     <bouncycastle.version>1.83</bouncycastle.version>
     <jose4j.version>0.9.6</jose4j.version>
@@ -65,16 +65,18 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <xchart.version>3.8.8</xchart.version>
 
-    <!-- What Chronicle Queue needs of the JVM, and what keeps JDK 25 quiet; bin/braid passes the same. -->
+    <!-- JVM options that Chronicle Queue needs, and that suppress warnings on JDK 25. bin/braid passes the same options. -->
     <braid.jvm.opens>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED</braid.jvm.opens>
     <braid.jvm.flags>-Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dio.netty.tryReflectionSetAccessible=true</braid.jvm.flags>
-    <!-- -Dbraid.warnings=-Xlint:all shows all warnings at once instead of failing at the first. -->
+    <!-- -Dbraid.warnings=-Xlint:all prints all warnings instead of failing the build. -->
     <braid.warnings>-Werror</braid.warnings>
-    <!-- Tests run code for seconds: the simple compiler and collector need half of the CPU time there. -->
+    <!-- Tests are short-lived, so the C1 compiler and the serial collector halve their CPU time. -->
     <braid.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</braid.test.jit>
     <!-- Two test JVMs at a time, because cluster tests wait more than they compute. -->
     <forkCount>2</forkCount>
-    <!-- That class asserts that no document is larger than a mapped chunk, which nothing in it rests on: large batches are. -->
+    <!-- Tests with this tag run only in the profile `long`. -->
+    <braid.test.excludedTags>long</braid.test.excludedTags>
+    <!-- That Chronicle class asserts that a document fits in a mapped chunk. Large batches do not, and its code does not rely on it. -->
     <argLine>${braid.jvm.opens} ${braid.jvm.flags} -da:net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore -Xmx1g ${braid.test.jit}</argLine>
   </properties>
 
@@ -100,7 +102,7 @@
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-command-line</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Its plain jar stands for the libraries of all systems. -->
+      <!-- The exclusion keeps out the native libraries for all other platforms. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -139,7 +141,7 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus-simpleclient</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
-      <!-- kafka-clients asks for slf4j 1.7, with which a 2.x binding would be silently ignored. -->
+      <!-- kafka-clients depends on slf4j 1.7, which would silently ignore a 2.x binding. -->
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
@@ -156,7 +158,7 @@
         <artifactId>xchart</artifactId>
         <version>${xchart.version}</version>
         <exclusions>
-          <!-- PDF and moving pictures are not made here. -->
+          <!-- The charts need neither PDF nor animated GIF output. -->
           <exclusion><groupId>de.rototor.pdfbox</groupId><artifactId>graphics2d</artifactId></exclusion>
           <exclusion><groupId>com.madgag</groupId><artifactId>animated-gif-lib</artifactId></exclusion>
         </exclusions>
@@ -197,7 +199,7 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile</arg>
             <arg>${braid.warnings}</arg>
-            <!-- Text that is put together by plain byte code: the default makes a class for each shape of it at run time, which a start pays for. -->
+            <!-- Compile string concatenation to plain bytecode. The default generates classes at run time, which slows down startup. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
@@ -206,6 +208,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
+          <excludedGroups>${braid.test.excludedTags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
@@ -252,7 +255,13 @@
   </build>
 
   <profiles>
-    <!-- Error Prone and the format check run in every build but `mvn -Dquick ...`, which is for the inner loop. -->
+    <!-- Adds the long scenarios. A test that is selected by name (-Dtest=NAME) always runs. -->
+    <profile>
+      <id>long</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><braid.test.excludedTags/></properties>
+    </profile>
+    <!-- Error Prone and the format check run in every build except `mvn -Dquick ...`. -->
     <profile>
       <id>checks</id>
       <activation><property><name>!quick</name></property></activation>

@@ -10,7 +10,7 @@
   <name>Braid :: simulation</name>
 
   <properties>
-    <!-- The number of seeds that the build runs; CI runs 10000 (-Dsimulation.seeds=10000). -->
+    <!-- The number of seeds that the build runs. Override it with -Dsimulation.seeds=N. -->
     <simulation.seeds>500</simulation.seeds>
     <!-- The simulation runs for minutes, so full JIT compilation pays off. -->
     <braid.test.jit>-XX:+UseSerialGC</braid.test.jit>
