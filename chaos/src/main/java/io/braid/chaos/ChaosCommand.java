@@ -181,14 +181,14 @@ public final class ChaosCommand implements Callable<Integer> {
         PrintWriter progress = progress(out);
         PlanRuns runs = new PlanRuns(
                 settings,
-                line -> say(progress, line),
-                done -> say(
+                line -> printLine(progress, line),
+                done -> printLine(
                         out,
                         json
                                 ? ReportText.json(done.report(), Map.of(), done.about())
                                 : ReportText.of(done.report(), Map.of())));
         PlanTable table = runs.run(chosenPlans(), Optional.ofNullable(scenarios.besideKafka));
-        say(progress, table.toString());
+        printLine(progress, table.toString());
         boolean good = table.valid(settings.kafkaHome().isPresent() ? "kafka" : "braid");
         keep(settings, settings.directory(), good, progress);
         return good ? 0 : 1;
@@ -204,15 +204,17 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private int rolling(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
         PrintWriter progress = progress(out);
-        Scenarios runs = new Scenarios(plan, scenarios, line -> say(progress, line));
+        Scenarios runs = new Scenarios(plan, scenarios, line -> printLine(progress, line));
         Scenarios.Outcome outcome = runs.rolling();
         print(outcome, out);
-        boolean good = outcome.good();
-        say(progress, good ? "the clients saw no errors" : "FAILED: the clients saw errors or the history is invalid");
+        boolean good = outcome.passed();
+        printLine(
+                progress,
+                good ? "the clients saw no errors" : "FAILED: the clients saw errors or the history is invalid");
         if (scenarios.besideKafka != null) {
             Scenarios.Outcome kafka = runs.rollingKafka(scenarios.besideKafka);
             print(kafka, out);
-            say(
+            printLine(
                     progress,
                     String.format(
                             "longest partition pause: %d ms (Apache Kafka: %d ms)",
@@ -225,10 +227,10 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private int grow(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
         PrintWriter progress = progress(out);
-        Scenarios.Outcome outcome = new Scenarios(plan, scenarios, line -> say(progress, line)).grow();
+        Scenarios.Outcome outcome = new Scenarios(plan, scenarios, line -> printLine(progress, line)).grow();
         print(outcome, out);
-        keep(plan, outcome.history(), outcome.good(), progress);
-        return outcome.good() ? 0 : 1;
+        keep(plan, outcome.history(), outcome.passed(), progress);
+        return outcome.passed() ? 0 : 1;
     }
 
     private PrintWriter progress(PrintWriter out) {
@@ -237,17 +239,17 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private void print(Scenarios.Outcome outcome, PrintWriter out) {
         if (json) {
-            say(out, ReportText.json(outcome.report(), Map.of(), outcome.about()));
+            printLine(out, ReportText.json(outcome.report(), Map.of(), outcome.about()));
         } else {
-            outcome.about().forEach((name, value) -> say(out, name + ": " + value));
-            say(out, ReportText.of(outcome.report(), Map.of()));
+            outcome.about().forEach((name, value) -> printLine(out, name + ": " + value));
+            printLine(out, ReportText.of(outcome.report(), Map.of()));
         }
     }
 
     private int run(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
         PrintWriter progress = progress(out);
-        say(progress, "replay: " + plan.replay());
-        Map<Fault, Integer> done = new ChaosRun(plan, line -> say(progress, line)).run();
+        printLine(progress, "replay: " + plan.replay());
+        Map<Fault, Integer> done = new ChaosRun(plan, line -> printLine(progress, line)).run();
         CheckReport report = CheckCommand.check(plan.history());
         Map<String, Object> about = new LinkedHashMap<>();
         about.put("seed", plan.seed());
@@ -259,10 +261,10 @@ public final class ChaosCommand implements Callable<Integer> {
         if (data != null || !report.valid()) {
             about.put("history", plan.history().toString());
         }
-        say(out, json ? ReportText.json(report, done, about) : ReportText.of(report, done));
+        printLine(out, json ? ReportText.json(report, done, about) : ReportText.of(report, done));
         keep(plan, plan.history(), report.valid(), progress);
         if (!report.valid()) {
-            say(progress, "replay: " + plan.replay());
+            printLine(progress, "replay: " + plan.replay());
         }
         return report.valid() ? 0 : 1;
     }
@@ -270,7 +272,7 @@ public final class ChaosCommand implements Callable<Integer> {
     /** Keeps the run's directory if the run failed or the user chose it; otherwise deletes it. */
     private void keep(RunPlan plan, Path history, boolean good, PrintWriter progress) throws IOException {
         if (data != null || !good) {
-            say(progress, "kept " + history + " and the node logs; recheck a history with bin/braid chaos check");
+            printLine(progress, "kept " + history + " and the node logs; recheck a history with bin/braid chaos check");
         } else {
             Directories.remove(plan.directory());
         }
@@ -367,7 +369,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return data.toAbsolutePath();
     }
 
-    private static void say(PrintWriter out, String line) {
+    private static void printLine(PrintWriter out, String line) {
         out.println(line);
         out.flush();
     }

@@ -36,7 +36,7 @@ import java.util.function.Consumer;
  */
 final class ChaosRun {
     /** Shortens Apache Kafka's group timeouts, which would otherwise outlast the faults. */
-    static final Map<String, String> QUICK_GROUPS_OF_KAFKA = Map.of(
+    static final Map<String, String> KAFKA_GROUP_SETTINGS = Map.of(
             "offsets.topic.num.partitions", "8",
             "group.initial.rebalance.delay.ms", "500",
             "group.consumer.min.session.timeout.ms", "6000",
@@ -76,7 +76,7 @@ final class ChaosRun {
             Optional<NodeClocks> clocks = installClocks(cluster);
             cluster.start();
             try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers())) {
-                return breakIt(cluster, admin, clocks, history);
+                return injectFaults(cluster, admin, clocks, history);
             } finally {
                 Runtime.getRuntime().removeShutdownHook(hook);
             }
@@ -100,7 +100,7 @@ final class ChaosRun {
         return Optional.of(clocks);
     }
 
-    private Map<Fault, Integer> breakIt(
+    private Map<Fault, Integer> injectFaults(
             LocalCluster cluster, ClusterAdmin admin, Optional<NodeClocks> clocks, HistoryFile history)
             throws IOException, InterruptedException {
         admin.createTopic(RunPlan.TOPIC, plan.partitions(), plan.replicas(), plan.minInSync());
@@ -108,8 +108,8 @@ final class ChaosRun {
         Optional<BraidMachines> braid =
                 Optional.of(cluster).filter(BraidMachines.class::isInstance).map(BraidMachines.class::cast);
         Optional<ShardMoves> moves = braid.map(each -> new ShardMoves(each, plan.replicas()));
-        Optional<BraidFaults> beyond = braid.map(each -> new BraidFaults(each, admin, moves.get(), clocks, done));
-        Nemesis nemesis = new Nemesis(cluster, admin, beyond, done);
+        Optional<BraidFaults> braidFaults = braid.map(each -> new BraidFaults(each, admin, moves.get(), clocks, done));
+        Nemesis nemesis = new Nemesis(cluster, admin, braidFaults, done);
         try (Load load = new Load(load(cluster), history);
                 TransactionalLoad transactions =
                         new TransactionalLoad(clients(cluster), RunPlan.TOPIC, history, plan.seed());
@@ -128,17 +128,17 @@ final class ChaosRun {
             if (plan.plant() == PlantedBug.UNCLEAN) {
                 new UncleanElection(braid.orElseThrow(), admin, history, log).run(RunPlan.TOPIC);
             } else {
-                Set<Fault> faults = possible(moves, clocks.isPresent());
+                Set<Fault> faults = supportedFaults(moves, clocks.isPresent());
                 Schedule schedule = Schedule.of(plan.seed(), plan.nodes(), plan.lengthMs(), faults);
                 nemesis.run(schedule, () -> {
-                    lookAfter(cluster, history);
+                    recordUnexpectedExits(cluster, history);
                     churn(load, history);
                 });
             }
             log.accept("healing all faults and waiting for recovery");
-            nemesis.mendAll();
+            nemesis.healAll();
             mix.stop(); // Frees the CPU for recovery.
-            awaitWhole(cluster, admin, history);
+            awaitRecovery(cluster, admin, history);
             load.stopWriting();
             log.accept("performing the final read");
             load.readAll(RECOVERY);
@@ -148,24 +148,25 @@ final class ChaosRun {
             if (plan.mix()) {
                 mix.readAll(RECOVERY);
             }
-            lookAfter(cluster, history);
+            recordUnexpectedExits(cluster, history);
         }
         return done.done();
     }
 
-    private void awaitWhole(LocalCluster cluster, ClusterAdmin admin, HistoryFile history) throws InterruptedException {
+    private void awaitRecovery(LocalCluster cluster, ClusterAdmin admin, HistoryFile history)
+            throws InterruptedException {
         for (int node = 1; node <= cluster.size(); node++) {
             if (!cluster.awaitReady(node, RECOVERY)) {
                 history.note(Op.Note.Kind.STUCK, "chaos", "node " + node + " did not become ready");
             }
         }
         Optional<String> missing = admin.awaitInSync(RECOVERY);
-        missing.ifPresent(what -> history.note(Op.Note.Kind.STUCK, "chaos", what));
+        missing.ifPresent(description -> history.note(Op.Note.Kind.STUCK, "chaos", description));
     }
 
     /** Records each unexpected node exit as an anomaly. */
-    private void lookAfter(LocalCluster cluster, HistoryFile history) {
-        for (String death : cluster.diedUnasked()) {
+    private void recordUnexpectedExits(LocalCluster cluster, HistoryFile history) {
+        for (String death : cluster.unexpectedExits()) {
             history.note(Op.Note.Kind.DIED, "chaos", death);
             log.accept(death);
         }
@@ -186,13 +187,14 @@ final class ChaosRun {
     }
 
     /** Returns the requested faults that this cluster and machine support. */
-    private Set<Fault> possible(Optional<ShardMoves> moves, boolean clocks) throws IOException, InterruptedException {
+    private Set<Fault> supportedFaults(Optional<ShardMoves> moves, boolean clocks)
+            throws IOException, InterruptedException {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : wantedFaults()) {
-            if ((moves.isEmpty() && !fault.ofProcesses()) || (fault == Fault.CLOCK && !clocks)) {
+            if ((moves.isEmpty() && !fault.isProcessFault()) || (fault == Fault.CLOCK && !clocks)) {
                 continue;
             }
-            if (fault.ofTheNetwork() && !BraidMachines.networkCanBeCut()) {
+            if (fault.isNetworkFault() && !BraidMachines.networkCanBeCut()) {
                 log.accept("skipping " + fault.text() + ": cannot determine the owner of a connection on this system");
             } else if (fault == Fault.MOVE && !moves.get().available()) {
                 log.accept("skipping move: the command 'shards move' is not available");
@@ -236,12 +238,12 @@ final class ChaosRun {
      */
     static LocalCluster kafka(RunPlan plan, Path home, Path directory) throws IOException, InterruptedException {
         return KafkaNodes.cluster(
-                new KafkaNodes.Setup(home, directory, plan.nodes(), plan.heap(), QUICK_GROUPS_OF_KAFKA));
+                new KafkaNodes.Setup(home, directory, plan.nodes(), plan.heap(), KAFKA_GROUP_SETTINGS));
     }
 
     private BraidMachines.Setup setup() {
         boolean cuttable = BraidMachines.networkCanBeCut()
-                && (plan.plant() != PlantedBug.NONE || plan.faults().stream().anyMatch(Fault::ofTheNetwork));
+                && (plan.plant() != PlantedBug.NONE || plan.faults().stream().anyMatch(Fault::isNetworkFault));
         boolean smallDisk = plan.plant() == PlantedBug.NONE && plan.faults().contains(Fault.DISK);
         long writtenMib = (plan.lengthMs() * plan.rate() * RECORD_BYTES * 2 / 1000) >> 20;
         BraidMachines.Network network = cuttable ? BraidMachines.Network.NODES : BraidMachines.Network.NOTHING;

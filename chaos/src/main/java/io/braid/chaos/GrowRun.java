@@ -83,7 +83,8 @@ final class GrowRun {
                     load.start();
                     Result result = grow(file);
                     load.stopWriting();
-                    admin.awaitInSync(RECOVERY).ifPresent(what -> file.note(Op.Note.Kind.STUCK, "grow", what));
+                    admin.awaitInSync(RECOVERY)
+                            .ifPresent(description -> file.note(Op.Note.Kind.STUCK, "grow", description));
                     load.readAll(RECOVERY);
                     return result;
                 }

@@ -6,8 +6,8 @@ import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.load.Load;
 import io.braid.chaos.load.LoadPlan;
-import io.braid.chaos.plan.Course;
 import io.braid.chaos.plan.Plan;
+import io.braid.chaos.plan.PlanExecutor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +38,10 @@ final class PlanRun {
      * Measurements of the run.
      *
      * @param rounds the number of completed rounds
-     * @param wholeAgainMs the longest time from the end of a fault until all replicas were in sync and all
+     * @param recoveryMs the longest time from the end of a fault until all replicas were in sync and all
      *     controllers had caught up
      */
-    record Result(int rounds, long wholeAgainMs) {}
+    record Result(int rounds, long recoveryMs) {}
 
     /** @param machines the cluster, which this run starts and closes; nodes beyond {@code members} are spares */
     PlanRun(Machines machines, int members, Plan plan, RunPlan settings, Path history, Consumer<String> log) {
@@ -69,7 +69,7 @@ final class PlanRun {
                 Result result = rounds(load, file);
                 load.stopWriting();
                 load.readAll(RECOVERY);
-                lookAfter(file);
+                recordUnexpectedExits(file);
                 return result;
             }
         } finally {
@@ -78,82 +78,83 @@ final class PlanRun {
     }
 
     private Result rounds(Load load, HistoryFile file) throws IOException, InterruptedException {
-        Course course = new Course(machines, members, ms -> pass(ms, load), what -> note(file, what));
+        PlanExecutor executor =
+                new PlanExecutor(machines, members, ms -> runLoadFor(ms, load), description -> note(file, description));
         try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
             if (!admin.awaitWritten(RunPlan.TOPIC, settings.partitions(), RECOVERY)) {
                 stuck(file, "some partitions had no records before the first fault");
             }
         }
-        pass(WARM_UP_MS, load);
+        runLoadFor(WARM_UP_MS, load);
         long endNs = System.nanoTime() + settings.lengthMs() * 1_000_000;
-        long wholeAgainMs = 0;
+        long recoveryMs = 0;
         int rounds = 0;
         do {
-            int victim = victim(course, rounds);
+            int victim = victim(executor, rounds);
             try {
-                if (!course.round(plan, victim)) {
+                if (!executor.round(plan, victim)) {
                     break;
                 }
             } catch (IOException e) {
                 file.note(Op.Note.Kind.STUCK, "plan", e.getMessage());
                 log.accept("stuck: " + e.getMessage());
             }
-            lookAfter(file);
-            for (int node : course.members()) {
+            recordUnexpectedExits(file);
+            for (int node : executor.members()) {
                 machines.launch(node); // No effect unless the node died.
             }
-            awaitWhole(course, file);
-            wholeAgainMs = Math.max(wholeAgainMs, (System.nanoTime() - course.overNs()) / 1_000_000);
+            awaitRecovery(executor, file);
+            recoveryMs = Math.max(recoveryMs, (System.nanoTime() - executor.faultEndNs()) / 1_000_000);
             rounds++;
-            pass(CALM_MS, load);
+            runLoadFor(CALM_MS, load);
         } while (System.nanoTime() < endNs);
-        return new Result(rounds, wholeAgainMs);
+        return new Result(rounds, recoveryMs);
     }
 
     /** Alternates between the active controller's node and the next node. */
-    private int victim(Course course, int round) throws InterruptedException {
+    private int victim(PlanExecutor executor, int round) throws InterruptedException {
         try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
             int leader = admin.controllerLeader()
-                    .filter(course.members()::contains)
-                    .orElseGet(() -> course.members().iterator().next());
-            return round % 2 == 0 ? leader : course.next(leader);
+                    .filter(executor.members()::contains)
+                    .orElseGet(() -> executor.members().iterator().next());
+            return round % 2 == 0 ? leader : executor.next(leader);
         }
     }
 
     /** Waits for full recovery, using a new client that has no stale connections. */
-    private void awaitWhole(Course course, HistoryFile file) throws InterruptedException {
-        for (int node : course.members()) {
+    private void awaitRecovery(PlanExecutor executor, HistoryFile file) throws InterruptedException {
+        for (int node : executor.members()) {
             if (!machines.awaitReady(node, RECOVERY)) {
                 stuck(file, "node " + node + " did not become ready");
             }
         }
         try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
             Optional<String> missing = admin.awaitInSync(RECOVERY);
-            missing.ifPresent(what -> stuck(file, what));
-            admin.awaitControllers(course.members(), missing.isPresent() ? Duration.ZERO : RECOVERY)
-                    .ifPresent(what -> stuck(file, what));
+            missing.ifPresent(description -> stuck(file, description));
+            admin.awaitControllers(executor.members(), missing.isPresent() ? Duration.ZERO : RECOVERY)
+                    .ifPresent(description -> stuck(file, description));
         }
         note(file, "recovered");
     }
 
-    private void lookAfter(HistoryFile file) {
-        for (String death : machines.diedUnasked()) {
+    private void recordUnexpectedExits(HistoryFile file) {
+        for (String death : machines.unexpectedExits()) {
             file.note(Op.Note.Kind.DIED, "plan", death);
             log.accept(death);
         }
     }
 
-    private void stuck(HistoryFile file, String what) {
-        file.note(Op.Note.Kind.STUCK, "plan", what);
-        log.accept("stuck: " + what);
+    private void stuck(HistoryFile file, String description) {
+        file.note(Op.Note.Kind.STUCK, "plan", description);
+        log.accept("stuck: " + description);
     }
 
-    private void note(HistoryFile file, String what) {
-        file.note(Op.Note.Kind.FAULT, "plan", what);
-        log.accept(String.format("%7.1f s  %s", file.nowMs() / 1000.0, what));
+    private void note(HistoryFile file, String description) {
+        file.note(Op.Note.Kind.FAULT, "plan", description);
+        log.accept(String.format("%7.1f s  %s", file.nowMs() / 1000.0, description));
     }
 
-    private static void pass(long ms, Load load) throws InterruptedException {
+    private static void runLoadFor(long ms, Load load) throws InterruptedException {
         long endNs = System.nanoTime() + ms * 1_000_000;
         while (System.nanoTime() < endNs) {
             load.replaceBroken();

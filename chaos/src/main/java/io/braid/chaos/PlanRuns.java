@@ -71,13 +71,13 @@ final class PlanRuns {
         PlanRun.Result result = new PlanRun(machines, settings.nodes(), plan, settings, history, log).run();
         CheckReport report = CheckCommand.check(history);
         PlanTable.Run run = new PlanTable.Run(
-                plan, broker, result.rounds(), report.longestPauseOfAllMs(), result.wholeAgainMs(), report.anomalies());
+                plan, broker, result.rounds(), report.longestPauseOfAllMs(), result.recoveryMs(), report.anomalies());
         Map<String, Object> about = new LinkedHashMap<>();
         about.put("plan", plan.text());
         about.put("broker", broker);
         about.put("client", settings.client().text());
         about.put("rounds", result.rounds());
-        about.put("whole-again-ms", result.wholeAgainMs());
+        about.put("whole-again-ms", result.recoveryMs());
         if (report.valid()) {
             for (int node = 1; node <= nodes; node++) {
                 Directories.remove(machines.data(node));
@@ -103,6 +103,6 @@ final class PlanRuns {
     }
 
     private KafkaNodes.Setup kafka(Path home, Path directory, int nodes) {
-        return new KafkaNodes.Setup(home, directory, nodes, settings.heap(), ChaosRun.QUICK_GROUPS_OF_KAFKA);
+        return new KafkaNodes.Setup(home, directory, nodes, settings.heap(), ChaosRun.KAFKA_GROUP_SETTINGS);
     }
 }

@@ -21,16 +21,11 @@ final class PlanTable {
      * @param broker braid or kafka
      * @param rounds the number of completed rounds, or 0 if this machine does not support the plan
      * @param longestPauseMs the longest time for which a partition under load acknowledged no write
-     * @param wholeAgainMs the longest time from the end of a fault until all replicas and controllers had caught up
+     * @param recoveryMs the longest time from the end of a fault until all replicas and controllers had caught up
      * @param anomalies the anomalies in the history
      */
     record Run(
-            Plan plan,
-            String broker,
-            int rounds,
-            long longestPauseMs,
-            long wholeAgainMs,
-            Map<Anomaly, Long> anomalies) {}
+            Plan plan, String broker, int rounds, long longestPauseMs, long recoveryMs, Map<Anomaly, Long> anomalies) {}
 
     void add(Run run) {
         runs.computeIfAbsent(run.plan(), p -> new TreeMap<>()).put(run.broker(), run);
@@ -56,11 +51,11 @@ final class PlanTable {
                             " | ",
                             pause(braid),
                             pause(kafka),
-                            whole(braid),
-                            whole(kafka),
+                            recoveryTime(braid),
+                            recoveryTime(kafka),
                             each.values().stream()
                                     .filter(run -> !run.anomalies().isEmpty())
-                                    .map(PlanTable::wrong)
+                                    .map(PlanTable::describeAnomalies)
                                     .collect(Collectors.joining("; ")))
                     + " |");
         });
@@ -71,11 +66,11 @@ final class PlanTable {
         return run == null || run.rounds() == 0 ? NONE : seconds(run.longestPauseMs());
     }
 
-    private static String whole(Run run) {
-        return run == null || run.rounds() == 0 ? NONE : seconds(run.wholeAgainMs());
+    private static String recoveryTime(Run run) {
+        return run == null || run.rounds() == 0 ? NONE : seconds(run.recoveryMs());
     }
 
-    private static String wrong(Run run) {
+    private static String describeAnomalies(Run run) {
         return run.broker() + ": "
                 + run.anomalies().entrySet().stream()
                         .map(anomaly ->

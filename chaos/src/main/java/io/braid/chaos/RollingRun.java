@@ -93,14 +93,14 @@ final class RollingRun {
             file.note(Op.Note.Kind.STUCK, "rolling", "node " + node + " did not become ready");
         }
         Optional<String> missing = admin.awaitInSync(RECOVERY);
-        missing.ifPresent(what -> file.note(Op.Note.Kind.STUCK, "rolling", what));
+        missing.ifPresent(description -> file.note(Op.Note.Kind.STUCK, "rolling", description));
         note(file, "node " + node + " is back and in sync");
         Thread.sleep(CALM_MS);
     }
 
-    private void note(HistoryFile file, String what) {
-        file.note(Op.Note.Kind.FAULT, "rolling", what);
-        log.accept(String.format("%7.1f s  %s", file.nowMs() / 1000.0, what));
+    private void note(HistoryFile file, String description) {
+        file.note(Op.Note.Kind.FAULT, "rolling", description);
+        log.accept(String.format("%7.1f s  %s", file.nowMs() / 1000.0, description));
     }
 
     private LoadPlan plan(String topic) {

@@ -30,7 +30,7 @@ final class Scenarios {
      *
      * @param about additional measurements by name
      */
-    record Outcome(CheckReport report, Map<String, Object> about, boolean good, Path history) {}
+    record Outcome(CheckReport report, Map<String, Object> about, boolean passed, Path history) {}
 
     /** Performs a rolling restart of Braid, Apache Kafka or an external cluster. */
     Outcome rolling() throws IOException, InterruptedException {

@@ -49,7 +49,7 @@ final class UncleanElection {
         Thread.sleep(WRITING_MS);
         note("kill -9 of node " + victim);
         cluster.kill(victim);
-        cluster.links().mendAll();
+        cluster.links().healAll();
         Thread.sleep(WRITING_MS);
         note("unclean election");
         admin.elect(ElectionType.UNCLEAN);
@@ -61,8 +61,8 @@ final class UncleanElection {
         return !inSync.isEmpty() && inSync.stream().allMatch(members -> members.equals(Set.of(victim)));
     }
 
-    private void note(String what) {
-        history.note(Op.Note.Kind.FAULT, "unclean", what);
-        log.accept(what);
+    private void note(String description) {
+        history.note(Op.Note.Kind.FAULT, "unclean", description);
+        log.accept(description);
     }
 }

@@ -25,7 +25,7 @@ public final class BrokerRequests {
 
     /** Fetches the ids of all live brokers. */
     public static CompletableFuture<List<Integer>> all(BrokerLink link, Duration timeout) {
-        return MetadataRequests.send(link, List.of(), false, timeout).thenApply(answer -> answer.brokers().stream()
+        return MetadataRequests.send(link, List.of(), false, timeout).thenApply(response -> response.brokers().stream()
                 .map(MetadataResponseBroker::nodeId)
                 .sorted()
                 .toList());
@@ -46,8 +46,8 @@ public final class BrokerRequests {
         } else {
             request.setKey(key);
         }
-        return link.send(ApiKeys.FIND_COORDINATOR.id, version, request, timeout).thenApply(answer -> {
-            FindCoordinatorResponseData.Coordinator found = only((FindCoordinatorResponseData) answer, version);
+        return link.send(ApiKeys.FIND_COORDINATOR.id, version, request, timeout).thenApply(response -> {
+            FindCoordinatorResponseData.Coordinator found = only((FindCoordinatorResponseData) response, version);
             Errors error = Errors.forCode(found.errorCode());
             if (error != Errors.NONE) {
                 throw error.exception(error.message() + " " + kind.title() + "=" + key);
@@ -56,16 +56,16 @@ public final class BrokerRequests {
         });
     }
 
-    private static FindCoordinatorResponseData.Coordinator only(FindCoordinatorResponseData answer, short version) {
+    private static FindCoordinatorResponseData.Coordinator only(FindCoordinatorResponseData response, short version) {
         if (version < FIRST_VERSION_WITH_SEVERAL) {
             return new FindCoordinatorResponseData.Coordinator()
-                    .setErrorCode(answer.errorCode())
-                    .setNodeId(answer.nodeId())
-                    .setHost(answer.host())
-                    .setPort(answer.port());
+                    .setErrorCode(response.errorCode())
+                    .setNodeId(response.nodeId())
+                    .setHost(response.host())
+                    .setPort(response.port());
         }
-        return answer.coordinators().isEmpty()
+        return response.coordinators().isEmpty()
                 ? new FindCoordinatorResponseData.Coordinator().setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code())
-                : answer.coordinators().get(0);
+                : response.coordinators().get(0);
     }
 }

@@ -54,7 +54,7 @@ public final class ClusterClient implements AutoCloseable {
         void onDown(BrokerLink link, Throwable cause);
     }
 
-    private static final long ASK_AGAIN_MS = 10;
+    private static final long RETRY_DELAY_MS = 10;
 
     private final ClientConfig config;
     private final EventLoops loops;
@@ -94,7 +94,7 @@ public final class ClusterClient implements AutoCloseable {
         ClusterClient client = new ClusterClient(config);
         client.eventLoop.execute(() -> {
             client.state.addListener(client.new DeadBrokers());
-            client.state.addListener(client.new Outsider());
+            client.state.addListener(client.new ApplicationListener());
             client.follower.wake();
         });
         return client;
@@ -228,22 +228,22 @@ public final class ClusterClient implements AutoCloseable {
             CompletableFuture<T> result) {
         long nowNs = System.nanoTime();
         Optional<BrokerLink> link = whom.apply(nowNs);
-        Optional<AuthenticationException> refusal =
-                state.refusedSince(deadlineNs - config.requestTimeout().toNanos());
+        Optional<AuthenticationException> rejection = state.authenticationFailureSince(
+                deadlineNs - config.requestTimeout().toNanos());
         if (closed) {
             result.completeExceptionally(new IllegalStateException("the client is closed"));
         } else if (nowNs - deadlineNs >= 0) {
             result.completeExceptionally(
                     new TimeoutException("no broker reported " + about + " within " + config.requestTimeout()));
-        } else if (link.isEmpty() && refusal.isPresent()) {
-            result.completeExceptionally(refusal.get());
+        } else if (link.isEmpty() && rejection.isPresent()) {
+            result.completeExceptionally(rejection.get());
         } else if (link.isEmpty()) {
             tryLater(() -> ask(whom, about, question, deadlineNs, result));
         } else {
-            put(question, link.get()).whenComplete((answer, failure) -> {
+            put(question, link.get()).whenComplete((response, failure) -> {
                 Throwable cause = failure == null ? null : Failures.cause(failure);
                 if (cause == null) {
-                    result.complete(answer);
+                    result.complete(response);
                 } else if (cause instanceof ApiException && !(cause instanceof RetriableException)) {
                     result.completeExceptionally(cause);
                 } else {
@@ -262,7 +262,7 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     private void tryLater(Runnable task) {
-        eventLoop.schedule(task, ASK_AGAIN_MS, TimeUnit.MILLISECONDS);
+        eventLoop.schedule(task, RETRY_DELAY_MS, TimeUnit.MILLISECONDS);
     }
 
     // ---- on the event loop
@@ -369,7 +369,7 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Calls the application's routing listener, and keeps its exceptions from affecting the other listeners. */
-    private final class Outsider implements Listener {
+    private final class ApplicationListener implements Listener {
         @Override
         public void onRouting(RoutingTable table) {
             try {

@@ -58,7 +58,7 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
     private Optional<BrokerNode> node = Optional.empty();
     private Optional<BrokerLink> link = Optional.empty();
     private Optional<BrokerLink> slowLink = Optional.empty();
-    private boolean asked;
+    private boolean lookupInFlight;
     private boolean closed;
     private boolean paused;
     private long notBeforeNs;
@@ -107,9 +107,9 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
         return ready(slowLink.get(), nowNs);
     }
 
-    private static Optional<BrokerLink> ready(BrokerLink made, long nowNs) {
-        made.ensure(nowNs);
-        return Optional.of(made).filter(BrokerLink::ready);
+    private static Optional<BrokerLink> ready(BrokerLink created, long nowNs) {
+        created.ensure(nowNs);
+        return Optional.of(created).filter(BrokerLink::ready);
     }
 
     /** Returns whether the regular connection is ready and, if {@code slowly} is set, also the slow connection. */
@@ -120,21 +120,21 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
 
     /** Returns the time of the next lookup attempt, or {@code Long.MAX_VALUE} if none is scheduled. */
     public long nextNs() {
-        return node.isEmpty() && !asked && paused && !closed ? notBeforeNs : Long.MAX_VALUE;
+        return node.isEmpty() && !lookupInFlight && paused && !closed ? notBeforeNs : Long.MAX_VALUE;
     }
 
     private Optional<BrokerNode> find(long nowNs) {
-        if (node.isEmpty() && !asked && !(paused && nowNs - notBeforeNs < 0)) {
-            cluster.anyLink(nowNs).ifPresentOrElse(this::ask, this::pause);
+        if (node.isEmpty() && !lookupInFlight && !(paused && nowNs - notBeforeNs < 0)) {
+            cluster.anyLink(nowNs).ifPresentOrElse(this::sendLookup, this::pause);
         }
         return node;
     }
 
-    private void ask(BrokerLink to) {
-        asked = true;
+    private void sendLookup(BrokerLink to) {
+        lookupInFlight = true;
         BrokerRequests.coordinator(to, kind, key, cluster.config().requestTimeout())
                 .whenComplete((found, failure) -> {
-                    asked = false;
+                    lookupInFlight = false;
                     if (closed) {
                         return;
                     }

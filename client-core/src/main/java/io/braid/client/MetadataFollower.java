@@ -41,7 +41,7 @@ final class MetadataFollower implements BrokerLink.Listener {
     private final Alarm alarm;
     private final Queue<BrokerNode> candidates = new ArrayDeque<>();
     private Optional<BrokerLink> link = Optional.empty();
-    private final DirectTrial direct;
+    private final DirectConnectionProbe direct;
     private MetadataDuty duty;
     private boolean closed;
 
@@ -60,7 +60,7 @@ final class MetadataFollower implements BrokerLink.Listener {
         this.watch = duties.watch(this::wake);
         this.refresh = duties.refresh(this::wake);
         this.duty = refresh;
-        this.direct = new DirectTrial(links, config.requestTimeout(), this::goTo);
+        this.direct = new DirectConnectionProbe(links, config.requestTimeout(), this::goTo);
     }
 
     /** Switches from the gateway to the brokers. */
@@ -168,7 +168,7 @@ final class MetadataFollower implements BrokerLink.Listener {
         }
         if (cause instanceof AuthenticationException failure) {
             log.warn("authentication failed broker={} cause={}", down.node().address(), failure.toString());
-            state.onRefused(failure);
+            state.onAuthenticationFailed(failure);
         }
         duty.begin();
         down.close(); // it may already be reconnecting

@@ -47,7 +47,7 @@ final class MetadataRequests {
     }
 
     /** Fails the waiters of topics that are invalid or not authorized. */
-    static void failHopeless(RoutingState state, MetadataResponseData response) {
+    static void failUnusableTopics(RoutingState state, MetadataResponseData response) {
         for (MetadataResponseTopic topic : response.topics()) {
             Errors error = Errors.forCode(topic.errorCode());
             if (error == Errors.TOPIC_AUTHORIZATION_FAILED || error == Errors.INVALID_TOPIC_EXCEPTION) {

@@ -17,20 +17,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the routing table current with Metadata requests, as Kafka clients do. It requests new topics, retries missing
  * ones, and refreshes all topics in use when the table is stale or has reached its maximum age. It sends one request at
- * a time, for at most {@link #AT_ONCE} topics. Owned by the event loop.
+ * a time, for at most {@link #MAX_TOPICS_PER_REQUEST} topics. Owned by the event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class RefreshDuty implements MetadataDuty {
     private static final Logger log = LoggerFactory.getLogger(RefreshDuty.class);
 
     /** Results in a response of about 1 MB if the topics have few partitions. */
-    static final int AT_ONCE = 10_000;
+    static final int MAX_TOPICS_PER_REQUEST = 10_000;
 
     private final ClientConfig config;
     private final RoutingState state;
     private final Backoff backoff;
     private final Runnable wake;
-    private final Set<String> asked = new LinkedHashSet<>(); // in flight
+    private final Set<String> requested = new LinkedHashSet<>(); // in flight
     private final Set<String> missing = new LinkedHashSet<>(); // not found, or without a leader
     private final Set<String> old = new LinkedHashSet<>(); // remaining topics of a full refresh
     private boolean outstanding;
@@ -53,8 +53,8 @@ final class RefreshDuty implements MetadataDuty {
     @Override
     public void begin() {
         outstanding = false;
-        state.askAgain(asked);
-        asked.clear();
+        state.requestAgain(requested);
+        requested.clear();
     }
 
     @Override
@@ -81,14 +81,14 @@ final class RefreshDuty implements MetadataDuty {
             missing.clear();
             old.addAll(state.inUse());
         }
-        state.takeUnasked(asked, AT_ONCE); // new topics do not wait for the backoff
-        RoutingState.take(old, asked, AT_ONCE);
+        state.takeUnasked(requested, MAX_TOPICS_PER_REQUEST); // new topics do not wait for the backoff
+        RoutingState.take(old, requested, MAX_TOPICS_PER_REQUEST);
         if (mayRepeat && (renews || !missing.isEmpty())) {
-            RoutingState.take(missing, asked, AT_ONCE);
+            RoutingState.take(missing, requested, MAX_TOPICS_PER_REQUEST);
             notBeforeNs = nowNs + backoff.nextNs();
         }
-        asked.retainAll(state.inUse());
-        if (!asked.isEmpty() || renews) {
+        requested.retainAll(state.inUse());
+        if (!requested.isEmpty() || renews) {
             send(link);
         } else if (wanted || !missing.isEmpty()) {
             return Math.max(1, notBeforeNs - nowNs);
@@ -98,11 +98,11 @@ final class RefreshDuty implements MetadataDuty {
 
     private void send(BrokerLink link) {
         outstanding = true;
-        Set<String> names = Set.copyOf(asked);
+        Set<String> names = Set.copyOf(requested);
         MetadataRequests.send(link, names, config.autoCreateTopics(), config.requestTimeout())
                 .whenComplete((response, failure) -> {
                     outstanding = false;
-                    asked.clear();
+                    requested.clear();
                     if (failure != null || response.brokers().isEmpty()) {
                         log.debug(
                                 "metadata refresh failed broker={} cause={}",
@@ -111,19 +111,19 @@ final class RefreshDuty implements MetadataDuty {
                         old.clear();
                         wanted = true;
                     } else {
-                        onAnswer(names, response);
+                        onResponse(names, response);
                     }
                     wake.run();
                 });
     }
 
-    private void onAnswer(Collection<String> names, MetadataResponseData response) {
+    private void onResponse(Collection<String> names, MetadataResponseData response) {
         RoutingTable table = RoutingNews.apply(state.table(), response);
         state.publish(table.without(response.topics().stream()
                 .map(MetadataResponseTopic::name)
                 .filter(name -> !state.inUse().contains(name))
                 .toList()));
-        MetadataRequests.failHopeless(state, response);
+        MetadataRequests.failUnusableTopics(state, response);
         for (String name : names) {
             Optional<TopicRoute> route = state.table().topic(name);
             if (state.inUse().contains(name)

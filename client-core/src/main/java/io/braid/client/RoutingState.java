@@ -29,8 +29,8 @@ final class RoutingState {
     private final Map<String, CompletableFuture<TopicRoute>> waiting = new HashMap<>();
     private final List<ClusterClient.Listener> listeners = new ArrayList<>();
     private volatile RoutingTable table = RoutingTable.EMPTY;
-    private Optional<AuthenticationException> refusal = Optional.empty();
-    private long refusedNs;
+    private Optional<AuthenticationException> authenticationFailure = Optional.empty();
+    private long authenticationFailedNs;
 
     RoutingTable table() {
         return table;
@@ -64,7 +64,7 @@ final class RoutingState {
     }
 
     /** Queues topics to be requested again after a failed request. */
-    void askAgain(Collection<String> topics) {
+    void requestAgain(Collection<String> topics) {
         topics.stream().filter(inUse::contains).forEach(unasked::add);
     }
 
@@ -135,15 +135,15 @@ final class RoutingState {
     }
 
     /** Fails all waiters after an authentication error, which is not retriable. */
-    void onRefused(AuthenticationException reason) {
-        refusal = Optional.of(reason);
-        refusedNs = System.nanoTime();
+    void onAuthenticationFailed(AuthenticationException reason) {
+        authenticationFailure = Optional.of(reason);
+        authenticationFailedNs = System.nanoTime();
         failAll(reason);
     }
 
     /** Returns the last authentication error if it occurred at or after the given time. */
-    Optional<AuthenticationException> refusedSince(long ns) {
-        return refusal.filter(reason -> refusedNs - ns >= 0);
+    Optional<AuthenticationException> authenticationFailureSince(long ns) {
+        return authenticationFailure.filter(reason -> authenticationFailedNs - ns >= 0);
     }
 
     void failAll(RuntimeException reason) {

@@ -45,8 +45,8 @@ final class WatchDuty implements MetadataDuty {
     private static final Duration GRACE = Duration.ofSeconds(5);
     private static final long LAG_GRACE_NS = 30_000_000; // the watch response may already be in flight
     private static final long CATCH_UP_PAUSE_NS = 200_000_000;
-    private static final int INTRODUCED_AT_ONCE = 10_000;
-    private static final int CREATED_AT_ONCE = 10_000;
+    private static final int MAX_INTRODUCED_TOPICS = 10_000;
+    private static final int MAX_CREATED_TOPICS = 10_000;
     /** A larger watch is not restarted after each introduction, but after a delay proportional to its size. */
     private static final int FEW_TOPICS = 1_000;
 
@@ -104,7 +104,7 @@ final class WatchDuty implements MetadataDuty {
         watched.clear();
         others.clear();
         old.clear();
-        state.askAgain(state.inUse());
+        state.requestAgain(state.inUse());
     }
 
     @Override
@@ -112,7 +112,7 @@ final class WatchDuty implements MetadataDuty {
         connection++;
         watching = false;
         introducing = false;
-        state.askAgain(introduced);
+        state.requestAgain(introduced);
         introduced.clear();
         moveOn = false;
         refreshWanted = false;
@@ -181,7 +181,7 @@ final class WatchDuty implements MetadataDuty {
     private void watch(BrokerLink link, long nowNs) {
         boolean nothing = state.table().version() == 0;
         if (nothing) {
-            state.takeUnasked(introduced, INTRODUCED_AT_ONCE);
+            state.takeUnasked(introduced, MAX_INTRODUCED_TOPICS);
         }
         MetadataWatchRequest request = new MetadataWatchRequest(
                 nothing ? MetadataWatchRequest.FROM_NOTHING : state.table().version(),
@@ -199,7 +199,7 @@ final class WatchDuty implements MetadataDuty {
                     settle();
                 }
             } else if (nothing) {
-                state.askAgain(introduced);
+                state.requestAgain(introduced);
                 introduced.clear();
             }
         });
@@ -207,8 +207,8 @@ final class WatchDuty implements MetadataDuty {
 
     private void introduce(BrokerLink link) {
         introducing = true;
-        state.takeUnasked(introduced, INTRODUCED_AT_ONCE);
-        RoutingState.take(old, introduced, INTRODUCED_AT_ONCE);
+        state.takeUnasked(introduced, MAX_INTRODUCED_TOPICS);
+        RoutingState.take(old, introduced, MAX_INTRODUCED_TOPICS);
         MetadataWatchRequest request =
                 new MetadataWatchRequest(state.table().version(), 0, List.of(), List.copyOf(introduced));
         send(link, request, response -> {
@@ -219,7 +219,7 @@ final class WatchDuty implements MetadataDuty {
                 publish(RoutingNews.introduce(state.table(), response.get()), response.get());
                 settle();
             } else {
-                state.askAgain(introduced);
+                state.requestAgain(introduced);
                 introduced.clear();
                 if (response.isPresent()) {
                     pause(); // this broker's metadata is older than the routing table
@@ -232,13 +232,13 @@ final class WatchDuty implements MetadataDuty {
     private void send(BrokerLink link, MetadataWatchRequest request, Consumer<Optional<MetadataWatchResponse>> taker) {
         int sentOn = connection;
         link.send(WatchApi.KEY, WatchApi.VERSION, request, GRACE.plusMillis(WAIT_MS))
-                .whenComplete((answer, failure) -> {
+                .whenComplete((response, failure) -> {
                     if (failure != null) {
                         log.debug(
                                 "metadata watch failed cause={}",
                                 failure.toString()); // the connection is closed as well
                     } else if (sentOn == connection) {
-                        taker.accept(accepted((MetadataWatchResponse) answer));
+                        taker.accept(accepted((MetadataWatchResponse) response));
                     }
                     wake.run();
                 });
@@ -325,7 +325,7 @@ final class WatchDuty implements MetadataDuty {
         List<String> missing = new ArrayList<>();
         for (String topic : state.waiting()) {
             boolean tracked = watched.contains(topic) || others.contains(topic);
-            if (tracked && state.table().topic(topic).isEmpty() && missing.size() < CREATED_AT_ONCE) {
+            if (tracked && state.table().topic(topic).isEmpty() && missing.size() < MAX_CREATED_TOPICS) {
                 missing.add(topic);
             }
         }
@@ -346,9 +346,9 @@ final class WatchDuty implements MetadataDuty {
                 .whenComplete((response, failure) -> {
                     creating = false;
                     if (failure == null) {
-                        MetadataRequests.failHopeless(state, response);
+                        MetadataRequests.failUnusableTopics(state, response);
                         missing.forEach(this::dropUnused);
-                        state.askAgain(
+                        state.requestAgain(
                                 missing.stream().filter(others::contains).toList()); // the watch does not cover them
                     }
                     wake.run();
@@ -387,10 +387,10 @@ final class WatchDuty implements MetadataDuty {
         MetadataWatchRequest request =
                 new MetadataWatchRequest(state.table().version(), 0, List.copyOf(watched), List.of());
         from.send(WatchApi.KEY, WatchApi.VERSION, request, config.requestTimeout())
-                .whenComplete((answer, failure) -> {
+                .whenComplete((reply, failure) -> {
                     catchingUp = false;
                     if (failure == null) {
-                        MetadataWatchResponse response = (MetadataWatchResponse) answer;
+                        MetadataWatchResponse response = (MetadataWatchResponse) reply;
                         // This response omits topics added since the request, so applying its version would hide their
                         // updates.
                         boolean all = new HashSet<>(request.known()).containsAll(watched);

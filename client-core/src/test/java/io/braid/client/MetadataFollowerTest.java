@@ -86,7 +86,7 @@ class MetadataFollowerTest {
                 .build();
         Random random = new Random(1);
         RoutingState state = new RoutingState();
-        List<BrokerLink> made = new CopyOnWriteArrayList<>();
+        List<BrokerLink> created = new CopyOnWriteArrayList<>();
         BrokerLinks links = new BrokerLinks(config, loops, random, new Unconcerned());
         Backoff backoff = new Backoff(config.retryBackoff(), config.retryBackoffMax(), random::nextDouble);
         MetadataFollower.DutyFactory duties = new MetadataFollower.DutyFactory() {
@@ -104,8 +104,8 @@ class MetadataFollowerTest {
                 config,
                 state,
                 (to, listener) -> {
-                    made.add(links.make(to, listener));
-                    return made.get(made.size() - 1);
+                    created.add(links.make(to, listener));
+                    return created.get(created.size() - 1);
                 },
                 links.eventLoop(),
                 random,
@@ -113,14 +113,14 @@ class MetadataFollowerTest {
         follower.wake();
         await(() -> unanswered.size() == 1);
 
-        BrokerLink first = made.get(0);
+        BrokerLink first = created.get(0);
         links.eventLoop().execute(() -> {
             var unused = first.send(ApiKeys.METADATA.id, (short) 12, new MetadataRequestData(), Duration.ofNanos(1))
-                    .whenComplete((answer, timeout) -> first.ensure(System.nanoTime()));
+                    .whenComplete((response, timeout) -> first.ensure(System.nanoTime()));
         });
 
         await(() -> opened.get() == 3 && ended.get() == 2);
-        assertThat(made).as("the first link and its replacement").hasSize(2);
+        assertThat(created).as("the first link and its replacement").hasSize(2);
         links.eventLoop().execute(follower::close);
     }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests groups of Braid members, and mixed groups with kafka-clients members, on a live broker that subclasses provide.
  */
 abstract class GroupsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     abstract String bootstrap();
 
@@ -55,11 +55,11 @@ abstract class GroupsTest {
         return topic;
     }
 
-    static void await(String what, BooleanSupplier condition) {
-        Awaitility.await(what)
+    static void await(String description, BooleanSupplier condition) {
+        Awaitility.await(description)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(5))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(condition::getAsBoolean);
     }
 
@@ -143,8 +143,8 @@ abstract class GroupsTest {
                                 .values())
                         .hasSize(second.owned().size())
                         .allMatch(offset -> offset.offset() == 7);
-                int gone = second.owned(topic).get(0);
-                assertThatThrownBy(() -> first.commit(offset(topic, gone, 3)).get(60, TimeUnit.SECONDS))
+                int removed = second.owned(topic).get(0);
+                assertThatThrownBy(() -> first.commit(offset(topic, removed, 3)).get(60, TimeUnit.SECONDS))
                         .hasCauseInstanceOf(CommitFailedException.class);
                 first.onRevokeDo(revoked -> CompletableFuture.completedFuture(null));
             }

@@ -38,7 +38,7 @@ class IdleClientsTest {
     /** The documented limit is 2 MB. Actual use is tens of kilobytes, including the broker's part. */
     private static final long LIMIT_BYTES = 512 << 10;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path data;
@@ -72,7 +72,7 @@ class IdleClientsTest {
         for (int i = 0; i < RECORDS; i++) {
             var unused = producer.send(new ProducerRecord<>("t", i % PARTITIONS, null, new byte[VALUE_BYTES]));
         }
-        producer.flushAsync().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        producer.flushAsync().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return producer;
     }
 
@@ -89,7 +89,7 @@ class IdleClientsTest {
         Awaitility.await()
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() ->
                         read.addAndGet(consumer.poll(Duration.ofMillis(100)).count()) >= RECORDS);
         return consumer;

@@ -31,8 +31,8 @@ final class LosingProxy implements AutoCloseable {
         broker = port;
     }
 
-    void loseNext(int answers) {
-        toLose.set(answers);
+    void loseNext(int responses) {
+        toLose.set(responses);
     }
 
     /** Returns the number of responses that remain to be dropped. */
@@ -51,27 +51,27 @@ final class LosingProxy implements AutoCloseable {
             try {
                 Socket client = listener.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), broker);
-                BlockingQueue<Short> asked = new LinkedBlockingQueue<>();
-                thread(() -> pass(client, server, frame -> asked.add((short) (frame[0] << 8 | (frame[1] & 0xff)))));
-                thread(() -> pass(server, client, frame -> lose(asked.remove())));
+                BlockingQueue<Short> requested = new LinkedBlockingQueue<>();
+                thread(() -> pass(client, server, frame -> requested.add((short) (frame[0] << 8 | (frame[1] & 0xff)))));
+                thread(() -> pass(server, client, frame -> lose(requested.remove())));
             } catch (IOException e) {
                 return;
             }
         }
     }
 
-    private void lose(short answered) throws IOException {
-        if (answered == ApiKeys.PRODUCE.id && toLose.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+    private void lose(short responded) throws IOException {
+        if (responded == ApiKeys.PRODUCE.id && toLose.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
             throw new IOException("lost");
         }
     }
 
-    private interface Look {
+    private interface FrameInspector {
         void at(byte[] frame) throws IOException;
     }
 
     /** Forwards frames until either side closes or the inspection of a frame ends the connection. */
-    private static void pass(Socket from, Socket to, Look look) {
+    private static void pass(Socket from, Socket to, FrameInspector look) {
         try (from;
                 to) {
             DataInputStream in = new DataInputStream(from.getInputStream());

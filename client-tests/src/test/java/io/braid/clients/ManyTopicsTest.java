@@ -40,7 +40,7 @@ class ManyTopicsTest {
             .toList();
     private static final int CREATED_AT_ONCE = 5_500;
     private static final long BYTES_OF_A_TOPIC = 1_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     private static Path data;
@@ -90,8 +90,8 @@ class ManyTopicsTest {
         List<CompletableFuture<?>> sent = new ArrayList<>();
         producer.prepare(NAMES)
                 .thenRun(() -> NAMES.forEach(name -> sent.add(producer.send(new ProducerRecord<>(name, null, name)))))
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -123,7 +123,7 @@ class ManyTopicsTest {
         long least = Long.MAX_VALUE;
         for (int attempt = 0; attempt < 3; attempt++) {
             Producer<String, String> producer = producer();
-            producer.prepare(NAMES).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            producer.prepare(NAMES).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             long known = heap();
             producer.close();
             producer = null;
@@ -137,14 +137,14 @@ class ManyTopicsTest {
     void recreatedUnwatchedTopicIsFound() throws Exception {
         String last = NAMES.get(NAMES.size() - 1);
         try (Producer<String, String> producer = producer()) {
-            producer.prepare(NAMES).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            producer.prepare(NAMES).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             try (Admin admin = admin()) {
                 admin.deleteTopics(List.of(last)).all().get();
             }
             create(List.of(last));
 
             assertThat(producer.send(new ProducerRecord<>(last, null, last))
-                            .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .offset())
                     .isZero();
         }
@@ -175,7 +175,7 @@ class ManyTopicsTest {
         Awaitility.await()
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(condition::getAsBoolean);
     }
 

@@ -20,7 +20,7 @@ import org.awaitility.Awaitility;
 
 /** Creates topics and reads records with Kafka's clients, as a reference. */
 final class RoundTrips {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private RoundTrips() {}
 
@@ -53,7 +53,7 @@ final class RoundTrips {
             Awaitility.await()
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(1))
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .untilAsserted(() -> {
                         consumer.poll(Duration.ofMillis(100))
                                 .forEach(record -> all.computeIfAbsent(record.partition(), n -> new ArrayList<>())

@@ -32,21 +32,21 @@ final class TestMember implements GroupMember.Listener, AutoCloseable {
 
     TestMember(String bootstrap, GroupConfig config) {
         this.cluster = ClusterClient.open(ClientConfig.builder(bootstrap).build());
-        this.member = ask(client -> new GroupMember(client, config, this));
+        this.member = request(client -> new GroupMember(client, config, this));
     }
 
-    private <T> T ask(Function<ClusterClient, T> question) {
+    private <T> T request(Function<ClusterClient, T> question) {
         return CompletableFuture.supplyAsync(() -> question.apply(cluster), cluster.eventLoop())
                 .join();
     }
 
-    private void tell(Consumer<GroupMember> what) {
-        CompletableFuture.runAsync(() -> what.accept(member), cluster.eventLoop())
+    private void report(Consumer<GroupMember> description) {
+        CompletableFuture.runAsync(() -> description.accept(member), cluster.eventLoop())
                 .join();
     }
 
     TestMember join(String... topics) {
-        tell(group -> {
+        report(group -> {
             group.subscribe(Set.of(topics));
             group.start();
         });
@@ -54,7 +54,7 @@ final class TestMember implements GroupMember.Listener, AutoCloseable {
     }
 
     TestMember joinMatching(String expression) {
-        tell(group -> {
+        report(group -> {
             group.subscribe(expression);
             group.start();
         });
@@ -62,7 +62,7 @@ final class TestMember implements GroupMember.Listener, AutoCloseable {
     }
 
     void subscribe(String... topics) {
-        tell(group -> group.subscribe(Set.of(topics)));
+        report(group -> group.subscribe(Set.of(topics)));
     }
 
     void alive() {
@@ -121,7 +121,7 @@ final class TestMember implements GroupMember.Listener, AutoCloseable {
 
     /** Stops without leaving the group, like a killed process. */
     void kill() {
-        tell(GroupMember::abandon);
+        report(GroupMember::abandon);
         cluster.close();
     }
 

@@ -61,7 +61,7 @@ final class BraidCommand {
                     ? startNode(console, launcher, start.get())
                     : execute(console, launcher, arguments);
         } catch (OutOfMemoryError e) {
-            code = FailedCommand.onFullHeap(console);
+            code = FailedCommand.onOutOfMemory(console);
         }
         try {
             console.flush();

@@ -91,12 +91,12 @@ class CleanedReleaseTest {
             assertThat(committed.get(new TopicPartition("events", 7)).offset()).isEqualTo(7);
             assertThat(committed.get(new TopicPartition("events", 8)).offset()).isEqualTo(11);
         }
-        eventsAreWhole(node);
-        theLastValueOfEachKeyIsThere(node);
+        assertEventsIntact(node);
+        assertLatestValues(node);
     }
 
     /** Each partition received offsets 0 to 49. In partitions 50 and above, the first 45 records were deleted. */
-    private static void eventsAreWhole(TestNode node) {
+    private static void assertEventsIntact(TestNode node) {
         List<TopicPartition> all = IntStream.range(0, PARTITIONS)
                 .mapToObj(p -> new TopicPartition("events", p))
                 .toList();
@@ -119,7 +119,7 @@ class CleanedReleaseTest {
     }
 
     /** Ten keys were written 1,000 times each, and key-9 was then deleted. */
-    private static void theLastValueOfEachKeyIsThere(TestNode node) {
+    private static void assertLatestValues(TestNode node) {
         List<TopicPartition> all = List.of(new TopicPartition("latest", 0), new TopicPartition("latest", 1));
         Map<String, String> values = new TreeMap<>();
         try (KafkaConsumer<byte[], byte[]> consumer = node.consumer()) {

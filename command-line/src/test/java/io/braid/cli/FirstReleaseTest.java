@@ -51,7 +51,7 @@ class FirstReleaseTest {
                     .contains("metadata.version is " + MetadataVersion.LATEST);
             assertThat(run(node, "brokers", "cordon", "1").code()).isZero();
             assertThat(run(node, acl).code()).isZero();
-            awaitOffsetsAsKafkaLaysThemOut(node);
+            awaitOffsetsInKafkaFormat(node);
         }
         try (TestNode again = TestNode.start(data, ACCESS)) {
             check(again);
@@ -61,7 +61,7 @@ class FirstReleaseTest {
     }
 
     /** Offsets committed before the upgrade are rewritten in Kafka's format, which lag monitors read. */
-    private static void awaitOffsetsAsKafkaLaysThemOut(TestNode node) throws Exception {
+    private static void awaitOffsetsInKafkaFormat(TestNode node) throws Exception {
         ByteBuffer key = ByteBuffer.allocate(26);
         key.putShort((short) 1).putShort((short) 7).put("readers".getBytes(StandardCharsets.UTF_8));
         key.putShort((short) 5)

@@ -13,7 +13,7 @@ import org.testcontainers.utility.DockerImageName;
 @RequiresImage
 class ImageTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @SuppressWarnings("resource") // closed by the caller
     private static GenericContainer<?> image() {
@@ -25,7 +25,7 @@ class ImageTest {
     @Test
     void singleNodeIsHealthyWithoutPrivilegesAndStopsOnSigterm() throws Exception {
         try (GenericContainer<?> node = image()) {
-            node.waitingFor(Wait.forHealthcheck().withStartupTimeout(PATIENCE)).start();
+            node.waitingFor(Wait.forHealthcheck().withStartupTimeout(TIMEOUT)).start();
 
             assertThat(node.execInContainer("id", "-un").getStdout()).isEqualTo("braid\n");
             assertThat(node.execInContainer("readlink", "/proc/1/exe").getStdout())
@@ -47,7 +47,7 @@ class ImageTest {
         try (GenericContainer<?> node = image()) {
             node.withEnv("BRAID_NODE_ID", "one")
                     .withEnv("BRAID_LOG_DIRSS", "/data")
-                    .withStartupCheckStrategy(new EndsStrategy().withTimeout(PATIENCE))
+                    .withStartupCheckStrategy(new EndsStrategy().withTimeout(TIMEOUT))
                     .start();
 
             assertThat(node.getLogs())

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
      */
     final class Condition implements ExecutionCondition {
 
-        private static final int ANSWER_S = 20;
+        private static final int RESPONSE_TIMEOUT_S = 20;
 
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
-                if (!docker.waitFor(ANSWER_S, TimeUnit.SECONDS)) {
+                if (!docker.waitFor(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS)) {
                     docker.destroyForcibly();
                     return false;
                 }

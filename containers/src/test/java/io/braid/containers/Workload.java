@@ -35,7 +35,7 @@ final class Workload implements AutoCloseable {
     private static final short REPLICAS = 3;
     private static final int METADATA_MAX_AGE_MS = 3000;
     private static final long PAUSE_NS = 2_000_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final String topic;
     private final String bootstrap;
@@ -149,14 +149,14 @@ final class Workload implements AutoCloseable {
         Map<TopicPartition, Integer> before = new HashMap<>();
         acknowledged.forEach((partition, offsets) -> before.put(partition, offsets.size()));
         // The first writes may already have been in flight.
-        Conditions.await("every partition accepts writes " + when, PATIENCE)
+        Conditions.await("every partition accepts writes " + when, TIMEOUT)
                 .until(() -> healthy()
                         && partitions().stream()
                                 .allMatch(p -> acknowledged.get(p).size() > before.get(p) + 2));
         Map<TopicPartition, Long> ends = new HashMap<>();
         acknowledged.forEach((partition, offsets) ->
                 ends.put(partition, offsets.keySet().stream().max(Long::compare).orElseThrow()));
-        Conditions.await("every partition is read " + when, PATIENCE)
+        Conditions.await("every partition is read " + when, TIMEOUT)
                 .until(() ->
                         healthy() && partitions().stream().allMatch(p -> seen.getOrDefault(p, -1L) >= ends.get(p)));
     }
@@ -170,7 +170,7 @@ final class Workload implements AutoCloseable {
 
     /** Waits until every partition has all its replicas in sync again. */
     void awaitInSync() {
-        Conditions.await("all replicas are in sync", PATIENCE).until(() -> {
+        Conditions.await("all replicas are in sync", TIMEOUT).until(() -> {
             TopicDescription description =
                     admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
             return description.partitions().stream().allMatch(p -> p.isr().size() == REPLICAS);
@@ -213,7 +213,7 @@ final class Workload implements AutoCloseable {
             acknowledged.forEach((partition, offsets) ->
                     offsets.keySet().forEach(offset -> ends.merge(partition, offset + 1, Math::max)));
             partitions().forEach(p -> stored.put(p, new HashMap<>()));
-            Conditions.await("everything is read", PATIENCE).until(() -> {
+            Conditions.await("everything is read", TIMEOUT).until(() -> {
                 for (ConsumerRecord<Long, Long> record : all.poll(Duration.ofMillis(200))) {
                     stored.get(new TopicPartition(topic, record.partition())).put(record.offset(), record.value());
                 }
@@ -227,8 +227,8 @@ final class Workload implements AutoCloseable {
         ending = true;
         reader.wakeup();
         try {
-            producing.join(PATIENCE.toMillis());
-            consuming.join(PATIENCE.toMillis());
+            producing.join(TIMEOUT.toMillis());
+            consuming.join(TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

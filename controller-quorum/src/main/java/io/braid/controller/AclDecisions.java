@@ -17,17 +17,17 @@ import org.apache.kafka.common.protocol.Errors;
 final class AclDecisions {
     private AclDecisions() {}
 
-    private record Place(String principal, ResourceName pattern) {}
+    private record GrantKey(String principal, ResourceName pattern) {}
 
     static Decision alter(Command.AlterAcls command, ClusterImage image) {
-        if (command.acls().size() > Limits.MAX_ACLS_AT_ONCE) {
-            return Decision.refused(CommandResult.failed(
-                    Errors.INVALID_REQUEST, "a request can change at most " + Limits.MAX_ACLS_AT_ONCE + " ACLs"));
+        if (command.acls().size() > Limits.MAX_ACLS_PER_REQUEST) {
+            return Decision.unchanged(CommandResult.failed(
+                    Errors.INVALID_REQUEST, "a request can change at most " + Limits.MAX_ACLS_PER_REQUEST + " ACLs"));
         }
-        Map<Place, AclGrant> changed = new LinkedHashMap<>();
+        Map<GrantKey, AclGrant> changed = new LinkedHashMap<>();
         List<Item> items = new ArrayList<>();
         for (AclBinding acl : command.acls()) {
-            Place place = new Place(acl.entry().principal(), ResourceName.of(acl.pattern()));
+            GrantKey place = new GrantKey(acl.entry().principal(), ResourceName.of(acl.pattern()));
             AclGrant before = changed.getOrDefault(place, image.acls().grant(place.principal(), place.pattern()));
             AclGrant after = before.with(acl.entry(), command.present());
             if (after.hosts().size() > Limits.MAX_ACL_HOSTS

@@ -13,7 +13,7 @@ public final class Admission {
     private Admission() {}
 
     /** Returns the rejection, or empty if the command may be proposed. */
-    public static Optional<CommandResult> refusal(Command command, ClusterImage image) {
+    public static Optional<CommandResult> rejection(Command command, ClusterImage image) {
         boolean created = !image.clusterId().isEmpty();
         if (created && command.sinceMetadataVersion() > image.metadataVersion()) {
             return Optional.of(CommandResult.failed(

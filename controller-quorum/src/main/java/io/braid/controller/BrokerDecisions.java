@@ -20,14 +20,14 @@ final class BrokerDecisions {
     static Decision register(Command.RegisterBroker command, ClusterImage image, long index) {
         Optional<BrokerImage> before = image.broker(command.brokerId());
         if (before.isPresent() && before.get().incarnation().equals(command.incarnation())) {
-            return Decision.refused(CommandResult.done(before.get().epoch()));
+            return Decision.unchanged(CommandResult.done(before.get().epoch()));
         }
         String problem = unsupported(command.features(), image.metadataVersion());
         if (!problem.isEmpty()) {
-            return refused(Errors.UNSUPPORTED_VERSION, "broker " + command.brokerId() + " " + problem);
+            return rejected(Errors.UNSUPPORTED_VERSION, "broker " + command.brokerId() + " " + problem);
         }
         if (command.brokerId() < 0 || (before.isEmpty() && image.brokers().size() >= Limits.MAX_BROKERS)) {
-            return refused(Errors.INVALID_REGISTRATION, "broker id " + command.brokerId() + " cannot be registered");
+            return rejected(Errors.INVALID_REGISTRATION, "broker id " + command.brokerId() + " cannot be registered");
         }
         BrokerImage now = new BrokerImage(
                 command.brokerId(),
@@ -63,7 +63,7 @@ final class BrokerDecisions {
             return stale.get();
         }
         if (!broker(image, command.brokerId()).fenced()) {
-            return Decision.refused(CommandResult.done(0));
+            return Decision.unchanged(CommandResult.done(0));
         }
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new MetadataRecord.BrokerUnfenced(command.brokerId()));
@@ -88,12 +88,12 @@ final class BrokerDecisions {
         int id = command.brokerId();
         Optional<BrokerImage> broker = image.broker(id);
         if (broker.isEmpty()) {
-            return refused(Errors.BROKER_ID_NOT_REGISTERED, "broker " + id + " is not registered");
+            return rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + id + " is not registered");
         }
         long replicas =
                 image.shards().stream().filter(s -> s.replicas().contains(id)).count();
         if (!broker.get().fenced() || replicas > 0) {
-            return refused(
+            return rejected(
                     Errors.INVALID_REQUEST,
                     "broker " + id + (replicas > 0 ? " holds replicas of " + replicas + " shards" : " is running"));
         }
@@ -103,10 +103,10 @@ final class BrokerDecisions {
     static Decision cordon(Command.CordonBroker command, ClusterImage image) {
         Optional<BrokerImage> broker = image.broker(command.brokerId());
         if (broker.isEmpty()) {
-            return refused(Errors.BROKER_ID_NOT_REGISTERED, "broker " + command.brokerId() + " is not registered");
+            return rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + command.brokerId() + " is not registered");
         }
         return broker.get().cordoned() == command.cordoned()
-                ? Decision.refused(CommandResult.done(0))
+                ? Decision.unchanged(CommandResult.done(0))
                 : new Decision(
                         List.of(new MetadataRecord.BrokerCordoned(command.brokerId(), command.cordoned())),
                         CommandResult.done(0));
@@ -119,7 +119,7 @@ final class BrokerDecisions {
         }
         long first = image.nextProducerId();
         if (first > Long.MAX_VALUE - Limits.PRODUCER_ID_BLOCK) {
-            return refused(Errors.UNKNOWN_SERVER_ERROR, "producer ids are exhausted");
+            return rejected(Errors.UNKNOWN_SERVER_ERROR, "producer ids are exhausted");
         }
         return new Decision(
                 List.of(new MetadataRecord.ProducerIdsAllocated(first + Limits.PRODUCER_ID_BLOCK)),
@@ -130,18 +130,18 @@ final class BrokerDecisions {
     static Optional<Decision> checkEpoch(ClusterImage image, int brokerId, long epoch) {
         Optional<BrokerImage> broker = image.broker(brokerId);
         if (broker.isEmpty()) {
-            return Optional.of(refused(Errors.BROKER_ID_NOT_REGISTERED, "broker " + brokerId + " is not registered"));
+            return Optional.of(rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + brokerId + " is not registered"));
         }
         return broker.get().epoch() == epoch
                 ? Optional.empty()
-                : Optional.of(refused(
+                : Optional.of(rejected(
                         Errors.STALE_BROKER_EPOCH,
                         "broker epoch " + epoch + " is stale: the epoch of broker " + brokerId + " is "
                                 + broker.get().epoch()));
     }
 
     /** Returns a message naming a registered broker that does not support the metadata version, or "" if all do. */
-    static String whoCannot(short level, ClusterImage image) {
+    static String unsupportedBy(short level, ClusterImage image) {
         for (BrokerImage broker : image.brokers()) {
             String problem = unsupported(broker.features(), level);
             if (!problem.isEmpty()) {
@@ -166,7 +166,7 @@ final class BrokerDecisions {
         return image.broker(id).orElseThrow();
     }
 
-    private static Decision refused(Errors error, String message) {
-        return Decision.refused(CommandResult.failed(error, message));
+    private static Decision rejected(Errors error, String message) {
+        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

@@ -212,7 +212,7 @@ public sealed interface Command {
         }
 
         /** Returns one of the changes as a separate command. */
-        AlterShard alone(InSyncChange change) {
+        AlterShard single(InSyncChange change) {
             return new AlterShard(
                     brokerId, brokerEpoch, change.shardId(), change.leaderEpoch(), change.version(), change.inSync());
         }

@@ -186,11 +186,11 @@ public final class CommandCodec {
                     15,
                     AlterControllers.class,
                     (out, c) -> {
-                        out.writeList(c.before(), Shapes::writeController);
-                        out.writeList(c.after(), Shapes::writeController);
+                        out.writeList(c.before(), FieldCodecs::writeController);
+                        out.writeList(c.after(), FieldCodecs::writeController);
                     },
                     in -> new AlterControllers(
-                            in.readList(Shapes::readController), in.readList(Shapes::readController)))
+                            in.readList(FieldCodecs::readController), in.readList(FieldCodecs::readController)))
             .add(
                     16,
                     MoveShards.class,
@@ -234,9 +234,9 @@ public final class CommandCodec {
                     AlterAcls.class,
                     (out, c) -> {
                         out.writeBoolean(c.present());
-                        out.writeList(c.acls(), Shapes::writeAcl);
+                        out.writeList(c.acls(), FieldCodecs::writeAcl);
                     },
-                    in -> new AlterAcls(in.readBoolean(), in.readList(Shapes::readAcl)))
+                    in -> new AlterAcls(in.readBoolean(), in.readList(FieldCodecs::readAcl)))
             .add(
                     20,
                     DeleteEmptyTopics.class,
@@ -263,7 +263,7 @@ public final class CommandCodec {
         out.writeVarint(PROPOSAL_VERSION);
         out.writeUuid(id.client());
         out.writeVarlong(id.sequence());
-        out.writeVarlong(id.sequence() - id.answeredBelow());
+        out.writeVarlong(id.sequence() - id.acknowledgedBelow());
         out.writeNoTaggedFields();
         FORMATS.write(out, proposal.command());
         return out.toByteArray();
@@ -299,9 +299,9 @@ public final class CommandCodec {
         out.writeUuid(c.incarnation());
         out.writeString(c.bootId());
         out.writeList(c.directoryIds(), ByteWriter::writeUuid);
-        out.writeList(c.endpoints(), Shapes::writeEndpoint);
-        Shapes.writeRack(out, c.rack());
-        out.writeList(c.features(), Shapes::writeFeature);
+        out.writeList(c.endpoints(), FieldCodecs::writeEndpoint);
+        FieldCodecs.writeRack(out, c.rack());
+        out.writeList(c.features(), FieldCodecs::writeFeature);
         out.writeSigned(c.cleanShutdownEpoch());
     }
 
@@ -311,9 +311,9 @@ public final class CommandCodec {
                 in.readUuid(),
                 in.readString(),
                 in.readList(ByteReader::readUuid),
-                in.readList(Shapes::readEndpoint),
-                Shapes.readRack(in),
-                in.readList(Shapes::readFeature),
+                in.readList(FieldCodecs::readEndpoint),
+                FieldCodecs.readRack(in),
+                in.readList(FieldCodecs::readFeature),
                 in.readSigned());
     }
 
@@ -333,7 +333,7 @@ public final class CommandCodec {
         out.writeSigned(topic.replicationFactor());
         out.writeBoolean(topic.internal());
         out.writeBoolean(topic.compacted());
-        Shapes.writeConfigs(out, topic.configs());
+        FieldCodecs.writeConfigs(out, topic.configs());
     }
 
     private static NewTopic readTopic(ByteReader in) {
@@ -344,7 +344,7 @@ public final class CommandCodec {
                 in.readSignedInt(),
                 in.readBoolean(),
                 in.readBoolean(),
-                Shapes.readConfigs(in));
+                FieldCodecs.readConfigs(in));
     }
 
     private static void writeChange(ByteWriter out, ConfigChange change) {

@@ -80,9 +80,9 @@ final class ConfigDecisions {
         return topic.isView() || topic.internal() || !begins
                 ? Optional.empty()
                 : image.views().stream()
-                        .filter(view -> view.shows(topic.name()))
+                        .filter(view -> view.covers(topic.name()))
                         .findFirst()
-                        .map(ConfigDecisions::notShown);
+                        .map(ConfigDecisions::compactionConflict);
     }
 
     /** Returns whether these topic-level configs enable compaction. */
@@ -91,7 +91,7 @@ final class ConfigDecisions {
     }
 
     /** Returns the error message for a compacted topic that a view would cover. */
-    static String notShown(TopicImage view) {
+    static String compactionConflict(TopicImage view) {
         return "the view " + view.name() + " covers topics that start with " + view.viewOf()
                 + ", and cannot include compacted topics";
     }

@@ -14,15 +14,15 @@ final class ControllerDecisions {
 
     static Decision alter(Command.AlterControllers command, ClusterImage image) {
         if (command.after().equals(image.controllers())) {
-            return Decision.refused(CommandResult.done(0));
+            return Decision.unchanged(CommandResult.done(0));
         }
         if (!command.before().equals(image.controllers())) {
-            return refused(Errors.INVALID_UPDATE_VERSION, "the set of controllers was changed concurrently");
+            return rejected(Errors.INVALID_UPDATE_VERSION, "the set of controllers was changed concurrently");
         }
         String problem = problem(command.after());
         return problem.isEmpty()
                 ? new Decision(List.of(new MetadataRecord.ControllersChanged(command.after())), CommandResult.done(0))
-                : refused(Errors.INVALID_REQUEST, problem);
+                : rejected(Errors.INVALID_REQUEST, problem);
     }
 
     private static String problem(List<ControllerImage> controllers) {
@@ -43,7 +43,7 @@ final class ControllerDecisions {
         return "";
     }
 
-    private static Decision refused(Errors error, String message) {
-        return Decision.refused(CommandResult.failed(error, message));
+    private static Decision rejected(Errors error, String message) {
+        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

@@ -9,7 +9,7 @@ record Decision(List<MetadataRecord> records, CommandResult result) {
         records = List.copyOf(records);
     }
 
-    static Decision refused(CommandResult result) {
+    static Decision unchanged(CommandResult result) {
         return new Decision(List.of(), result);
     }
 }

@@ -21,7 +21,7 @@ final class Decisions {
             return createCluster(create, image);
         }
         if (image.clusterId().isEmpty()) {
-            return Decision.refused(
+            return Decision.unchanged(
                     CommandResult.failed(Errors.INVALID_REQUEST, "the cluster has not been created yet"));
         }
         if (command instanceof Command.RaiseMetadataVersion raise) {
@@ -86,10 +86,10 @@ final class Decisions {
 
     private static Decision createCluster(Command.CreateCluster create, ClusterImage image) {
         if (!image.clusterId().isEmpty()) {
-            return Decision.refused(CommandResult.done(0));
+            return Decision.unchanged(CommandResult.done(0));
         }
         if (create.clusterId().isEmpty() || create.metadataVersion() < MetadataVersion.MIN) {
-            return Decision.refused(
+            return Decision.unchanged(
                     CommandResult.failed(Errors.INVALID_REQUEST, "the cluster id or metadata version is missing"));
         }
         return new Decision(
@@ -100,14 +100,14 @@ final class Decisions {
     private static Decision raise(Command.RaiseMetadataVersion raise, ClusterImage image) {
         short level = raise.metadataVersion();
         if (level == image.metadataVersion()) {
-            return Decision.refused(CommandResult.done(level));
+            return Decision.unchanged(CommandResult.done(level));
         }
         String problem = level < image.metadataVersion()
                 ? "the level is already " + image.metadataVersion() + " and cannot be lowered"
-                : BrokerDecisions.whoCannot(level, image);
+                : BrokerDecisions.unsupportedBy(level, image);
         return problem.isEmpty()
                 ? new Decision(List.of(new MetadataRecord.MetadataVersionRaised(level)), CommandResult.done(level))
-                : Decision.refused(CommandResult.failed(
+                : Decision.unchanged(CommandResult.failed(
                         Errors.FEATURE_UPDATE_FAILED, MetadataVersion.FEATURE + " " + level + ": " + problem));
     }
 }

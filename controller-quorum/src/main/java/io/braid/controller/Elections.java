@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class Elections {
     private final ClusterImage image;
     /** Overrides the image's view of whether a broker is running. */
-    private final Map<Integer, Boolean> otherwise = new HashMap<>();
+    private final Map<Integer, Boolean> runningOverrides = new HashMap<>();
 
     private Elections(ClusterImage image) {
         this.image = image;
@@ -35,18 +35,18 @@ final class Elections {
 
     /** Treats the broker as already fenced. */
     Elections without(int brokerId) {
-        otherwise.put(brokerId, false);
+        runningOverrides.put(brokerId, false);
         return this;
     }
 
     /** Treats the broker as already unfenced. */
     Elections with(int brokerId) {
-        otherwise.put(brokerId, true);
+        runningOverrides.put(brokerId, true);
         return this;
     }
 
-    private boolean runs(Integer brokerId) {
-        Boolean assumed = otherwise.get(brokerId);
+    private boolean isRunning(Integer brokerId) {
+        Boolean assumed = runningOverrides.get(brokerId);
         return assumed != null
                 ? assumed
                 : image.broker(brokerId).map(broker -> !broker.fenced()).orElse(false);
@@ -78,7 +78,7 @@ final class Elections {
     Elected electCleanly(ShardImage shard, List<Integer> isr) {
         int lastResort = ShardImage.NO_LEADER;
         for (int replica : shard.replicas()) {
-            if (isr.contains(replica) && runs(replica)) {
+            if (isr.contains(replica) && isRunning(replica)) {
                 if (!shard.removing().contains(replica) && !isCordoned(replica)) {
                     return new Elected(replica, isr);
                 }
@@ -94,11 +94,11 @@ final class Elections {
      */
     private Elected electUnclean(ShardImage shard, List<Integer> isr) {
         int last = shard.lastKnownLeader();
-        if (shard.replicas().contains(last) && runs(last)) {
+        if (shard.replicas().contains(last) && isRunning(last)) {
             return new Elected(last, List.of(last));
         }
         for (int replica : shard.settledReplicas()) {
-            if (runs(replica)) {
+            if (isRunning(replica)) {
                 return new Elected(replica, List.of(replica));
             }
         }
@@ -110,7 +110,7 @@ final class Elections {
         int preferred = shard.replicas().get(0);
         return shard.leader() != preferred
                 && shard.isr().contains(preferred)
-                && runs(preferred)
+                && isRunning(preferred)
                 && !isCordoned(preferred);
     }
 
@@ -144,7 +144,7 @@ final class Elections {
     private Item elect(Command.Election election, ShardImage shard, List<MetadataRecord> records) {
         return election == Command.Election.PREFERRED
                 ? electPreferred(shard, records)
-                : electWhereNobodyLeads(shard, records);
+                : electIfLeaderless(shard, records);
     }
 
     private Item electPreferred(ShardImage shard, List<MetadataRecord> records) {
@@ -164,13 +164,13 @@ final class Elections {
     }
 
     private String whyNotPreferred(ShardImage shard, int preferred) {
-        if (!runs(preferred)) {
+        if (!isRunning(preferred)) {
             return "not running";
         }
         return shard.isr().contains(preferred) ? "cordoned" : "not in sync";
     }
 
-    private Item electWhereNobodyLeads(ShardImage shard, List<MetadataRecord> records) {
+    private Item electIfLeaderless(ShardImage shard, List<MetadataRecord> records) {
         if (shard.leader() != ShardImage.NO_LEADER) {
             return notNeeded(shard);
         }

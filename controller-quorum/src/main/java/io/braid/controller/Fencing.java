@@ -11,6 +11,7 @@ public final class Fencing {
      * has registered again without starting to serve and is still in ISRs that would wait for it.
      */
     public static boolean changes(ClusterImage image, int brokerId) {
-        return image.broker(brokerId).map(b -> !b.fenced()).orElse(false) || ShardDecisions.holdsBack(image, brokerId);
+        return image.broker(brokerId).map(b -> !b.fenced()).orElse(false)
+                || ShardDecisions.isAffectedByFencing(image, brokerId);
     }
 }

@@ -29,8 +29,8 @@ final class Formats<T> {
 
     private final Map<Integer, List<Format<T>>> byType = new HashMap<>();
 
-    Formats(String what) {
-        this.what = what;
+    Formats(String description) {
+        this.what = description;
     }
 
     /** Registers version 0 of a type. Type ids are never reused. */

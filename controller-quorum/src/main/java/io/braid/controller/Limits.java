@@ -11,7 +11,7 @@ public final class Limits {
     /** The maximum length of a config value, in characters. */
     public static final int MAX_CONFIG_VALUE = 32_767;
     /** The maximum number of ACLs that one command creates or deletes, as in Kafka. */
-    public static final int MAX_ACLS_AT_ONCE = 10_000;
+    public static final int MAX_ACLS_PER_REQUEST = 10_000;
     /** The maximum number of hosts in the ACLs of one principal on one resource. */
     public static final int MAX_ACL_HOSTS = 1_000;
     /** The number of producer ids in one allocation. */
@@ -21,7 +21,7 @@ public final class Limits {
     /** The maximum number of registered brokers. */
     public static final int MAX_BROKERS = 10_000;
     /** The maximum number of commands in flight per client. */
-    public static final int MAX_UNANSWERED = 256;
+    public static final int MAX_IN_FLIGHT = 256;
     /** The maximum number of clients whose results are retained. */
     public static final int MAX_CLIENTS = 4_096;
 

@@ -47,9 +47,9 @@ public final class LocalController {
     }
 
     public synchronized CommandResult apply(Command command) {
-        Optional<CommandResult> refusal = Admission.refusal(command, state.image());
-        if (refusal.isPresent()) {
-            return refusal.get();
+        Optional<CommandResult> rejection = Admission.rejection(command, state.image());
+        if (rejection.isPresent()) {
+            return rejection.get();
         }
         if (command.validateOnly()) {
             return state.preview(command);

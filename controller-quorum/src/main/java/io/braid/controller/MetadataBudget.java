@@ -36,7 +36,7 @@ public final class MetadataBudget {
     public CompletableFuture<CommandResult> admit(
             Proposal proposal, MetadataState state, Supplier<CompletableFuture<CommandResult>> propose) {
         Command command = proposal.command();
-        long limit = (long) (maxBytes.getAsLong() * (isOfTenant(command) ? TENANT_SHARE : 1));
+        long limit = (long) (maxBytes.getAsLong() * (isTenantCommand(command) ? TENANT_SHARE : 1));
         long used = state.image().footprint() + proposedBytes.get();
         long estimate = estimate(command);
         // Deciding a command twice is only worth it near the limit.
@@ -58,7 +58,7 @@ public final class MetadataBudget {
         return state.apply(before.version() + 1, proposal).state().image().footprint() - before.footprint();
     }
 
-    private static boolean isOfTenant(Command command) {
+    private static boolean isTenantCommand(Command command) {
         return command instanceof Command.AlterConfigs alter
                 ? alter.changes().stream()
                         .map(ConfigChange::resourceType)

@@ -38,7 +38,7 @@ public final class MetadataState {
      * @param index the index of the command's Raft entry, which is above the image's version
      */
     public Applied apply(long index, Proposal proposal) {
-        Optional<CommandResult> known = requests.answer(proposal.id());
+        Optional<CommandResult> known = requests.knownResult(proposal.id());
         if (known.isPresent()) {
             return new Applied(this, List.of(), known.get());
         }

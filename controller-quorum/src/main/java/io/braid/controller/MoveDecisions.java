@@ -66,7 +66,7 @@ final class MoveDecisions {
                         Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
                         "shard " + shard.id() + " would have no running in-sync replica");
             }
-            records.add(new ShardChanged(ended(ledBy(shard, moving, next), elections)));
+            records.add(new ShardChanged(completeIfReady(ledBy(shard, moving, next), elections)));
         }
         return Item.done(Integer.toString(shard.id()), Uuid.ZERO_UUID);
     }
@@ -87,7 +87,7 @@ final class MoveDecisions {
             if (broker.isEmpty()) {
                 return "broker " + id + " is not registered";
             }
-            if (!had.contains(id) && !broker.get().takesReplicas()) {
+            if (!had.contains(id) && !broker.get().acceptsReplicas()) {
                 return "broker " + id + " is " + (broker.get().cordoned() ? "cordoned" : "not running");
             }
         }
@@ -108,7 +108,7 @@ final class MoveDecisions {
     }
 
     /** Returns whether the shard is moving and all replicas being added are in sync. */
-    static boolean mayEnd(ShardImage shard) {
+    static boolean canComplete(ShardImage shard) {
         return shard.moving() && shard.isr().containsAll(shard.adding());
     }
 
@@ -116,8 +116,8 @@ final class MoveDecisions {
      * Completes the shard's move without changing its version, provided that the new replicas are in sync and a leader
      * remains. Otherwise returns the shard unchanged.
      */
-    static ShardImage ended(ShardImage shard, Elections elections) {
-        if (!mayEnd(shard)) {
+    static ShardImage completeIfReady(ShardImage shard, Elections elections) {
+        if (!canComplete(shard)) {
             return shard;
         }
         ShardImage moved = shard.moved();

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record NewTopicDefaults(int partitions, int replicationFactor) {
     /** The highest replication factor that a topic gets by default, regardless of the number of brokers. */
-    static final int MOST_REPLICAS = 3;
+    static final int MAX_DEFAULT_REPLICAS = 3;
 
     public static final NewTopicDefaults NONE = new NewTopicDefaults(NewTopic.DEFAULT_COUNT, NewTopic.DEFAULT_COUNT);
 
@@ -34,18 +34,18 @@ public record NewTopicDefaults(int partitions, int replicationFactor) {
         }
         long brokers =
                 image.brokers().stream().filter(broker -> !broker.cordoned()).count();
-        return (int) Math.max(1, Math.min(MOST_REPLICAS, brokers));
+        return (int) Math.max(1, Math.min(MAX_DEFAULT_REPLICAS, brokers));
     }
 
     /** Applies these defaults to a CreateTopics command. Returns any other command unchanged. */
-    public Command in(Command command) {
+    public Command applyTo(Command command) {
         return command instanceof CreateTopics create && !equals(NONE)
                 ? new CreateTopics(
-                        create.topics().stream().map(this::in).toList(), create.policy(), create.validateOnly())
+                        create.topics().stream().map(this::applyTo).toList(), create.policy(), create.validateOnly())
                 : command;
     }
 
-    private NewTopic in(NewTopic topic) {
+    private NewTopic applyTo(NewTopic topic) {
         return new NewTopic(
                 topic.id(),
                 topic.name(),

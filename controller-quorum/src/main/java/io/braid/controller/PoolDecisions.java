@@ -22,20 +22,20 @@ final class PoolDecisions {
     static Decision alter(Command.AlterPool command, ClusterImage image) {
         Optional<PoolImage> found = image.pool(command.poolId());
         if (found.isEmpty()) {
-            return refused(Errors.INVALID_REQUEST, "pool " + command.poolId() + " does not exist");
+            return rejected(Errors.INVALID_REQUEST, "pool " + command.poolId() + " does not exist");
         }
         PoolImage pool = found.get();
         int factor = command.replicationFactor() == 0 ? pool.replicationFactor() : command.replicationFactor();
         List<BrokerImage> running =
-                image.brokers().stream().filter(BrokerImage::takesReplicas).toList();
+                image.brokers().stream().filter(BrokerImage::acceptsReplicas).toList();
         if (factor < pool.replicationFactor()) {
-            return refused(
+            return rejected(
                     Errors.INVALID_REPLICATION_FACTOR,
                     "pool " + pool.id() + " has replication factor " + pool.replicationFactor()
                             + ", which cannot be decreased");
         }
         if (factor > pool.replicationFactor() && factor > running.size()) {
-            return refused(
+            return rejected(
                     Errors.INVALID_REPLICATION_FACTOR,
                     "replication factor " + factor + " requires that many brokers, but only " + running.size()
                             + " are running and not cordoned");
@@ -90,7 +90,7 @@ final class PoolDecisions {
         }
     }
 
-    private static Decision refused(Errors error, String message) {
-        return Decision.refused(CommandResult.failed(error, message));
+    private static Decision rejected(Errors error, String message) {
+        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

@@ -77,7 +77,7 @@ public final class PoolGrowth {
      */
     public static Optional<Command.AlterPool> due(ClusterImage image) {
         long running =
-                image.brokers().stream().filter(BrokerImage::takesReplicas).count();
+                image.brokers().stream().filter(BrokerImage::acceptsReplicas).count();
         return image.pools().stream()
                 .filter(pool -> Math.min(running, pool.wantedReplicationFactor()) > pool.replicationFactor())
                 .findFirst()

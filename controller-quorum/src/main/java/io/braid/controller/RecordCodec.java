@@ -46,8 +46,8 @@ public final class RecordCodec {
             .add(
                     3,
                     BrokerRegistered.class,
-                    (out, r) -> Shapes.writeBroker(out, r.broker()),
-                    in -> new BrokerRegistered(Shapes.readBroker(in)))
+                    (out, r) -> FieldCodecs.writeBroker(out, r.broker()),
+                    in -> new BrokerRegistered(FieldCodecs.readBroker(in)))
             .add(
                     4,
                     BrokerUnfenced.class,
@@ -78,14 +78,14 @@ public final class RecordCodec {
                     8,
                     ShardChanged.class,
                     r -> !r.shard().moving(),
-                    (out, r) -> Shapes.writeShard(out, r.shard()),
-                    in -> new ShardChanged(Shapes.readShard(in)))
+                    (out, r) -> FieldCodecs.writeShard(out, r.shard()),
+                    in -> new ShardChanged(FieldCodecs.readShard(in)))
             .add(
                     8,
                     ShardChanged.class,
                     r -> true,
-                    (out, r) -> Shapes.writeMovingShard(out, r.shard()),
-                    in -> new ShardChanged(Shapes.readMovingShard(in)))
+                    (out, r) -> FieldCodecs.writeMovingShard(out, r.shard()),
+                    in -> new ShardChanged(FieldCodecs.readMovingShard(in)))
             .add(9, TopicCreated.class, RecordCodec::writeTopic, RecordCodec::readTopic)
             .add(10, TopicDeleted.class, (out, r) -> out.writeUuid(r.topicId()), in -> new TopicDeleted(in.readUuid()))
             .add(
@@ -94,26 +94,26 @@ public final class RecordCodec {
                     (out, r) -> {
                         out.writeUuid(r.topicId());
                         out.writeVarint(r.partitionCount());
-                        Shapes.writePlacements(out, r.placements());
+                        FieldCodecs.writePlacements(out, r.placements());
                     },
-                    in -> new PartitionsAdded(in.readUuid(), in.readVarint(), Shapes.readPlacements(in)))
+                    in -> new PartitionsAdded(in.readUuid(), in.readVarint(), FieldCodecs.readPlacements(in)))
             .add(
                     12,
                     TopicConfigsChanged.class,
                     (out, r) -> {
                         out.writeUuid(r.topicId());
-                        Shapes.writeConfigs(out, r.configs());
+                        FieldCodecs.writeConfigs(out, r.configs());
                     },
-                    in -> new TopicConfigsChanged(in.readUuid(), Shapes.readConfigs(in)))
+                    in -> new TopicConfigsChanged(in.readUuid(), FieldCodecs.readConfigs(in)))
             .add(
                     13,
                     ConfigsChanged.class,
                     (out, r) -> {
                         out.writeByte(r.resourceType());
                         out.writeString(r.resourceName());
-                        Shapes.writeConfigs(out, r.configs());
+                        FieldCodecs.writeConfigs(out, r.configs());
                     },
-                    in -> new ConfigsChanged(in.readByte(), in.readString(), Shapes.readConfigs(in)))
+                    in -> new ConfigsChanged(in.readByte(), in.readString(), FieldCodecs.readConfigs(in)))
             .add(
                     14,
                     ProducerIdsAllocated.class,
@@ -143,8 +143,8 @@ public final class RecordCodec {
             .add(
                     16,
                     ControllersChanged.class,
-                    (out, r) -> out.writeList(r.controllers(), Shapes::writeController),
-                    in -> new ControllersChanged(in.readList(Shapes::readController)))
+                    (out, r) -> out.writeList(r.controllers(), FieldCodecs::writeController),
+                    in -> new ControllersChanged(in.readList(FieldCodecs::readController)))
             .add(
                     17,
                     BrokerCordoned.class,
@@ -156,8 +156,8 @@ public final class RecordCodec {
             .add(
                     18,
                     AclsChanged.class,
-                    (out, r) -> Shapes.writeGrant(out, r.grant()),
-                    in -> new AclsChanged(Shapes.readGrant(in)));
+                    (out, r) -> FieldCodecs.writeGrant(out, r.grant()),
+                    in -> new AclsChanged(FieldCodecs.readGrant(in)));
 
     private RecordCodec() {}
 
@@ -191,8 +191,8 @@ public final class RecordCodec {
         out.writeString(topic.name());
         out.writeVarint(topic.partitionCount());
         out.writeBoolean(topic.internal());
-        Shapes.writePlacements(out, topic.placements());
-        Shapes.writeConfigs(out, topic.configs());
+        FieldCodecs.writePlacements(out, topic.placements());
+        FieldCodecs.writeConfigs(out, topic.configs());
     }
 
     private static TopicCreated readTopic(ByteReader in) {
@@ -201,7 +201,7 @@ public final class RecordCodec {
                 in.readString(),
                 in.readVarint(),
                 in.readBoolean(),
-                Placements.of(Shapes.readPlacements(in)),
-                Shapes.readConfigs(in)));
+                Placements.of(FieldCodecs.readPlacements(in)),
+                FieldCodecs.readConfigs(in)));
     }
 }

@@ -9,13 +9,13 @@ import org.apache.kafka.common.Uuid;
  *
  * @param client a random id, unique to each run of a process
  * @param sequence the number of the command
- * @param answeredBelow the client has the responses for all lower sequences, so their results may be discarded
+ * @param acknowledgedBelow the client has the responses for all lower sequences, so their results may be discarded
  */
-public record RequestId(Uuid client, long sequence, long answeredBelow) {
+public record RequestId(Uuid client, long sequence, long acknowledgedBelow) {
     public RequestId {
         Objects.requireNonNull(client);
-        if (answeredBelow < 0 || sequence < answeredBelow) {
-            throw new IllegalArgumentException("sequence=" + sequence + " answeredBelow=" + answeredBelow);
+        if (acknowledgedBelow < 0 || sequence < acknowledgedBelow) {
+            throw new IllegalArgumentException("sequence=" + sequence + " answeredBelow=" + acknowledgedBelow);
         }
     }
 }

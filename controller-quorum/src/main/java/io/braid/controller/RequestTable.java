@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The results of applied commands, so that a duplicate is applied only once (client sessions, section 6.3 of Ongaro's
  * dissertation). Immutable. The table is bounded: a client acknowledges the results it has received and may have at
- * most {@link Limits#MAX_UNANSWERED} others, and only the most recently active clients are retained.
+ * most {@link Limits#MAX_IN_FLIGHT} others, and only the most recently active clients are retained.
  */
 final class RequestTable {
     static final RequestTable EMPTY = new RequestTable(HashTrie.empty(new ByClient()));
@@ -27,74 +27,74 @@ final class RequestTable {
     /**
      * The retained state of one client.
      *
-     * @param answeredBelow commands below this sequence are never applied again
+     * @param acknowledgedBelow commands below this sequence are never applied again
      * @param lastIndex the Raft index of the client's latest applied command
-     * @param answers the results in ascending order of sequence, all at or above {@code answeredBelow}
+     * @param results the results in ascending order of sequence, all at or above {@code completedBelow}
      */
-    record Client(Uuid id, long answeredBelow, long lastIndex, List<Answer> answers) {
+    record Client(Uuid id, long acknowledgedBelow, long lastIndex, List<StoredResult> results) {
         Client {
-            answers = List.copyOf(answers);
+            results = List.copyOf(results);
         }
     }
 
-    record Answer(long sequence, CommandResult result) {}
+    record StoredResult(long sequence, CommandResult result) {}
 
     /** Returns a result without applying the command if the command is a duplicate or must be rejected. */
-    Optional<CommandResult> answer(RequestId id) {
-        if (id.sequence() - id.answeredBelow() >= Limits.MAX_UNANSWERED) {
+    Optional<CommandResult> knownResult(RequestId id) {
+        if (id.sequence() - id.acknowledgedBelow() >= Limits.MAX_IN_FLIGHT) {
             return Optional.of(CommandResult.failed(
                     Errors.INVALID_REQUEST,
-                    "a client can have at most " + Limits.MAX_UNANSWERED + " commands in flight"));
+                    "a client can have at most " + Limits.MAX_IN_FLIGHT + " commands in flight"));
         }
         Client client = clients.get(id.client());
         if (client == null) {
             return Optional.empty();
         }
-        if (id.sequence() < client.answeredBelow()) {
+        if (id.sequence() < client.acknowledgedBelow()) {
             return Optional.of(CommandResult.failed(
                     Errors.INVALID_REQUEST, "the client has already abandoned this command or received its result"));
         }
-        return client.answers().stream()
-                .filter(answer -> answer.sequence() == id.sequence())
-                .map(Answer::result)
+        return client.results().stream()
+                .filter(response -> response.sequence() == id.sequence())
+                .map(StoredResult::result)
                 .findFirst();
     }
 
     /** Returns the table with the result of an applied command. */
     RequestTable with(RequestId id, CommandResult result, long index) {
         Client before = clients.get(id.client());
-        long answeredBelow = Math.max(id.answeredBelow(), before == null ? 0 : before.answeredBelow());
-        TreeMap<Long, Answer> answers = new TreeMap<>();
+        long completedBelow = Math.max(id.acknowledgedBelow(), before == null ? 0 : before.acknowledgedBelow());
+        TreeMap<Long, StoredResult> responses = new TreeMap<>();
         if (before != null) {
-            before.answers().forEach(answer -> answers.put(answer.sequence(), answer));
+            before.results().forEach(response -> responses.put(response.sequence(), response));
         }
-        answers.put(id.sequence(), new Answer(id.sequence(), result));
-        List<Answer> kept = List.copyOf(answers.tailMap(answeredBelow).values());
-        return with(new Client(id.client(), answeredBelow, index, kept));
+        responses.put(id.sequence(), new StoredResult(id.sequence(), result));
+        List<StoredResult> kept = List.copyOf(responses.tailMap(completedBelow).values());
+        return with(new Client(id.client(), completedBelow, index, kept));
     }
 
     RequestTable with(Client client) {
         HashTrie.Edit<Uuid, Client> edit = clients.edit();
         edit.put(client);
         if (edit.size() > Limits.MAX_CLIENTS) {
-            forgetOldest(edit);
+            evictOldest(edit);
         }
         return new RequestTable(edit.done());
     }
 
     /** Returns the table without a client that will send no more commands. */
     RequestTable without(Uuid client) {
-        Client gone = clients.get(client);
-        if (gone == null) {
+        Client removed = clients.get(client);
+        if (removed == null) {
             return this;
         }
         HashTrie.Edit<Uuid, Client> edit = clients.edit();
-        edit.remove(gone);
+        edit.remove(removed);
         return new RequestTable(edit.done());
     }
 
     /** Evicts the older half of the clients, so that the sort is rarely needed. */
-    private void forgetOldest(HashTrie.Edit<Uuid, Client> edit) {
+    private void evictOldest(HashTrie.Edit<Uuid, Client> edit) {
         List<Client> all = new ArrayList<>();
         clients.forEach(all::add);
         all.sort(Comparator.comparingLong(Client::lastIndex));

@@ -33,7 +33,7 @@ final class ShardDecisions {
     }
 
     /** Returns whether fencing the broker, which may already be fenced, would change any shard. */
-    static boolean holdsBack(ClusterImage image, Integer brokerId) {
+    static boolean isAffectedByFencing(ClusterImage image, Integer brokerId) {
         return image.shards().stream()
                 .anyMatch(s ->
                         s.leader() == brokerId || (s.isr().size() > 1 && s.isr().contains(brokerId)));
@@ -48,7 +48,7 @@ final class ShardDecisions {
         List<MetadataRecord> records = new ArrayList<>();
         for (ShardImage shard : image.shards()) {
             if (shard.replicas().contains(brokerId)
-                    && (shard.leader() == ShardImage.NO_LEADER || MoveDecisions.mayEnd(shard))) {
+                    && (shard.leader() == ShardImage.NO_LEADER || MoveDecisions.canComplete(shard))) {
                 addIfChanged(records, shard, shard.isr(), elections, shard.leader() == ShardImage.NO_LEADER);
             }
         }
@@ -90,20 +90,20 @@ final class ShardDecisions {
         }
         Optional<ShardImage> found = image.shard(command.shardId());
         if (found.isEmpty()) {
-            return refused(Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + command.shardId() + " does not exist");
+            return rejected(Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + command.shardId() + " does not exist");
         }
         ShardImage shard = found.get();
         if (command.leaderEpoch() > shard.leaderEpoch()) {
-            return refused(Errors.UNKNOWN_LEADER_EPOCH, "shard " + shard.id() + " is at epoch " + shard.leaderEpoch());
+            return rejected(Errors.UNKNOWN_LEADER_EPOCH, "shard " + shard.id() + " is at epoch " + shard.leaderEpoch());
         }
         boolean leaves = leaves(command, shard);
         if (command.leaderEpoch() < shard.leaderEpoch() || (shard.leader() != command.brokerId() && !leaves)) {
-            return refused(
+            return rejected(
                     Errors.FENCED_LEADER_EPOCH,
                     "shard " + shard.id() + " is led by " + shard.leader() + " in epoch " + shard.leaderEpoch());
         }
         if (command.version() != shard.version()) {
-            return refused(Errors.INVALID_UPDATE_VERSION, "shard " + shard.id() + " is at version " + shard.version());
+            return rejected(Errors.INVALID_UPDATE_VERSION, "shard " + shard.id() + " is at version " + shard.version());
         }
         Optional<Decision> ineligible = checkMembers(command, shard, image);
         if (ineligible.isPresent()) {
@@ -111,7 +111,7 @@ final class ShardDecisions {
         }
         ShardImage changed =
                 leaves ? withdrawn(shard, command.brokerId(), image) : shard.with(members(command), shard.leader());
-        ShardImage now = MoveDecisions.ended(changed, Elections.of(image));
+        ShardImage now = MoveDecisions.completeIfReady(changed, Elections.of(image));
         return new Decision(List.of(new ShardChanged(now)), CommandResult.done(now.version()));
     }
 
@@ -126,8 +126,8 @@ final class ShardDecisions {
         Set<Integer> seen = new HashSet<>();
         for (Command.InSyncChange change : command.changes()) {
             Decision one = seen.add(change.shardId())
-                    ? alter(command.alone(change), image)
-                    : refused(Errors.INVALID_REQUEST, "the request names the shard more than once");
+                    ? alter(command.single(change), image)
+                    : rejected(Errors.INVALID_REQUEST, "the request names the shard more than once");
             records.addAll(one.records());
             CommandResult result = one.result();
             items.add(new Item(
@@ -169,7 +169,7 @@ final class ShardDecisions {
                     || broker.isEmpty()
                     || (broker.get().fenced() && !shard.isr().contains(member.brokerId()))
                     || broker.get().epoch() != member.brokerEpoch()) {
-                return Optional.of(refused(
+                return Optional.of(rejected(
                         Errors.INELIGIBLE_REPLICA,
                         "broker " + member.brokerId() + " with epoch " + member.brokerEpoch()
                                 + " is not eligible for the ISR of shard " + shard.id()));
@@ -177,7 +177,7 @@ final class ShardDecisions {
         }
         return seen.contains(shard.leader()) || leaves(command, shard)
                 ? Optional.empty()
-                : Optional.of(refused(Errors.INVALID_REQUEST, "the leader must be in sync"));
+                : Optional.of(rejected(Errors.INVALID_REQUEST, "the leader must be in sync"));
     }
 
     /**
@@ -206,13 +206,13 @@ final class ShardDecisions {
             Elections elections,
             boolean leaderGone) {
         Elections.Elected next = leaderGone ? elections.elect(shard, isr) : new Elections.Elected(shard.leader(), isr);
-        ShardImage changed = MoveDecisions.ended(shard.with(next.isr(), next.leader()), elections);
+        ShardImage changed = MoveDecisions.completeIfReady(shard.with(next.isr(), next.leader()), elections);
         if (next.leader() != shard.leader() || !next.isr().equals(shard.isr()) || shard.moving() != changed.moving()) {
             records.add(new ShardChanged(changed));
         }
     }
 
-    private static Decision refused(Errors error, String message) {
-        return Decision.refused(CommandResult.failed(error, message));
+    private static Decision rejected(Errors error, String message) {
+        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

@@ -98,11 +98,11 @@ public final class SnapshotCodec {
         private void client(RequestTable.Client client) {
             out.writeByte(CLIENT);
             out.writeUuid(client.id());
-            out.writeVarlong(client.answeredBelow());
+            out.writeVarlong(client.acknowledgedBelow());
             out.writeVarlong(client.lastIndex());
-            out.writeList(client.answers(), (to, answer) -> {
-                to.writeVarlong(answer.sequence());
-                ResultCodec.write(to, answer.result());
+            out.writeList(client.results(), (to, response) -> {
+                to.writeVarlong(response.sequence());
+                ResultCodec.write(to, response.result());
             });
             out.writeNoTaggedFields();
             flushIfFull();
@@ -180,7 +180,7 @@ public final class SnapshotCodec {
                     in.readUuid(),
                     in.readVarlong(),
                     in.readVarlong(),
-                    in.readList(from -> new RequestTable.Answer(from.readVarlong(), ResultCodec.read(from)))));
+                    in.readList(from -> new RequestTable.StoredResult(from.readVarlong(), ResultCodec.read(from)))));
             in.skipTaggedFields();
         }
 

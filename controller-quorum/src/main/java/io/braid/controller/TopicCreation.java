@@ -43,7 +43,7 @@ final class TopicCreation {
 
     private final List<MetadataRecord> records = new ArrayList<>();
     /** The pools that this command created or grew. */
-    private final Map<Integer, PoolImage> madePools = new TreeMap<>();
+    private final Map<Integer, PoolImage> changedPools = new TreeMap<>();
     /** The topic names that this command created, keyed with '.' replaced by '_'. */
     private final Map<String, String> namesTaken = new HashMap<>();
 
@@ -64,14 +64,14 @@ final class TopicCreation {
         this.limits = image.topicLimits();
         this.even = image.metadataVersion() >= MetadataVersion.EVEN_PLACEMENT;
         this.running =
-                image.brokers().stream().filter(BrokerImage::takesReplicas).toList();
+                image.brokers().stream().filter(BrokerImage::acceptsReplicas).toList();
         this.registered = even
                 ? image.brokers().stream().filter(broker -> !broker.cordoned()).toList()
                 : running;
     }
 
     Decision decide() {
-        Set<String> twice = namedTwice();
+        Set<String> twice = duplicateNames();
         List<Item> items = new ArrayList<>(command.topics().size());
         for (NewTopic topic : command.topics()) {
             items.add(
@@ -82,7 +82,7 @@ final class TopicCreation {
         return new Decision(records, CommandResult.of(items));
     }
 
-    private Set<String> namedTwice() {
+    private Set<String> duplicateNames() {
         Set<String> seen = new HashSet<>();
         Set<String> twice = new HashSet<>();
         for (NewTopic topic : command.topics()) {
@@ -93,40 +93,42 @@ final class TopicCreation {
         return twice;
     }
 
-    private Item create(NewTopic asked) {
-        if (asked.configs().containsKey(TopicImage.VIEW_OF)) {
-            return createView(asked);
+    private Item create(NewTopic requested) {
+        if (requested.configs().containsKey(TopicImage.VIEW_OF)) {
+            return createView(requested);
         }
-        NewTopic topic = even && asked.partitionCount() == NewTopic.DEFAULT_COUNT ? asked.withPartitions(1) : asked;
-        Optional<Item> refused = checkName(topic).or(() -> checkCounts(topic)).or(() -> checkLimits(topic));
-        if (refused.isPresent()) {
-            return refused.get();
+        NewTopic topic =
+                even && requested.partitionCount() == NewTopic.DEFAULT_COUNT ? requested.withPartitions(1) : requested;
+        Optional<Item> rejected = checkName(topic).or(() -> checkCounts(topic)).or(() -> checkLimits(topic));
+        if (rejected.isPresent()) {
+            return rejected.get();
         }
         boolean compacted = topic.internal() || topic.compacted();
-        refused = compacted ? checkViews(topic) : Optional.empty();
-        if (refused.isPresent()) {
-            return refused.get();
+        rejected = compacted ? checkViews(topic) : Optional.empty();
+        if (rejected.isPresent()) {
+            return rejected.get();
         }
         PoolClass poolClass = compacted ? PoolClass.INTERNAL_AND_COMPACTED : PoolClass.ORDINARY;
         Optional<PoolImage> existing = findPool(poolClass, topic);
         if (existing.isEmpty()) {
-            refused = checkReplication(topic);
-            if (refused.isPresent()) {
-                return refused.get();
+            rejected = checkReplication(topic);
+            if (rejected.isPresent()) {
+                return rejected.get();
             }
         }
-        PoolImage pool = existing.map(this::grown).orElseGet(() -> makePool(poolClass, wantedReplication(topic)));
+        PoolImage pool = existing.map(this::grown).orElseGet(() -> createPool(poolClass, wantedReplication(topic)));
         pool = withWantedReplicas(pool, topic);
         return created(topic, place(topic, pool), pool);
     }
 
     /** Lets the pool of a topic with the default replication factor gain replicas when brokers join. */
     private PoolImage withWantedReplicas(PoolImage pool, NewTopic topic) {
-        if (!even || !isDefault(topic) || pool.wantedReplicationFactor() >= NewTopicDefaults.MOST_REPLICAS) {
+        if (!even || !isDefault(topic) || pool.wantedReplicationFactor() >= NewTopicDefaults.MAX_DEFAULT_REPLICAS) {
             return pool;
         }
-        PoolImage changed = pool.with(pool.replicationFactor(), NewTopicDefaults.MOST_REPLICAS, pool.uncleanElection());
-        madePools.put(pool.id(), changed);
+        PoolImage changed =
+                pool.with(pool.replicationFactor(), NewTopicDefaults.MAX_DEFAULT_REPLICAS, pool.uncleanElection());
+        changedPools.put(pool.id(), changed);
         records.add(MetadataRecord.PoolChanged.of(changed));
         return changed;
     }
@@ -135,36 +137,36 @@ final class TopicCreation {
         limits = limits.used(topic.name(), 1, topic.partitionCount());
         namesTaken.put(normal(topic.name()), topic.name());
         idsTaken.add(topic.id());
-        TopicImage made =
+        TopicImage created =
                 new TopicImage(topic.id(), topic.name(), topic.partitionCount(), topic.internal(), at, topic.configs());
-        if (made.isView()) {
-            views.add(made);
+        if (created.isView()) {
+            views.add(created);
         }
-        records.add(new MetadataRecord.TopicCreated(made));
+        records.add(new MetadataRecord.TopicCreated(created));
         return new Item(Errors.NONE, "", topic.name(), topic.id(), topic.partitionCount(), pool.replicationFactor());
     }
 
     /** Creates a view. A view has no dedicated pool; it covers existing ones. */
-    private Item createView(NewTopic asked) {
-        NewTopic one = asked.withPartitions(1);
-        Optional<Item> refused = checkName(one).or(() -> checkCounts(one)).or(() -> checkShown(one));
-        if (refused.isPresent()) {
-            return refused.get();
+    private Item createView(NewTopic requested) {
+        NewTopic one = requested.withPartitions(1);
+        Optional<Item> rejected = checkName(one).or(() -> checkCounts(one)).or(() -> checkCoveredTopics(one));
+        if (rejected.isPresent()) {
+            return rejected.get();
         }
         boolean selective = ViewShards.areSelective(image);
         List<PoolImage> pools = selective ? poolsFor(one) : ordinaryPools();
         if (pools.isEmpty()) {
-            refused = checkReplication(one);
-            if (refused.isPresent()) {
-                return refused.get();
+            rejected = checkReplication(one);
+            if (rejected.isPresent()) {
+                return rejected.get();
             }
-            PoolImage pool = makePool(PoolClass.ORDINARY, wantedReplication(one));
+            PoolImage pool = createPool(PoolClass.ORDINARY, wantedReplication(one));
             pools = List.of(selective ? withWantedReplicas(pool, one) : pool);
         }
         ViewShards.Cover cover = ViewShards.Cover.NONE.with(pools);
-        NewTopic view = asked.withPartitions(cover.partitionCount());
-        refused = checkLimits(view);
-        return refused.isPresent() ? refused.get() : created(view, Placements.of(cover.placements()), pools.get(0));
+        NewTopic view = requested.withPartitions(cover.partitionCount());
+        rejected = checkLimits(view);
+        return rejected.isPresent() ? rejected.get() : created(view, Placements.of(cover.placements()), pools.get(0));
     }
 
     /**
@@ -190,7 +192,7 @@ final class TopicCreation {
      * Rejects a view that would cover a compacted topic. Scans all topics, which is acceptable because views are rarely
      * created.
      */
-    private Optional<Item> checkShown(NewTopic view) {
+    private Optional<Item> checkCoveredTopics(NewTopic view) {
         String prefix = view.configs().get(TopicImage.VIEW_OF);
         TopicImage[] compacted = new TopicImage[1];
         image.forEachTopic(topic -> {
@@ -215,7 +217,7 @@ final class TopicCreation {
     private List<PoolImage> ordinaryPools() {
         Map<Integer, PoolImage> all = new TreeMap<>();
         image.pools().forEach(pool -> all.put(pool.id(), pool));
-        all.putAll(madePools);
+        all.putAll(changedPools);
         return all.values().stream().filter(ViewShards::mayHold).toList();
     }
 
@@ -224,9 +226,9 @@ final class TopicCreation {
         return topic.internal()
                 ? Optional.empty()
                 : views.stream()
-                        .filter(view -> view.shows(topic.name()))
+                        .filter(view -> view.covers(topic.name()))
                         .findFirst()
-                        .map(view -> failed(topic, Errors.POLICY_VIOLATION, ConfigDecisions.notShown(view)));
+                        .map(view -> failed(topic, Errors.POLICY_VIOLATION, ConfigDecisions.compactionConflict(view)));
     }
 
     private Optional<Item> checkName(NewTopic topic) {
@@ -270,7 +272,7 @@ final class TopicCreation {
     }
 
     private Optional<Item> checkLimits(NewTopic topic) {
-        return limits.refusal(topic.name(), 1, topic.partitionCount())
+        return limits.violation(topic.name(), 1, topic.partitionCount())
                 .map(problem -> failed(topic, Errors.POLICY_VIOLATION, problem));
     }
 
@@ -306,18 +308,18 @@ final class TopicCreation {
 
     private int wantedReplication(NewTopic topic) {
         return isDefault(topic)
-                ? Math.max(1, Math.min(NewTopicDefaults.MOST_REPLICAS, registered.size()))
+                ? Math.max(1, Math.min(NewTopicDefaults.MAX_DEFAULT_REPLICAS, registered.size()))
                 : topic.replicationFactor();
     }
 
     private Optional<PoolImage> findPool(PoolClass poolClass, NewTopic topic) {
         for (PoolImage pool : image.pools()) {
-            PoolImage now = madePools.getOrDefault(pool.id(), pool);
+            PoolImage now = changedPools.getOrDefault(pool.id(), pool);
             if (fits(now, poolClass, topic)) {
                 return Optional.of(now);
             }
         }
-        return madePools.values().stream()
+        return changedPools.values().stream()
                 .filter(pool -> fits(pool, poolClass, topic))
                 .findFirst();
     }
@@ -334,9 +336,9 @@ final class TopicCreation {
      * Creates a pool. The first ordinary pool has id 0, and the first pool for internal and compacted topics has id 1.
      * Further pools get the next free id.
      */
-    private PoolImage makePool(PoolClass poolClass, int replicationFactor) {
+    private PoolImage createPool(PoolClass poolClass, int replicationFactor) {
         int id = poolClass == PoolClass.ORDINARY ? 0 : 1;
-        while (image.pool(id).isPresent() || madePools.containsKey(id)) {
+        while (image.pool(id).isPresent() || changedPools.containsKey(id)) {
             id = Math.max(2, id + 1);
         }
         List<BrokerImage> brokers = brokersFor(replicationFactor);
@@ -356,7 +358,7 @@ final class TopicCreation {
             }
         }
         PoolImage pool = new PoolImage(id, poolClass, replicationFactor, true, shards);
-        madePools.put(id, pool);
+        changedPools.put(id, pool);
         return pool;
     }
 
@@ -381,7 +383,7 @@ final class TopicCreation {
 
     /** Extends the pool with shards for brokers that have none. */
     private PoolImage grown(PoolImage pool) {
-        return madePools.computeIfAbsent(pool.id(), id -> PoolGrowth.grow(pool, image, running, records));
+        return changedPools.computeIfAbsent(pool.id(), id -> PoolGrowth.grow(pool, image, running, records));
     }
 
     private Placements place(NewTopic topic, PoolImage pool) {

@@ -27,7 +27,7 @@ final class TopicDecisions {
     static Decision delete(Command.DeleteTopics command, ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>();
         List<Item> items = new ArrayList<>();
-        Set<Uuid> gone = new HashSet<>();
+        Set<Uuid> removed = new HashSet<>();
         for (Command.TopicRef ref : command.topics()) {
             boolean byName = !ref.name().isEmpty();
             Optional<TopicImage> topic = byName ? image.topic(ref.name()) : image.topic(ref.id());
@@ -37,7 +37,7 @@ final class TopicDecisions {
                         ref.id(),
                         byName ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.UNKNOWN_TOPIC_ID,
                         byName ? "topic " + ref.name() + " does not exist" : "no topic has the id " + ref.id()));
-            } else if (!gone.add(topic.get().id())) {
+            } else if (!removed.add(topic.get().id())) {
                 items.add(Item.failed(
                         ref.name(), ref.id(), Errors.INVALID_REQUEST, "the request names the topic more than once"));
             } else {
@@ -51,12 +51,12 @@ final class TopicDecisions {
     static Decision delete(Command.DeleteEmptyTopics command, ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>();
         List<Item> items = new ArrayList<>();
-        Set<Uuid> gone = new HashSet<>();
+        Set<Uuid> removed = new HashSet<>();
         for (Command.EmptyTopic each : command.topics()) {
-            Optional<TopicImage> topic = image.topic(each.id()).filter(found -> gone.add(each.id()));
+            Optional<TopicImage> topic = image.topic(each.id()).filter(found -> removed.add(each.id()));
             if (topic.isEmpty()) {
                 items.add(Item.failed("", each.id(), Errors.UNKNOWN_TOPIC_ID, "no topic has the id " + each.id()));
-            } else if (topic.get().isView() || !isLedSo(topic.get(), each.shards(), image)) {
+            } else if (topic.get().isView() || !hasSameLeaders(topic.get(), each.shards(), image)) {
                 items.add(
                         Item.failed(
                                 topic.get().name(),
@@ -71,7 +71,7 @@ final class TopicDecisions {
         return new Decision(records, CommandResult.of(items));
     }
 
-    private static boolean isLedSo(TopicImage topic, List<Command.LedShard> leaders, ClusterImage image) {
+    private static boolean hasSameLeaders(TopicImage topic, List<Command.LedShard> leaders, ClusterImage image) {
         Map<Integer, Integer> epochs = new HashMap<>();
         leaders.forEach(shard -> epochs.put(shard.shardId(), shard.leaderEpoch()));
         return topic.shardIds().stream()
@@ -87,7 +87,7 @@ final class TopicDecisions {
         Map<Integer, PoolImage> pools = new HashMap<>();
         TopicLimits limits = image.topicLimits();
         List<BrokerImage> running =
-                image.brokers().stream().filter(BrokerImage::takesReplicas).toList();
+                image.brokers().stream().filter(BrokerImage::acceptsReplicas).toList();
         for (Command.NewPartitions each : command.topics()) {
             Optional<TopicImage> topic = image.topic(each.topic());
             if (topic.isEmpty()) {
@@ -99,7 +99,7 @@ final class TopicDecisions {
                 continue;
             }
             TopicImage old = topic.get();
-            Optional<Item> refused = seen.add(each.topic())
+            Optional<Item> rejected = seen.add(each.topic())
                     ? checkCount(old, each.partitionCount())
                     : Optional.of(Item.failed(
                             old.name(),
@@ -107,12 +107,12 @@ final class TopicDecisions {
                             Errors.INVALID_REQUEST,
                             "the request names the topic more than once"));
             int more = each.partitionCount() - old.partitionCount();
-            if (refused.isEmpty()) {
-                refused = limits.refusal(old.name(), 0, more)
+            if (rejected.isEmpty()) {
+                rejected = limits.violation(old.name(), 0, more)
                         .map(problem -> Item.failed(old.name(), old.id(), Errors.POLICY_VIOLATION, problem));
             }
-            if (refused.isPresent()) {
-                items.add(refused.get());
+            if (rejected.isPresent()) {
+                items.add(rejected.get());
                 continue;
             }
             limits = limits.used(old.name(), 0, more);

@@ -6,8 +6,8 @@ import io.braid.protocol.message.MalformedException;
 public final class UnknownFormatException extends MalformedException {
     private static final long serialVersionUID = 1L;
 
-    public UnknownFormatException(String what, int type, int version) {
-        super("the metadata contains a " + what + " of type " + type + " version " + version
+    public UnknownFormatException(String description, int type, int version) {
+        super("the metadata contains a " + description + " of type " + type + " version " + version
                 + ", which this release does not support: it was written by a newer release");
     }
 }

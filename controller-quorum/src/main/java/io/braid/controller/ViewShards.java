@@ -119,7 +119,7 @@ final class ViewShards {
     }
 
     private static boolean showsAny(TopicImage view, List<TopicImage> topics) {
-        return topics.stream().anyMatch(topic -> view.shows(topic.name()));
+        return topics.stream().anyMatch(topic -> view.covers(topic.name()));
     }
 
     private static boolean addsShard(MetadataRecord record, ClusterImage image) {

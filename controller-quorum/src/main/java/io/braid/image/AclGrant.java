@@ -15,7 +15,7 @@ import org.apache.kafka.common.acl.AclPermissionType;
  * @param principal the type and name, such as {@code User:alice}; {@code User:*} matches all users
  * @param hosts one entry per host, in insertion order; empty if the principal has no ACLs left on the pattern
  */
-public record AclGrant(String principal, ResourceName pattern, List<HostRights> hosts)
+public record AclGrant(String principal, ResourceName pattern, List<HostPermissions> hosts)
         implements ResourceRules.Element {
     public AclGrant {
         Objects.requireNonNull(principal);
@@ -30,17 +30,17 @@ public record AclGrant(String principal, ResourceName pattern, List<HostRights> 
     /** Adds or removes one ACL. Returns this same instance if nothing changes. */
     public AclGrant with(AccessControlEntry entry, boolean present) {
         HostPattern host = HostPattern.of(entry.host());
-        int bit = HostRights.bit(entry.operation());
+        int bit = HostPermissions.bit(entry.operation());
         boolean allow = entry.permissionType() == AclPermissionType.ALLOW;
-        List<HostRights> changed = new ArrayList<>(hosts);
+        List<HostPermissions> changed = new ArrayList<>(hosts);
         int at = 0;
         while (at < changed.size() && !changed.get(at).host().equals(host)) {
             at++;
         }
-        HostRights before = at < changed.size() ? changed.get(at) : new HostRights(host, 0, 0);
+        HostPermissions before = at < changed.size() ? changed.get(at) : new HostPermissions(host, 0, 0);
         int allowed = allow ? set(before.allowed(), bit, present) : before.allowed();
         int denied = allow ? before.denied() : set(before.denied(), bit, present);
-        HostRights after = new HostRights(host, allowed, denied);
+        HostPermissions after = new HostPermissions(host, allowed, denied);
         if (after.equals(before)) {
             return this;
         }
@@ -79,7 +79,7 @@ public record AclGrant(String principal, ResourceName pattern, List<HostRights> 
     /** Returns the number of ACLs in this grant. */
     public int size() {
         int size = 0;
-        for (HostRights rights : hosts) {
+        for (HostPermissions rights : hosts) {
             size += Integer.bitCount(rights.allowed()) + Integer.bitCount(rights.denied());
         }
         return size;
@@ -87,13 +87,13 @@ public record AclGrant(String principal, ResourceName pattern, List<HostRights> 
 
     /** Passes each individual ACL to the action. */
     public void forEach(Consumer<AclBinding> action) {
-        for (HostRights rights : hosts) {
+        for (HostPermissions rights : hosts) {
             forEach(rights, rights.allowed(), AclPermissionType.ALLOW, action);
             forEach(rights, rights.denied(), AclPermissionType.DENY, action);
         }
     }
 
-    private void forEach(HostRights rights, int bits, AclPermissionType permission, Consumer<AclBinding> action) {
+    private void forEach(HostPermissions rights, int bits, AclPermissionType permission, Consumer<AclBinding> action) {
         for (int rest = bits; rest != 0; rest &= rest - 1) {
             AclOperation operation = AclOperation.fromCode((byte) Integer.numberOfTrailingZeros(rest));
             action.accept(new AclBinding(

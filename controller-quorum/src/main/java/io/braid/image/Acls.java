@@ -18,13 +18,13 @@ public final class Acls {
     public static final Acls EMPTY = new Acls(HashTrie.empty(new ByPrincipal()), ResourceRules.empty(), 0);
 
     /** The wildcard principal, whose ACLs apply to all users. */
-    public static final String EVERYBODY = "User:*";
+    public static final String WILDCARD_PRINCIPAL = "User:*";
 
-    private final HashTrie<String, OfPrincipal> principals;
+    private final HashTrie<String, PrincipalGrants> principals;
     private final ResourceRules<PatternUse> patterns;
     private final long size;
 
-    private Acls(HashTrie<String, OfPrincipal> principals, ResourceRules<PatternUse> patterns, long size) {
+    private Acls(HashTrie<String, PrincipalGrants> principals, ResourceRules<PatternUse> patterns, long size) {
         this.principals = principals;
         this.patterns = patterns;
         this.size = size;
@@ -46,7 +46,7 @@ public final class Acls {
 
     /** Returns the principal's grant on the pattern, which has no hosts if there are no such ACLs. */
     public AclGrant grant(String principal, ResourceName pattern) {
-        OfPrincipal own = principals.get(principal);
+        PrincipalGrants own = principals.get(principal);
         AclGrant grant = own == null ? null : own.grants.get(pattern);
         return grant == null ? new AclGrant(principal, pattern, List.of()) : grant;
     }
@@ -65,11 +65,11 @@ public final class Acls {
         if (grant.equals(before)) {
             return this;
         }
-        OfPrincipal own = principals.get(grant.principal());
+        PrincipalGrants own = principals.get(grant.principal());
         ResourceRules<AclGrant> grants = own == null ? ResourceRules.empty() : own.grants;
         grants = grant.isEmpty() ? grants.without(grant) : grants.with(grant);
-        HashTrie.Edit<String, OfPrincipal> edit = principals.edit();
-        OfPrincipal now = new OfPrincipal(grant.principal(), grants);
+        HashTrie.Edit<String, PrincipalGrants> edit = principals.edit();
+        PrincipalGrants now = new PrincipalGrants(grant.principal(), grants);
         if (grants.size() == 0) {
             edit.remove(now);
         } else {
@@ -105,8 +105,8 @@ public final class Acls {
             String principal, byte[] address, AclOperation operation, ResourceType type, String prefix) {
         ResourceName all = new ResourceName(type.code(), true, prefix);
         boolean[] allowed = new boolean[1];
-        for (String whose : new String[] {principal, EVERYBODY}) {
-            OfPrincipal own = principals.get(whose);
+        for (String grantee : new String[] {principal, WILDCARD_PRINCIPAL}) {
+            PrincipalGrants own = principals.get(grantee);
             if (own != null
                     && own.grants.any(grant -> {
                         boolean wider = grant.pattern().includes(all);
@@ -125,10 +125,10 @@ public final class Acls {
     }
 
     /** Returns the number of table lookups that {@link #decide} performs. */
-    int looks(String principal, byte[] address, AclOperation operation, ResourceType type, String name) {
+    int lookupCount(String principal, byte[] address, AclOperation operation, ResourceType type, String name) {
         Search search = new Search(principal, address, operation, type, name);
         search.decide();
-        return search.looks;
+        return search.lookups;
     }
 
     /**
@@ -137,12 +137,12 @@ public final class Acls {
      */
     public boolean allowSome(String principal, byte[] address, AclOperation operation, ResourceType type) {
         return allowSome(principal, principal, address, operation, type)
-                || allowSome(EVERYBODY, principal, address, operation, type);
+                || allowSome(WILDCARD_PRINCIPAL, principal, address, operation, type);
     }
 
     private boolean allowSome(
-            String whose, String principal, byte[] address, AclOperation operation, ResourceType type) {
-        OfPrincipal own = principals.get(whose);
+            String grantee, String principal, byte[] address, AclOperation operation, ResourceType type) {
+        PrincipalGrants own = principals.get(grantee);
         return own != null
                 && own.grants.any(grant -> grant.pattern().type() == type.code()
                         && grant.hosts().stream().anyMatch(rights -> rights.names(operation) && rights.matches(address))
@@ -151,12 +151,12 @@ public final class Acls {
 
     private boolean deniesAllOf(ResourceName pattern, String principal, byte[] address, AclOperation operation) {
         boolean[] denied = new boolean[1];
-        ResourceRules.Finding<AclGrant> finding = grant -> {
+        ResourceRules.Visitor<AclGrant> finding = grant -> {
             denied[0] |= covers(grant.pattern(), pattern) && grant.denies(address, operation);
             return !denied[0];
         };
-        for (String whose : new String[] {principal, EVERYBODY}) {
-            OfPrincipal own = principals.get(whose);
+        for (String grantee : new String[] {principal, WILDCARD_PRINCIPAL}) {
+            PrincipalGrants own = principals.get(grantee);
             if (own != null && !denied[0]) {
                 own.grants.search(pattern.type(), pattern.name(), finding);
             }
@@ -173,7 +173,7 @@ public final class Acls {
     }
 
     /** One decision. Owned by one thread. */
-    private final class Search implements ResourceRules.Finding<AclGrant> {
+    private final class Search implements ResourceRules.Visitor<AclGrant> {
         private final String principal;
         private final byte[] address;
         private final AclOperation operation;
@@ -181,7 +181,7 @@ public final class Acls {
         private final String name;
         private boolean allowed;
         private boolean denied;
-        private int looks;
+        private int lookups;
 
         Search(String principal, byte[] address, AclOperation operation, ResourceType type, String name) {
             this.principal = principal;
@@ -193,8 +193,8 @@ public final class Acls {
 
         Verdict decide() {
             search(principal);
-            if (!denied && !principal.equals(EVERYBODY)) {
-                search(EVERYBODY);
+            if (!denied && !principal.equals(WILDCARD_PRINCIPAL)) {
+                search(WILDCARD_PRINCIPAL);
             }
             if (denied) {
                 return Verdict.DENIED;
@@ -203,18 +203,18 @@ public final class Acls {
                 return Verdict.ALLOWED;
             }
             boolean[] about = new boolean[1];
-            looks += patterns.search(type, name, use -> {
+            lookups += patterns.search(type, name, use -> {
                 about[0] = true;
                 return false;
             });
             return about[0] ? Verdict.DENIED : Verdict.UNDECIDED;
         }
 
-        private void search(String whose) {
-            looks++;
-            OfPrincipal own = principals.get(whose);
+        private void search(String grantee) {
+            lookups++;
+            PrincipalGrants own = principals.get(grantee);
             if (own != null) {
-                looks += own.grants.search(type, name, this);
+                lookups += own.grants.search(type, name, this);
             }
         }
 
@@ -240,26 +240,26 @@ public final class Acls {
     /** The number of principals that have ACLs on a pattern. */
     private record PatternUse(ResourceName pattern, int principals) implements ResourceRules.Element {}
 
-    private record OfPrincipal(String principal, ResourceRules<AclGrant> grants) {}
+    private record PrincipalGrants(String principal, ResourceRules<AclGrant> grants) {}
 
-    private static final class ByPrincipal implements HashTrie.Keys<String, OfPrincipal> {
+    private static final class ByPrincipal implements HashTrie.Keys<String, PrincipalGrants> {
         @Override
         public int hash(String key) {
             return key.hashCode() * 0x9E3779B9;
         }
 
         @Override
-        public int hashOf(OfPrincipal element) {
+        public int hashOf(PrincipalGrants element) {
             return hash(element.principal());
         }
 
         @Override
-        public boolean matches(OfPrincipal element, String key) {
+        public boolean matches(PrincipalGrants element, String key) {
             return element.principal().equals(key);
         }
 
         @Override
-        public boolean sameKey(OfPrincipal a, OfPrincipal b) {
+        public boolean sameKey(PrincipalGrants a, PrincipalGrants b) {
             return a.principal().equals(b.principal());
         }
     }

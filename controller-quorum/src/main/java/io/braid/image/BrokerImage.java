@@ -53,7 +53,7 @@ public record BrokerImage(
     }
 
     /** Returns whether the broker may receive replicas, that is, it is neither fenced nor cordoned. */
-    public boolean takesReplicas() {
+    public boolean acceptsReplicas() {
         return !fenced && !cordoned;
     }
 

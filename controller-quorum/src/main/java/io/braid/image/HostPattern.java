@@ -28,7 +28,7 @@ public final class HostPattern {
     }
 
     /** Returns whether the pattern looks like a network but is malformed. */
-    public boolean isBrokenNetwork() {
+    public boolean isMalformedNetwork() {
         return network.isEmpty() && text.indexOf('/') >= 0;
     }
 

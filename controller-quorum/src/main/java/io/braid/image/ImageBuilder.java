@@ -282,9 +282,10 @@ public final class ImageBuilder {
         return known;
     }
 
-    private static void require(boolean holds, String what, Object which) {
+    private static void require(boolean holds, String description, Object which) {
         if (!holds) {
-            throw new IllegalStateException("metadata record is inconsistent with the image: no " + what + " " + which);
+            throw new IllegalStateException(
+                    "metadata record is inconsistent with the image: no " + description + " " + which);
         }
     }
 }

@@ -21,7 +21,7 @@ final class ResourceRules<E extends ResourceRules.Element> {
 
     /** Receives the matches of a search. */
     @FunctionalInterface
-    interface Finding<E> {
+    interface Visitor<E> {
         /** Returns whether the search should continue. */
         boolean accept(E element);
     }
@@ -80,21 +80,21 @@ final class ResourceRules<E extends ResourceRules.Element> {
      *
      * @return the number of lookups
      */
-    int search(byte type, String name, Finding<? super E> finding) {
-        int looks = 1;
+    int search(byte type, String name, Visitor<? super E> finding) {
+        int lookups = 1;
         E found = elements.get(new ResourceName(type, false, name));
         if (found != null && !finding.accept(found)) {
-            return looks;
+            return lookups;
         }
         if (!name.equals(WILDCARD)) {
-            looks++;
+            lookups++;
             found = elements.get(new ResourceName(type, false, WILDCARD));
             if (found != null && !finding.accept(found)) {
-                return looks;
+                return lookups;
             }
         }
         if (type >= lengths.length) {
-            return looks;
+            return lookups;
         }
         long hash = Keys.seed(type, true);
         int hashed = 0;
@@ -105,13 +105,13 @@ final class ResourceRules<E extends ResourceRules.Element> {
             for (; hashed < length; hashed++) {
                 hash = Keys.mix(hash, name.charAt(hashed));
             }
-            looks++;
+            lookups++;
             found = elements.find(Keys.fold(hash), element -> isPrefix(element.pattern(), type, name, length));
             if (found != null && !finding.accept(found)) {
-                return looks;
+                return lookups;
             }
         }
-        return looks;
+        return lookups;
     }
 
     private static boolean isPrefix(ResourceName pattern, byte type, String name, int length) {

@@ -10,11 +10,11 @@ import java.util.function.Consumer;
  */
 final class ShardList {
     private static final int BITS = 8;
-    private static final int PIECE = 1 << BITS;
+    private static final int CHUNK_SIZE = 1 << BITS;
 
     static final ShardList EMPTY = new ShardList(new ShardImage[0][], 0);
 
-    /** Each chunk holds {@link #PIECE} shards, except the last, which is trimmed to size. */
+    /** Each chunk holds {@link #CHUNK_SIZE} shards, except the last, which is trimmed to size. */
     private final ShardImage[][] pieces;
 
     private final int size;
@@ -30,7 +30,7 @@ final class ShardList {
 
     ShardImage get(int index) {
         Objects.checkIndex(index, size);
-        return pieces[index >>> BITS][index & (PIECE - 1)];
+        return pieces[index >>> BITS][index & (CHUNK_SIZE - 1)];
     }
 
     Edit edit() {
@@ -90,9 +90,9 @@ final class ShardList {
             Objects.checkIndex(index, size + 1);
             int at = index >>> BITS;
             own(at);
-            int place = index & (PIECE - 1);
+            int place = index & (CHUNK_SIZE - 1);
             if (place == pieces[at].length) {
-                pieces[at] = Arrays.copyOf(pieces[at], Math.min(PIECE, Math.max(4, 2 * place)));
+                pieces[at] = Arrays.copyOf(pieces[at], Math.min(CHUNK_SIZE, Math.max(4, 2 * place)));
             }
             pieces[at][place] = shard;
             size = Math.max(size, index + 1);
@@ -120,7 +120,7 @@ final class ShardList {
                 return from;
             }
             int last = pieces.length - 1;
-            pieces[last] = Arrays.copyOf(pieces[last], size - last * PIECE);
+            pieces[last] = Arrays.copyOf(pieces[last], size - last * CHUNK_SIZE);
             return new ShardList(pieces, size);
         }
     }

@@ -103,7 +103,7 @@ public final class TopicImage {
     }
 
     /** Returns whether this is a view that covers the named topic. */
-    public boolean shows(String topic) {
+    public boolean covers(String topic) {
         return isView() && topic.startsWith(viewOf());
     }
 

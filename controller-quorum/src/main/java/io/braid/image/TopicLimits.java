@@ -25,9 +25,9 @@ public final class TopicLimits {
     /** As in Kafka's {@code ResourceType}. */
     private static final byte TOPIC = 2;
 
-    private final ResourceRules<Use> uses;
+    private final ResourceRules<Usage> uses;
 
-    private TopicLimits(ResourceRules<Use> uses) {
+    private TopicLimits(ResourceRules<Usage> uses) {
         this.uses = uses;
     }
 
@@ -37,22 +37,22 @@ public final class TopicLimits {
      * @param topics the current number of topics
      * @param partitions the current number of their partitions
      */
-    public record Use(ResourceName pattern, Configs limits, long topics, long partitions)
+    public record Usage(ResourceName pattern, Configs limits, long topics, long partitions)
             implements ResourceRules.Element {
         public String prefix() {
             return pattern.name();
         }
 
-        private Use plus(int moreTopics, int morePartitions) {
-            return new Use(pattern, limits, topics + moreTopics, partitions + morePartitions);
+        private Usage plus(int moreTopics, int morePartitions) {
+            return new Usage(pattern, limits, topics + moreTopics, partitions + morePartitions);
         }
 
-        private Optional<String> refusal(int moreTopics, int morePartitions) {
-            return refusal(TOPICS, topics, moreTopics).or(() -> refusal(PARTITIONS, partitions, morePartitions));
+        private Optional<String> violation(int moreTopics, int morePartitions) {
+            return violation(TOPICS, topics, moreTopics).or(() -> violation(PARTITIONS, partitions, morePartitions));
         }
 
         /** Returns an error message if the given stored size blocks further writes to these topics. */
-        public Optional<String> storedRefusal(long has) {
+        public Optional<String> storageViolation(long has) {
             String most = limits.get(STORED_BYTES);
             return most == null || has < Double.parseDouble(most)
                     ? Optional.empty()
@@ -61,7 +61,7 @@ public final class TopicLimits {
                             + "): they have " + has + ".");
         }
 
-        private Optional<String> refusal(String limit, long has, int more) {
+        private Optional<String> violation(String limit, long has, int more) {
             String most = limits.get(limit);
             return most == null || more == 0 || has + more <= Double.parseDouble(most)
                     ? Optional.empty()
@@ -72,16 +72,16 @@ public final class TopicLimits {
     }
 
     /** Visits every prefix that has limits. */
-    public void forEach(Consumer<Use> action) {
+    public void forEach(Consumer<Usage> action) {
         uses.forEach(action);
     }
 
     /** Returns the limits that apply to a topic, from the shortest prefix to the longest. */
-    public List<Use> of(String topic) {
+    public List<Usage> of(String topic) {
         if (uses.size() == 0) {
             return List.of();
         }
-        List<Use> found = new ArrayList<>(2);
+        List<Usage> found = new ArrayList<>(2);
         uses.search(TOPIC, topic, use -> {
             found.add(use);
             return true;
@@ -90,16 +90,16 @@ public final class TopicLimits {
     }
 
     /** Returns an error message if adding these topics and partitions would exceed a limit. */
-    public Optional<String> refusal(String topic, int moreTopics, int morePartitions) {
+    public Optional<String> violation(String topic, int moreTopics, int morePartitions) {
         return of(topic).stream()
-                .flatMap(use -> use.refusal(moreTopics, morePartitions).stream())
+                .flatMap(use -> use.violation(moreTopics, morePartitions).stream())
                 .findFirst();
     }
 
     /** Updates the usage after a topic was created, deleted or given more partitions. */
     public TopicLimits used(String topic, int moreTopics, int morePartitions) {
         TopicLimits now = this;
-        for (Use use : of(topic)) {
+        for (Usage use : of(topic)) {
             now = new TopicLimits(now.uses.with(use.plus(moreTopics, morePartitions)));
         }
         return now;
@@ -108,12 +108,12 @@ public final class TopicLimits {
     /** Replaces the limits of a prefix. Empty limits remove the entry. */
     TopicLimits with(String prefix, Configs limits, Consumer<Consumer<TopicImage>> eachTopic) {
         ResourceName pattern = new ResourceName(TOPIC, true, prefix);
-        Use before = uses.get(pattern);
+        Usage before = uses.get(pattern);
         if (limits.isEmpty()) {
             return before == null ? this : new TopicLimits(uses.without(before));
         }
         if (before != null) {
-            return new TopicLimits(uses.with(new Use(pattern, limits, before.topics(), before.partitions())));
+            return new TopicLimits(uses.with(new Usage(pattern, limits, before.topics(), before.partitions())));
         }
         long[] counts = new long[2];
         eachTopic.accept(topic -> {
@@ -122,6 +122,6 @@ public final class TopicLimits {
                 counts[1] += topic.partitionCount();
             }
         });
-        return new TopicLimits(uses.with(new Use(pattern, limits, counts[0], counts[1])));
+        return new TopicLimits(uses.with(new Usage(pattern, limits, counts[0], counts[1])));
     }
 }

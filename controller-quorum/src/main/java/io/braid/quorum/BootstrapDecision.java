@@ -44,32 +44,32 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
      *
      * @param controllers the number of configured controllers, including this one
      * @param claimed the generation that this controller claimed in an earlier, incomplete start
-     * @param answers the responses of the other controllers, at most one each
+     * @param responses the responses of the other controllers, at most one each
      */
     static BootstrapDecision decide(
-            int nodeId, int controllers, OptionalInt claimed, List<QuorumStatusResponse> answers) {
-        List<QuorumStatusResponse> clustered = answers.stream()
-                .filter(answer -> !answer.member().clusterId().isEmpty())
+            int nodeId, int controllers, OptionalInt claimed, List<QuorumStatusResponse> responses) {
+        List<QuorumStatusResponse> clustered = responses.stream()
+                .filter(response -> !response.member().clusterId().isEmpty())
                 .toList();
         if (!clustered.isEmpty()) {
             return inCluster(nodeId, claimed, clustered);
         }
-        if (answers.stream().anyMatch(answer -> !answer.member().blank())) {
+        if (responses.stream().anyMatch(response -> !response.member().blank())) {
             return waiting("another controller has not finished starting");
         }
-        int blank = 1 + answers.size();
+        int blank = 1 + responses.size();
         return claimed.isEmpty() && blank > controllers / 2
                 ? new BootstrapDecision(Kind.FORM, Optional.empty(), List.of(), "")
-                : waiting(answers.size() + " of the " + (controllers - 1) + " other controllers responded");
+                : waiting(responses.size() + " of the " + (controllers - 1) + " other controllers responded");
     }
 
-    private static BootstrapDecision inCluster(int nodeId, OptionalInt claimed, List<QuorumStatusResponse> answers) {
-        QuorumStatusResponse newest = answers.stream()
-                .max(Comparator.comparingLong(answer -> answer.member().version()))
+    private static BootstrapDecision inCluster(int nodeId, OptionalInt claimed, List<QuorumStatusResponse> responses) {
+        QuorumStatusResponse newest = responses.stream()
+                .max(Comparator.comparingLong(response -> response.member().version()))
                 .orElseThrow();
         String cluster = newest.member().clusterId();
-        if (answers.stream().anyMatch(a -> !a.member().clusterId().equals(cluster))) {
-            return refused("the other controllers belong to different clusters");
+        if (responses.stream().anyMatch(a -> !a.member().clusterId().equals(cluster))) {
+            return rejected("the other controllers belong to different clusters");
         }
         if (newest.controllers().isEmpty()) {
             return waiting("cluster " + cluster
@@ -79,11 +79,11 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
         Optional<ControllerImage> me =
                 newest.controllers().stream().filter(c -> c.nodeId() == nodeId).findFirst();
         if (me.isEmpty()) {
-            return notNamed(nodeId, cluster);
+            return unknownController(nodeId, cluster);
         }
         boolean again = claimed.isPresent() && claimed.getAsInt() == me.get().generation();
         return me.get().joined() && !again
-                ? refused("controller " + nodeId + " is a member of cluster " + cluster
+                ? rejected("controller " + nodeId + " is a member of cluster " + cluster
                         + ", but its metadata directory is empty; if its disk is lost, run: braid quorum replace "
                         + nodeId)
                 : new BootstrapDecision(Kind.JOIN, me, votersWith(me.get(), newest.info()), "");
@@ -101,8 +101,8 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
         return voters.stream().anyMatch(v -> v.sameMember(Voter.of(me))) ? voters : List.of();
     }
 
-    private static BootstrapDecision notNamed(int nodeId, String cluster) {
-        return refused(
+    private static BootstrapDecision unknownController(int nodeId, String cluster) {
+        return rejected(
                 "cluster " + cluster + " exists and has no controller " + nodeId + "; to add it, run: braid quorum add "
                         + nodeId + "@host:controller-port (or braid quorum replace, if it lost its disk)");
     }
@@ -111,7 +111,7 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
         return new BootstrapDecision(Kind.WAIT, Optional.empty(), List.of(), reason);
     }
 
-    private static BootstrapDecision refused(String reason) {
+    private static BootstrapDecision rejected(String reason) {
         return new BootstrapDecision(Kind.REFUSE, Optional.empty(), List.of(), reason);
     }
 }

@@ -5,7 +5,7 @@ import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.message.MalformedException;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
-import io.braid.quorum.message.BrokerHeartbeatRequest.Wish;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.QuorumInfo;
@@ -40,7 +40,7 @@ public final class BrokerSession implements AutoCloseable {
      * How long to retry while another process appears to use the same broker id. Longer than the controllers need to
      * expire a dead session.
      */
-    private static final Duration DUPLICATE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration DUPLICATE_REGISTRATION_TIMEOUT = Duration.ofSeconds(10);
 
     private final SessionConfig config;
     private final int brokerId;
@@ -58,8 +58,8 @@ public final class BrokerSession implements AutoCloseable {
     private ControllerChannel polled;
     private long pollRound;
     private boolean registering;
-    private OptionalLong refusedSinceNs = OptionalLong.empty();
-    private boolean away;
+    private OptionalLong rejectedSinceNs = OptionalLong.empty();
+    private boolean fetchFailing;
 
     private BrokerSession(SessionConfig config, KnownControllers controllers, QuorumNode.FatalListener fatal) {
         this.config = config;
@@ -76,7 +76,7 @@ public final class BrokerSession implements AutoCloseable {
                 config,
                 controllers::all,
                 () -> images.image().version(),
-                (from, request, answer) -> thread.execute(() -> onHeartbeat(from, request, answer)));
+                (from, request, response) -> thread.execute(() -> onHeartbeat(from, request, response)));
     }
 
     /** Like {@link #start(SessionConfig, List, QuorumNode.FatalListener)}, but only logs fatal errors. */
@@ -113,7 +113,7 @@ public final class BrokerSession implements AutoCloseable {
     private static BrokerSession start(
             SessionConfig config, KnownControllers controllers, QuorumNode.FatalListener fatal) {
         BrokerSession session = new BrokerSession(config, controllers, fatal);
-        session.images.addListener((before, after) -> controllers.onNamed(after.controllers()));
+        session.images.addListener((before, after) -> controllers.onControllersChanged(after.controllers()));
         session.thread.execute(session::register);
         session.thread.execute(session::poll);
         return session;
@@ -129,27 +129,27 @@ public final class BrokerSession implements AutoCloseable {
 
     /** Asks the controllers to unfence this broker. Completes when {@link #image} shows it unfenced. */
     public CompletableFuture<Void> unfence() {
-        return wish(Wish.SERVE, false);
+        return requestState(DesiredState.SERVE, false);
     }
 
     /**
      * Returns whether a majority of controllers responded to a heartbeat within the given time. If not, they may have
      * fenced this broker without its knowledge.
      */
-    public boolean isHeardWithin(Duration time) {
-        return heartbeats.isHeardSince(System.nanoTime() - time.toNanos());
+    public boolean isAcknowledgedWithin(Duration time) {
+        return heartbeats.isAcknowledgedSince(System.nanoTime() - time.toNanos());
     }
 
     /** Starts a controlled shutdown. Completes when this broker is fenced and no longer leads any shard. */
     public CompletableFuture<Void> leave() {
-        return wish(Wish.LEAVE, true);
+        return requestState(DesiredState.LEAVE, true);
     }
 
-    private CompletableFuture<Void> wish(Wish wanted, boolean fenced) {
+    private CompletableFuture<Void> requestState(DesiredState wanted, boolean fenced) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         thread.executeOrFail(done, () -> {
             images.await(image -> isFenced(image) == fenced, done);
-            heartbeats.wish(wanted);
+            heartbeats.desiredState(wanted);
         });
         return done;
     }
@@ -199,23 +199,23 @@ public final class BrokerSession implements AutoCloseable {
     public CompletableFuture<QuorumInfo> quorum() {
         CompletableFuture<QuorumInfo> info = new CompletableFuture<>();
         long deadlineNs = System.nanoTime() + config.requestTimeout().toNanos();
-        thread.executeOrFail(info, () -> askForQuorum(info, deadlineNs));
+        thread.executeOrFail(info, () -> requestQuorumStatus(info, deadlineNs));
         return info;
     }
 
-    private void askForQuorum(CompletableFuture<QuorumInfo> info, long deadlineNs) {
+    private void requestQuorumStatus(CompletableFuture<QuorumInfo> info, long deadlineNs) {
         ControllerChannel to = controllers.leader();
-        thread.ask(to, new QuorumStatusRequest(), QuorumStatusResponse.class, (answer, failure) -> {
+        thread.request(to, new QuorumStatusRequest(), QuorumStatusResponse.class, (response, failure) -> {
             boolean leads = failure == null
-                    && answer.info().leaderId() == answer.member().nodeId();
+                    && response.info().leaderId() == response.member().nodeId();
             boolean late = System.nanoTime() - deadlineNs >= 0;
             if (leads || (late && failure == null)) {
-                info.complete(answer.info());
+                info.complete(response.info());
             } else if (late) {
                 info.completeExceptionally(new TimeoutException("no controller responded", failure));
             } else {
-                controllers.leaderLost(to, failure == null ? answer.leader() : Leader.UNKNOWN);
-                thread.later(() -> askForQuorum(info, deadlineNs));
+                controllers.leaderLost(to, failure == null ? response.leader() : Leader.UNKNOWN);
+                thread.later(() -> requestQuorumStatus(info, deadlineNs));
             }
         });
     }
@@ -245,20 +245,20 @@ public final class BrokerSession implements AutoCloseable {
         ControllerChannel to = controllers.leader();
         String cluster = config.clusterId().isEmpty() ? images.image().clusterId() : config.clusterId();
         RegisterBrokerRequest request = new RegisterBrokerRequest(registration.bytes, cluster);
-        thread.ask(to, request, RegisterBrokerResponse.class, (answer, failure) -> {
-            if (failure == null && answer.error() == Errors.NONE) {
-                registered(registration, answer);
-            } else if (failure == null && refusedForGood(answer.error())) {
+        thread.request(to, request, RegisterBrokerResponse.class, (response, failure) -> {
+            if (failure == null && response.error() == Errors.NONE) {
+                registered(registration, response);
+            } else if (failure == null && isPermanentRejection(response.error())) {
                 commands.finished(registration);
                 registering = false;
-                refused(answer.message());
-            } else if (failure == null && answer.error() == Errors.INVALID_REQUEST) {
+                onRejected(response.message());
+            } else if (failure == null && response.error() == Errors.INVALID_REQUEST) {
                 // The cluster does not exist yet. That result is stored under this sequence, so the retry needs a new
                 // one.
                 commands.finished(registration);
                 thread.later(this::register);
             } else {
-                controllers.leaderLost(to, failure == null ? answer.leader() : Leader.UNKNOWN);
+                controllers.leaderLost(to, failure == null ? response.leader() : Leader.UNKNOWN);
                 thread.later(() -> sendRegistration(registration));
             }
         });
@@ -268,10 +268,10 @@ public final class BrokerSession implements AutoCloseable {
      * During startup, a rejection fails {@link #ready}. Later it is fatal, because the cluster no longer accepts this
      * broker.
      */
-    private void refused(String message) {
-        IOException refusal = new IOException("broker " + brokerId + " cannot be registered: " + message);
-        if (!ready.completeExceptionally(refusal) && !ready.isCompletedExceptionally()) {
-            fatal.onFatal(refusal.getMessage(), refusal);
+    private void onRejected(String message) {
+        IOException rejection = new IOException("broker " + brokerId + " cannot be registered: " + message);
+        if (!ready.completeExceptionally(rejection) && !ready.isCompletedExceptionally()) {
+            fatal.onFatal(rejection.getMessage(), rejection);
         }
     }
 
@@ -280,39 +280,40 @@ public final class BrokerSession implements AutoCloseable {
      * not yet expired, and the cluster may be about to be created, so both are retried for a while. That time counts
      * from the first rejection, because the controllers may have taken arbitrarily long to start.
      */
-    private boolean refusedForGood(Errors error) {
+    private boolean isPermanentRejection(Errors error) {
         if (error == Errors.NOT_CONTROLLER) {
             return false;
         }
         long nowNs = System.nanoTime();
-        if (refusedSinceNs.isEmpty()) {
-            refusedSinceNs = OptionalLong.of(nowNs);
+        if (rejectedSinceNs.isEmpty()) {
+            rejectedSinceNs = OptionalLong.of(nowNs);
         }
-        long refusedNs = nowNs - refusedSinceNs.getAsLong();
+        long rejectedNs = nowNs - rejectedSinceNs.getAsLong();
         return switch (error) {
-            case DUPLICATE_BROKER_REGISTRATION -> refusedNs >= DUPLICATE_PATIENCE.toNanos();
-            case INVALID_REQUEST -> refusedNs >= config.commandTimeout().toNanos();
+            case DUPLICATE_BROKER_REGISTRATION -> rejectedNs >= DUPLICATE_REGISTRATION_TIMEOUT.toNanos();
+            case INVALID_REQUEST -> rejectedNs >= config.commandTimeout().toNanos();
             default -> true;
         };
     }
 
-    private void registered(CommandSender.Pending registration, RegisterBrokerResponse answer) {
+    private void registered(CommandSender.Pending registration, RegisterBrokerResponse response) {
         commands.finished(registration);
         registering = false;
-        refusedSinceNs = OptionalLong.empty();
-        brokerEpoch = answer.brokerEpoch();
-        images.await(image -> image.version() >= answer.version(), ready);
+        rejectedSinceNs = OptionalLong.empty();
+        brokerEpoch = response.brokerEpoch();
+        images.await(image -> image.version() >= response.version(), ready);
         heartbeats.registered(brokerEpoch);
         commands.sendAll();
     }
 
-    private void onHeartbeat(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse answer) {
-        boolean unknown = answer.error() == Errors.STALE_BROKER_EPOCH;
+    private void onHeartbeat(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response) {
+        boolean unknown = response.error() == Errors.STALE_BROKER_EPOCH;
         if (unknown && request.brokerEpoch() == brokerEpoch && !registering) {
             LOG.warn("controllers no longer know this broker, registering again id={}", brokerId);
             register();
         }
-        if (from != polled && staleFeed.isStale(answer.version(), images.image().version(), System.nanoTime())) {
+        if (from != polled
+                && staleFeed.isStale(response.version(), images.image().version(), System.nanoTime())) {
             LOG.info("metadata is not advancing, switching controller from={}", polled.target());
             pollFrom(from);
         }
@@ -338,7 +339,7 @@ public final class BrokerSession implements AutoCloseable {
     private void pollAnother(long version) {
         catchingUp.set(false);
         ControllerChannel other = controllers.after(polled);
-        if (images.image().version() < version && !away && other != polled) {
+        if (images.image().version() < version && !fetchFailing && other != polled) {
             LOG.info("metadata is behind a peer's, switching controller from={}", polled.target());
             pollFrom(other);
         }
@@ -351,15 +352,15 @@ public final class BrokerSession implements AutoCloseable {
         }
         ControllerChannel from = polled;
         long round = ++pollRound;
-        thread.ask(from, puller.nextRequest(images.image()), FetchMetadataResponse.class, (answer, failure) -> {
+        thread.request(from, puller.nextRequest(images.image()), FetchMetadataResponse.class, (response, failure) -> {
             if (round != pollRound) {
                 return;
             }
-            if (failure != null || answer.error() != Errors.NONE) {
-                if (!away) {
+            if (failure != null || response.error() != Errors.NONE) {
+                if (!fetchFailing) {
                     LOG.info("cannot fetch metadata from={} cause={}", from.target(), String.valueOf(failure));
                 }
-                away = true;
+                fetchFailing = true;
                 puller.reset();
                 polled = controllers.after(from);
                 thread.later(() -> {
@@ -369,17 +370,17 @@ public final class BrokerSession implements AutoCloseable {
                 });
                 return;
             }
-            if (away) {
+            if (fetchFailing) {
                 LOG.info("metadata fetch resumed from={}", from.target());
-                away = false;
+                fetchFailing = false;
             }
-            onNews(answer);
+            onMetadata(response);
         });
     }
 
-    private void onNews(FetchMetadataResponse answer) {
+    private void onMetadata(FetchMetadataResponse response) {
         try {
-            images.advance(puller.onAnswer(answer, images.image()));
+            images.advance(puller.onResponse(response, images.image()));
             poll();
         } catch (MalformedException | IllegalStateException e) {
             ready.completeExceptionally(new IOException(e.getMessage(), e));

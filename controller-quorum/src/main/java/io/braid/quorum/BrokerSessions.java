@@ -8,7 +8,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
-import io.braid.quorum.message.BrokerHeartbeatRequest.Wish;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.RegisterBrokerResponse;
@@ -35,7 +35,7 @@ final class BrokerSessions {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSessions.class);
 
     /** The latest heartbeat of a broker. */
-    private record Heard(long version, long atNs) {}
+    private record LastHeartbeat(long version, long atNs) {}
 
     private final QuorumNode node;
     private final LeaderHints hints;
@@ -43,7 +43,7 @@ final class BrokerSessions {
     private final Liveness liveness;
     private final Set<Long> watchedConnections = new HashSet<>();
     private final Set<Integer> fencing = new HashSet<>();
-    private final Map<Integer, Heard> heard = new TreeMap<>();
+    private final Map<Integer, LastHeartbeat> contacted = new TreeMap<>();
     private boolean leading;
 
     BrokerSessions(QuorumNode node, LivenessConfig config, LeaderHints hints, Executor thread) {
@@ -86,7 +86,7 @@ final class BrokerSessions {
     private RegisterBrokerResponse registered(
             CommandResult result, Command.RegisterBroker command, ConnectionState connection) {
         if (result.ok()) {
-            liveness.heard(command.brokerId(), result.value(), connection.id(), System.nanoTime());
+            liveness.onHeartbeat(command.brokerId(), result.value(), connection.id(), System.nanoTime());
             LOG.info("broker registered id={} epoch={}", command.brokerId(), result.value());
         }
         return new RegisterBrokerResponse(
@@ -103,42 +103,42 @@ final class BrokerSessions {
         boolean stale = found.isEmpty() || found.get().epoch() > request.brokerEpoch();
         if (!node.leads()) {
             if (!stale) {
-                heard(request, connection);
+                contacted(request, connection);
             }
-            return done(answer(Errors.NONE, image, found));
+            return done(response(Errors.NONE, image, found));
         }
         if (stale || found.get().epoch() != request.brokerEpoch()) {
-            return done(answer(Errors.STALE_BROKER_EPOCH, image, found));
+            return done(response(Errors.STALE_BROKER_EPOCH, image, found));
         }
-        heard(request, connection);
+        contacted(request, connection);
         boolean fenced = found.get().fenced();
-        Command change = request.wish() == Wish.SERVE && fenced
+        Command change = request.desiredState() == DesiredState.SERVE && fenced
                 ? new Command.UnfenceBroker(request.brokerId(), request.brokerEpoch())
-                : request.wish() == Wish.LEAVE && Fencing.changes(image, request.brokerId())
+                : request.desiredState() == DesiredState.LEAVE && Fencing.changes(image, request.brokerId())
                         ? new Command.FenceBroker(request.brokerId(), request.brokerEpoch())
                         : null;
         if (change == null) {
-            return done(answer(Errors.NONE, image, found));
+            return done(response(Errors.NONE, image, found));
         }
         return node.submit(change)
                 .thenApplyAsync(
-                        result -> answer(
+                        result -> response(
                                 result.error(), node.image(), node.image().broker(request.brokerId())),
                         thread);
     }
 
-    private void heard(BrokerHeartbeatRequest request, ConnectionState connection) {
+    private void contacted(BrokerHeartbeatRequest request, ConnectionState connection) {
         long now = System.nanoTime();
         watch(request.brokerId(), connection);
-        heard.put(request.brokerId(), new Heard(request.version(), now));
-        if (request.wish() == Wish.LEAVE) {
+        contacted.put(request.brokerId(), new LastHeartbeat(request.version(), now));
+        if (request.desiredState() == DesiredState.LEAVE) {
             liveness.forget(request.brokerId(), request.brokerEpoch());
         } else {
-            liveness.heard(request.brokerId(), request.brokerEpoch(), connection.id(), now);
+            liveness.onHeartbeat(request.brokerId(), request.brokerEpoch(), connection.id(), now);
         }
     }
 
-    private BrokerHeartbeatResponse answer(Errors error, ClusterImage image, Optional<BrokerImage> broker) {
+    private BrokerHeartbeatResponse response(Errors error, ClusterImage image, Optional<BrokerImage> broker) {
         boolean fenced = broker.map(BrokerImage::fenced).orElse(true);
         return new BrokerHeartbeatResponse(error, "", hints.leader(), fenced, image.version());
     }
@@ -182,18 +182,18 @@ final class BrokerSessions {
 
     /** Fences the brokers whose sessions have expired, with one command each. */
     void expire() {
-        for (Liveness.Expired gone : liveness.expired(System.nanoTime())) {
+        for (Liveness.Expired removed : liveness.expired(System.nanoTime())) {
             ClusterImage image = node.image();
-            Optional<BrokerImage> broker = image.broker(gone.brokerId());
+            Optional<BrokerImage> broker = image.broker(removed.brokerId());
             boolean serves = broker.isPresent()
-                    && broker.get().epoch() == gone.brokerEpoch()
-                    && Fencing.changes(image, gone.brokerId());
+                    && broker.get().epoch() == removed.brokerEpoch()
+                    && Fencing.changes(image, removed.brokerId());
             if (!serves || !leading) {
-                liveness.forget(gone.brokerId(), gone.brokerEpoch());
-            } else if (fencing.add(gone.brokerId())) {
-                LOG.info("broker session expired, fencing id={} epoch={}", gone.brokerId(), gone.brokerEpoch());
-                node.submit(new Command.FenceBroker(gone.brokerId(), gone.brokerEpoch()))
-                        .whenCompleteAsync((result, failure) -> fencing.remove(gone.brokerId()), thread);
+                liveness.forget(removed.brokerId(), removed.brokerEpoch());
+            } else if (fencing.add(removed.brokerId())) {
+                LOG.info("broker session expired, fencing id={} epoch={}", removed.brokerId(), removed.brokerEpoch());
+                node.submit(new Command.FenceBroker(removed.brokerId(), removed.brokerEpoch()))
+                        .whenCompleteAsync((result, failure) -> fencing.remove(removed.brokerId()), thread);
             }
         }
     }
@@ -201,9 +201,9 @@ final class BrokerSessions {
     /** Returns the registered brokers that have sent a heartbeat. */
     List<QuorumInfo.ObserverInfo> observers(long nowNs) {
         ClusterImage image = node.image();
-        heard.keySet().removeIf(id -> image.broker(id).isEmpty());
-        List<QuorumInfo.ObserverInfo> observers = new ArrayList<>(heard.size());
-        heard.forEach((id, last) ->
+        contacted.keySet().removeIf(id -> image.broker(id).isEmpty());
+        List<QuorumInfo.ObserverInfo> observers = new ArrayList<>(contacted.size());
+        contacted.forEach((id, last) ->
                 observers.add(new QuorumInfo.ObserverInfo(id, last.version() + 1, (nowNs - last.atNs()) / 1_000_000)));
         return observers;
     }

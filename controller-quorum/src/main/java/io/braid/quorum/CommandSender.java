@@ -34,7 +34,7 @@ public final class CommandSender {
     }
 
     private final Uuid client;
-    private final TreeMap<Long, Pending> unanswered = new TreeMap<>();
+    private final TreeMap<Long, Pending> inFlight = new TreeMap<>();
     private final Deque<Pending> waiting = new ArrayDeque<>();
     private long nextSequence;
 
@@ -48,21 +48,21 @@ public final class CommandSender {
 
     /** Returns the next command that may be sent, numbered and encoded, or null if there is none. */
     public Pending next() {
-        boolean full = !unanswered.isEmpty() && nextSequence - unanswered.firstKey() >= Limits.MAX_UNANSWERED;
+        boolean full = !inFlight.isEmpty() && nextSequence - inFlight.firstKey() >= Limits.MAX_IN_FLIGHT;
         if (waiting.isEmpty() || full) {
             return null;
         }
         Pending pending = waiting.poll();
         pending.sequence = nextSequence++;
-        unanswered.put(pending.sequence, pending);
-        RequestId id = new RequestId(client, pending.sequence, unanswered.firstKey());
+        inFlight.put(pending.sequence, pending);
+        RequestId id = new RequestId(client, pending.sequence, inFlight.firstKey());
         pending.bytes = CommandCodec.encode(new Proposal(id, pending.command));
         return pending;
     }
 
     /** Marks a command as completed or abandoned. Its sequence is never reused. */
     public void finished(Pending pending) {
-        unanswered.remove(pending.sequence);
+        inFlight.remove(pending.sequence);
     }
 
     /** Fails all pending commands with REQUEST_TIMED_OUT. */
@@ -70,7 +70,7 @@ public final class CommandSender {
         CommandResult closed = CommandResult.failed(Errors.REQUEST_TIMED_OUT, "the session with the controllers ended");
         waiting.forEach(pending -> pending.future.complete(closed));
         waiting.clear();
-        unanswered.values().forEach(pending -> pending.future.complete(closed));
-        unanswered.clear();
+        inFlight.values().forEach(pending -> pending.future.complete(closed));
+        inFlight.clear();
     }
 }

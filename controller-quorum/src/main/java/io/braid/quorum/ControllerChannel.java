@@ -22,7 +22,7 @@ public interface ControllerChannel extends AutoCloseable {
     }
 
     /** Returns whether this channel connects to the given controller at its current address. */
-    default boolean leadsTo(ControllerImage controller) {
+    default boolean connectsTo(ControllerImage controller) {
         return target().equals(controller.host() + ":" + controller.controllerPort());
     }
 

@@ -58,8 +58,8 @@ public final class ControllerServer implements AutoCloseable {
     }
 
     /** Routes all further requests to the service. */
-    public void serve(ControllerService answering) {
-        service = answering;
+    public void serve(ControllerService responding) {
+        service = responding;
     }
 
     private void handle(RequestContext request) {
@@ -78,9 +78,9 @@ public final class ControllerServer implements AutoCloseable {
     }
 
     private void handleEarly(RequestContext request) {
-        Optional<ApiMessage> answer = starting.answer(request.body());
-        if (answer.isPresent()) {
-            request.reply(answer.get());
+        Optional<ApiMessage> response = starting.respond(request.body());
+        if (response.isPresent()) {
+            request.reply(response.get());
         } else {
             request.close("not a controller request: " + request.body().apiKey());
         }

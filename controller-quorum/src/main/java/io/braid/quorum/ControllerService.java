@@ -107,27 +107,27 @@ public final class ControllerService implements AutoCloseable {
      * @param local whether the caller is in this process and can receive an image object in the response
      */
     CompletableFuture<ApiMessage> handle(ApiMessage request, ConnectionState connection, boolean local) {
-        CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+        CompletableFuture<ApiMessage> response = new CompletableFuture<>();
         try {
-            thread.execute(() -> complete(answer, () -> dispatch(request, connection, local)));
+            thread.execute(() -> complete(response, () -> dispatch(request, connection, local)));
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(new IllegalStateException("the controller is closed", e));
+            response.completeExceptionally(new IllegalStateException("the controller is closed", e));
         }
-        return answer;
+        return response;
     }
 
     private static void complete(
-            CompletableFuture<ApiMessage> answer, Supplier<CompletableFuture<? extends ApiMessage>> handler) {
+            CompletableFuture<ApiMessage> reply, Supplier<CompletableFuture<? extends ApiMessage>> handler) {
         try {
             handler.get().whenComplete((response, failure) -> {
                 if (failure != null) {
-                    answer.completeExceptionally(failure);
+                    reply.completeExceptionally(failure);
                 } else {
-                    answer.complete(response);
+                    reply.complete(response);
                 }
             });
         } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
+            reply.completeExceptionally(e);
         }
     }
 
@@ -169,8 +169,8 @@ public final class ControllerService implements AutoCloseable {
             return done(submitted(
                     CommandResult.failed(Errors.INVALID_REQUEST, "the request does not contain a valid command")));
         }
-        Proposal complete =
-                new Proposal(proposal.get().id(), newTopics.in(proposal.get().command()));
+        Proposal complete = new Proposal(
+                proposal.get().id(), newTopics.applyTo(proposal.get().command()));
         CompletableFuture<CommandResult> result = node.leads()
                 ? budget.admit(complete, node.state(), () -> node.submit(complete))
                 : node.submit(complete);

@@ -1,7 +1,7 @@
 package io.braid.quorum;
 
 import io.braid.quorum.message.BrokerHeartbeatRequest;
-import io.braid.quorum.message.BrokerHeartbeatRequest.Wish;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class HeartbeatLoop implements AutoCloseable {
 
     /** Receives responses on any thread. Must not block. */
     interface Listener {
-        void onAnswer(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse answer);
+        void onResponse(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response);
     }
 
     private final int brokerId;
@@ -34,9 +34,9 @@ final class HeartbeatLoop implements AutoCloseable {
     private final LongSupplier imageVersion;
     private final Listener listener;
     private final ScheduledThreadPoolExecutor thread;
-    private final Map<ControllerChannel, Long> answeredNs = new ConcurrentHashMap<>();
+    private final Map<ControllerChannel, Long> lastResponseNs = new ConcurrentHashMap<>();
     private volatile long brokerEpoch = -1;
-    private volatile Wish wish = Wish.STAY_FENCED;
+    private volatile DesiredState desiredState = DesiredState.STAY_FENCED;
 
     HeartbeatLoop(
             SessionConfig config,
@@ -65,17 +65,18 @@ final class HeartbeatLoop implements AutoCloseable {
     }
 
     /** Sends the desired state immediately, and in all later heartbeats. */
-    void wish(Wish wanted) {
-        wish = wanted;
+    void desiredState(DesiredState wanted) {
+        desiredState = wanted;
         sendNow();
     }
 
     /** Returns whether a majority of controllers has responded since the given {@code System.nanoTime()} value. */
-    boolean isHeardSince(long sinceNs) {
+    boolean isAcknowledgedSince(long sinceNs) {
         List<ControllerChannel> all = controllers.get();
-        answeredNs.keySet().retainAll(all);
-        long heard =
-                answeredNs.values().stream().filter(atNs -> atNs - sinceNs >= 0).count();
+        lastResponseNs.keySet().retainAll(all);
+        long heard = lastResponseNs.values().stream()
+                .filter(atNs -> atNs - sinceNs >= 0)
+                .count();
         return 2 * heard > all.size();
     }
 
@@ -93,15 +94,15 @@ final class HeartbeatLoop implements AutoCloseable {
         }
         try {
             BrokerHeartbeatRequest heartbeat =
-                    new BrokerHeartbeatRequest(brokerId, brokerEpoch, imageVersion.getAsLong(), wish);
+                    new BrokerHeartbeatRequest(brokerId, brokerEpoch, imageVersion.getAsLong(), desiredState);
             for (ControllerChannel controller : controllers.get()) {
                 controller.send(heartbeat, config.requestTimeout()).thenAccept(response -> {
-                    if (response instanceof BrokerHeartbeatResponse answer) {
-                        if (answer.error()
+                    if (response instanceof BrokerHeartbeatResponse reply) {
+                        if (reply.error()
                                 != Errors.NOT_CONTROLLER) { // a controller that is starting has no say in fencing
-                            answeredNs.put(controller, System.nanoTime());
+                            lastResponseNs.put(controller, System.nanoTime());
                         }
-                        listener.onAnswer(controller, heartbeat, answer);
+                        listener.onResponse(controller, heartbeat, reply);
                     }
                 });
             }

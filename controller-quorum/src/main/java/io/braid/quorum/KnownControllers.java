@@ -59,7 +59,7 @@ final class KnownControllers implements AutoCloseable {
      * Applies the controller list from the metadata: connects to new controllers and closes the channels to removed
      * ones.
      */
-    void onNamed(List<ControllerImage> now) {
+    void onControllersChanged(List<ControllerImage> now) {
         if (now.isEmpty() || now.equals(named) || connector.isEmpty()) {
             return;
         }
@@ -67,7 +67,7 @@ final class KnownControllers implements AutoCloseable {
         List<ControllerChannel> next = new ArrayList<>();
         for (ControllerImage controller : now) {
             next.add(channels.stream()
-                    .filter(channel -> channel.leadsTo(controller))
+                    .filter(channel -> channel.connectsTo(controller))
                     .findFirst()
                     .orElseGet(() -> connector.get().connect(controller)));
         }

@@ -123,14 +123,14 @@ final class LeaderDuties {
         if (!plan.voters().isEmpty()) {
             LOG.info("changing voters from={} to={}", voters, plan.voters());
             votersChange = true;
-            tellWhenDone(node.setVoters(plan.voters()), "voters changed", () -> votersChange = false);
+            logWhenDone(node.setVoters(plan.voters()), "voters changed", () -> votersChange = false);
         }
     }
 
     private void handOver(Voter to, String reason) {
         LOG.info("transferring controller leadership to={} reason=\"{}\"", to.nodeId(), reason);
         busy = true;
-        tellWhenDone(node.handOver(to), "leadership handed over", () -> busy = false);
+        logWhenDone(node.handOver(to), "leadership handed over", () -> busy = false);
     }
 
     private void submit(Command command) {
@@ -149,12 +149,16 @@ final class LeaderDuties {
         }
     }
 
-    private void tellWhenDone(CompletableFuture<Boolean> change, String what, Runnable after) {
-        long began = System.nanoTime();
+    private void logWhenDone(CompletableFuture<Boolean> change, String description, Runnable after) {
+        long started = System.nanoTime();
         change.whenCompleteAsync(
                 (done, failure) -> {
                     after.run();
-                    LOG.info("{}={} ms={}", what, failure == null && done, (System.nanoTime() - began) / 1_000_000);
+                    LOG.info(
+                            "{}={} ms={}",
+                            description,
+                            failure == null && done,
+                            (System.nanoTime() - started) / 1_000_000);
                 },
                 thread);
     }

@@ -39,7 +39,7 @@ public final class Liveness {
     }
 
     /** Renews a broker's session after a heartbeat or registration on a connection. */
-    public void heard(int brokerId, long brokerEpoch, long connection, long nowNs) {
+    public void onHeartbeat(int brokerId, long brokerEpoch, long connection, long nowNs) {
         Session session = sessions.get(brokerId);
         if (session != null && session.brokerEpoch > brokerEpoch) {
             return;
@@ -103,13 +103,13 @@ public final class Liveness {
     }
 
     public List<Expired> expired(long nowNs) {
-        List<Expired> gone = new ArrayList<>();
+        List<Expired> removed = new ArrayList<>();
         sessions.forEach((brokerId, session) -> {
             if (nowNs - session.deadlineNs >= 0) {
-                gone.add(new Expired(brokerId, session.brokerEpoch));
+                removed.add(new Expired(brokerId, session.brokerEpoch));
             }
         });
-        return gone;
+        return removed;
     }
 
     /** Removes the session of a broker that was fenced or has shut down. */

@@ -37,7 +37,7 @@ final class LocalControllerChannel implements ControllerChannel {
     }
 
     @Override
-    public boolean leadsTo(ControllerImage controller) {
+    public boolean connectsTo(ControllerImage controller) {
         return controller.nodeId() == nodeId;
     }
 
@@ -46,15 +46,15 @@ final class LocalControllerChannel implements ControllerChannel {
         if (connection.closed()) {
             return CompletableFuture.failedFuture(new IOException("the channel is closed"));
         }
-        CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+        CompletableFuture<ApiMessage> reply = new CompletableFuture<>();
         service.handle(request, connection, true).whenComplete((response, failure) -> {
             if (failure != null) {
-                answer.completeExceptionally(new IOException(failure.getMessage(), failure));
+                reply.completeExceptionally(new IOException(failure.getMessage(), failure));
             } else {
-                answer.complete(response);
+                reply.complete(response);
             }
         });
-        return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

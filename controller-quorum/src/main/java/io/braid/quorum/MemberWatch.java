@@ -31,7 +31,7 @@ final class MemberWatch implements AutoCloseable {
      * The number of checks after which a closing member counts as failed. A closed member needs two checks, because
      * Ratis reports the reason last.
      */
-    private static final int CLOSING_LOOKS = 20;
+    private static final int MAX_CLOSING_CHECKS = 20;
 
     private static final long FIRST_PAUSE_NS = 1_000_000_000L;
     private static final long MAX_PAUSE_NS = 60_000_000_000L;
@@ -44,9 +44,9 @@ final class MemberWatch implements AutoCloseable {
     private final MetadataSpace space;
     private final Runnable onClosed;
     private final ScheduledThreadPoolExecutor thread;
-    private Optional<RaftStateNote> noted = Optional.empty();
-    private String told = "";
-    private int closedLooks;
+    private Optional<RaftStateBackup> noted = Optional.empty();
+    private String lastWarning = "";
+    private int closingChecks;
     private long startedNs = System.nanoTime();
     private long aliveNs = startedNs;
     private long pauseNs;
@@ -74,10 +74,10 @@ final class MemberWatch implements AutoCloseable {
     }
 
     void start() {
-        var unused = thread.scheduleWithFixedDelay(this::look, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        var unused = thread.scheduleWithFixedDelay(this::check, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void check() {
         try {
             if (server.getLifeCycleState().isClosingOrClosed()) {
                 onClosed.run();
@@ -88,15 +88,15 @@ final class MemberWatch implements AutoCloseable {
                 onMemberClosed(division.getInfo().getLifeCycleState(), System.nanoTime());
                 return;
             }
-            closedLooks = 0;
+            closingChecks = 0;
             aliveNs = System.nanoTime();
-            voters.look(division, System.nanoTime());
-            space.look();
+            voters.check(division, System.nanoTime());
+            space.check();
             note(division);
         } catch (IOException | RuntimeException e) {
-            if (!e.toString().equals(told)) {
-                told = e.toString();
-                LOG.warn("cannot check the Raft member: {}", told);
+            if (!e.toString().equals(lastWarning)) {
+                lastWarning = e.toString();
+                LOG.warn("cannot check the Raft member: {}", lastWarning);
             }
         }
     }
@@ -107,8 +107,8 @@ final class MemberWatch implements AutoCloseable {
      */
     private void onMemberClosed(LifeCycle.State state, long nowNs) {
         if (!outside.getAsBoolean()) {
-            closedLooks += state == LifeCycle.State.CLOSED ? CLOSING_LOOKS / 2 : 1;
-            if (closedLooks >= CLOSING_LOOKS) {
+            closingChecks += state == LifeCycle.State.CLOSED ? MAX_CLOSING_CHECKS / 2 : 1;
+            if (closingChecks >= MAX_CLOSING_CHECKS) {
                 onClosed.run();
             }
         } else if (nowNs - startedNs >= pauseNs) {
@@ -118,7 +118,7 @@ final class MemberWatch implements AutoCloseable {
             startedNs = nowNs;
             LOG.info("event=member_started_again reason=\"it does not vote\"");
             try {
-                RaftSetup.startAgain(server);
+                RaftSetup.restartMember(server);
             } catch (IOException | RuntimeException e) {
                 LOG.error("cannot restart the Raft member", e);
                 onClosed.run();
@@ -132,8 +132,8 @@ final class MemberWatch implements AutoCloseable {
         long index = agreed.getLogEntryIndex();
         if (index >= 0 && index <= division.getRaftLog().getLastCommittedIndex()) {
             long term = division.getInfo().getCurrentTerm();
-            Optional<RaftStateNote> now =
-                    Optional.of(new RaftStateNote(term, LogProtoUtils.toLogEntryProto(agreed, null, index)));
+            Optional<RaftStateBackup> now =
+                    Optional.of(new RaftStateBackup(term, LogProtoUtils.toLogEntryProto(agreed, null, index)));
             if (!now.equals(noted)) {
                 now.get().write(directory);
                 noted = now;

@@ -23,7 +23,7 @@ public final class MetadataFeed {
      * The maximum size of a response, unless a single batch or chunk is larger. Kept small because every broker of a
      * large cluster may have one in flight at the same time.
      */
-    static final int MAX_ANSWER_BYTES = 256 << 10;
+    static final int MAX_RESPONSE_BYTES = 256 << 10;
 
     private static final class Kept {
         final RecordBatch batch;
@@ -77,7 +77,7 @@ public final class MetadataFeed {
 
     /**
      * Returns the encoded batches that follow a version: at least one, and otherwise up to {@code maxBytes} and
-     * {@value #MAX_ANSWER_BYTES} bytes. Returns empty if no retained batch starts at that version.
+     * {@value #MAX_RESPONSE_BYTES} bytes. Returns empty if no retained batch starts at that version.
      */
     public Optional<List<byte[]>> after(long version, int maxBytes) {
         Deque<Kept> newer =
@@ -99,7 +99,7 @@ public final class MetadataFeed {
                 each.encoded = each.batch.encode();
             }
             bytes += each.encoded.length;
-            if (!batches.isEmpty() && bytes > Math.min(maxBytes, MAX_ANSWER_BYTES)) {
+            if (!batches.isEmpty() && bytes > Math.min(maxBytes, MAX_RESPONSE_BYTES)) {
                 break;
             }
             batches.add(each.encoded);

@@ -59,41 +59,41 @@ final class MetadataFiles {
             FileUtils.deleteFully(
                     current.getParent().toFile()); // Leftovers of an interrupted first start, or of a deleted log.
             Files.deleteIfExists(config.directory().resolve(END_FILE));
-            Files.deleteIfExists(config.directory().resolve(RaftStateNote.FILE));
+            Files.deleteIfExists(config.directory().resolve(RaftStateBackup.FILE));
             return;
         }
-        Optional<RaftStateNote> note = RaftStateNote.read(config.directory());
+        Optional<RaftStateBackup> note = RaftStateBackup.read(config.directory());
         Path vote = current.resolve("raft-meta");
-        if (!isWholeVote(vote) && note.isPresent()) {
+        if (!isVoteIntact(vote) && note.isPresent()) {
             restore(vote, note.get().voteFile());
         } else if (!Files.exists(vote)) {
             throw new IOException(vote + " is missing: restore it");
         }
         Path voters = current.resolve("raft-meta.conf");
-        if (Files.exists(voters) && !isWhole(voters, config) && note.isPresent()) {
+        if (Files.exists(voters) && !isIntact(voters, config) && note.isPresent()) {
             restore(voters, note.get().voters().toByteArray());
         }
-        if (Files.exists(voters) && !isWhole(voters, config)) {
+        if (Files.exists(voters) && !isIntact(voters, config)) {
             throw new IOException(
                     voters + " is corrupt: restore it, or remove it if the configured controllers are current");
         }
     }
 
     private static void restore(Path file, byte[] content) throws IOException {
-        LOG.warn("restoring a corrupt file from {}: {}", RaftStateNote.FILE, file);
-        Path making = file.resolveSibling(file.getFileName() + ".tmp");
+        LOG.warn("restoring a corrupt file from {}: {}", RaftStateBackup.FILE, file);
+        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = FileChannel.open(
-                making, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
             channel.force(true);
         }
-        Files.move(making, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static boolean isWholeVote(Path vote) throws IOException {
+    private static boolean isVoteIntact(Path vote) throws IOException {
         Properties properties = new Properties();
         try (InputStream in = Files.newInputStream(vote)) {
             properties.load(in);
@@ -103,7 +103,7 @@ final class MetadataFiles {
         }
     }
 
-    private static boolean isWhole(Path voters, QuorumConfig config) throws IOException {
+    private static boolean isIntact(Path voters, QuorumConfig config) throws IOException {
         LogEntryProto entry;
         try (InputStream in = Files.newInputStream(voters)) {
             entry = LogEntryProto.parseFrom(in);

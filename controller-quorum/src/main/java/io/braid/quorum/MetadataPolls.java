@@ -21,7 +21,7 @@ final class MetadataPolls {
             FetchMetadataRequest request,
             boolean local,
             long deadlineNs,
-            CompletableFuture<FetchMetadataResponse> answer) {}
+            CompletableFuture<FetchMetadataResponse> response) {}
 
     private final LeaderHints hints;
     private final MetadataFeed feed = new MetadataFeed();
@@ -44,22 +44,22 @@ final class MetadataPolls {
                 local,
                 nowNs + TimeUnit.MILLISECONDS.toNanos(Math.min(request.maxWaitMs(), MAX_WAIT_MS)),
                 new CompletableFuture<>());
-        if (request.snapshotVersion() >= 0 || isNews(poll)) {
-            answer(poll, nowNs);
+        if (request.snapshotVersion() >= 0 || hasUpdates(poll)) {
+            respond(poll, nowNs);
         } else {
             polls.add(poll);
         }
-        return poll.answer();
+        return poll.response();
     }
 
     void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records, long nowNs) {
         feed.add(before, after, records);
-        answerPolls(nowNs);
+        respondToPolls(nowNs);
     }
 
     void onReplaced(ClusterImage image, long nowNs) {
         feed.replace(image);
-        answerPolls(nowNs);
+        respondToPolls(nowNs);
     }
 
     /** Completes the polls that have timed out. */
@@ -68,51 +68,51 @@ final class MetadataPolls {
         polls.removeIf(poll -> {
             boolean over = nowNs - poll.deadlineNs() >= 0;
             if (over) {
-                poll.answer().complete(FetchMetadataResponse.of(List.of(), hints.leader()));
+                poll.response().complete(FetchMetadataResponse.of(List.of(), hints.leader()));
             }
             return over;
         });
     }
 
     void failAll(Exception cause) {
-        polls.forEach(poll -> poll.answer().completeExceptionally(cause));
+        polls.forEach(poll -> poll.response().completeExceptionally(cause));
         polls.clear();
     }
 
-    private boolean isNews(Poll poll) {
+    private boolean hasUpdates(Poll poll) {
         return poll.request().afterVersion() < feed.image().version();
     }
 
-    private void answerPolls(long nowNs) {
+    private void respondToPolls(long nowNs) {
         List<Poll> waiting = new ArrayList<>(polls);
         polls.clear();
         for (Poll poll : waiting) {
-            if (isNews(poll)) {
-                answer(poll, nowNs);
+            if (hasUpdates(poll)) {
+                respond(poll, nowNs);
             } else {
                 polls.add(poll);
             }
         }
     }
 
-    private void answer(Poll poll, long nowNs) {
+    private void respond(Poll poll, long nowNs) {
         FetchMetadataRequest request = poll.request();
         ClusterImage image = feed.image();
         if (poll.local()) {
-            poll.answer().complete(FetchMetadataResponse.of(image, hints.leader()));
+            poll.response().complete(FetchMetadataResponse.of(image, hints.leader()));
             return;
         }
         Optional<List<byte[]>> batches = request.snapshotVersion() >= 0
                 ? Optional.empty()
                 : feed.after(request.afterVersion(), request.maxBytes());
         if (batches.isPresent()) {
-            poll.answer().complete(FetchMetadataResponse.of(batches.get(), hints.leader()));
+            poll.response().complete(FetchMetadataResponse.of(batches.get(), hints.leader()));
         } else {
-            snapshots.answer(request, image, hints.leader(), nowNs).whenComplete((response, failure) -> {
+            snapshots.respond(request, image, hints.leader(), nowNs).whenComplete((response, failure) -> {
                 if (failure != null) {
-                    poll.answer().completeExceptionally(failure);
+                    poll.response().completeExceptionally(failure);
                 } else {
-                    poll.answer().complete(response);
+                    poll.response().complete(response);
                 }
             });
         }

@@ -18,7 +18,7 @@ public final class MetadataPuller {
     private final int maxWaitMs;
     private SnapshotCodec.Decoder snapshot = new SnapshotCodec.Decoder();
     private long snapshotVersion = -1;
-    private int chunksHad;
+    private int chunksReceived;
 
     public MetadataPuller(int brokerId, int maxWaitMs) {
         this.brokerId = brokerId;
@@ -27,7 +27,7 @@ public final class MetadataPuller {
 
     public FetchMetadataRequest nextRequest(ClusterImage have) {
         FetchMetadataRequest request = new FetchMetadataRequest(brokerId, have.version(), maxWaitMs, MAX_BYTES);
-        return snapshotVersion < 0 ? request : request.continuing(snapshotVersion, chunksHad);
+        return snapshotVersion < 0 ? request : request.continuing(snapshotVersion, chunksReceived);
     }
 
     /**
@@ -37,17 +37,17 @@ public final class MetadataPuller {
      * @throws io.braid.protocol.message.MalformedException if the response is malformed or comes from a newer
      *     release
      */
-    public ClusterImage onAnswer(FetchMetadataResponse answer, ClusterImage have) {
-        if (answer.image().isPresent()) {
-            return answer.image().get();
+    public ClusterImage onResponse(FetchMetadataResponse response, ClusterImage have) {
+        if (response.image().isPresent()) {
+            return response.image().get();
         }
-        if (answer.snapshotVersion() >= 0) {
-            return onSnapshot(answer, have);
+        if (response.snapshotVersion() >= 0) {
+            return onSnapshot(response, have);
         }
         reset();
         ImageBuilder next = have.edit();
         long version = have.version();
-        for (byte[] encoded : answer.batches()) {
+        for (byte[] encoded : response.batches()) {
             RecordBatch batch = RecordBatch.decode(encoded);
             if (batch.before() == version) {
                 next.apply(batch.records());
@@ -60,24 +60,24 @@ public final class MetadataPuller {
     /** Discards a partial snapshot after a controller switch, because another controller cannot continue it. */
     public void reset() {
         snapshotVersion = -1;
-        chunksHad = 0;
+        chunksReceived = 0;
     }
 
-    private ClusterImage onSnapshot(FetchMetadataResponse answer, ClusterImage have) {
-        if (answer.firstChunk() == 0) {
+    private ClusterImage onSnapshot(FetchMetadataResponse response, ClusterImage have) {
+        if (response.firstChunk() == 0) {
             snapshot = new SnapshotCodec.Decoder();
-            snapshotVersion = answer.snapshotVersion();
-            chunksHad = 0;
+            snapshotVersion = response.snapshotVersion();
+            chunksReceived = 0;
         }
-        if (answer.snapshotVersion() != snapshotVersion || answer.firstChunk() != chunksHad) {
+        if (response.snapshotVersion() != snapshotVersion || response.firstChunk() != chunksReceived) {
             reset();
             return have;
         }
-        for (byte[] chunk : answer.chunks()) {
+        for (byte[] chunk : response.chunks()) {
             snapshot.accept(chunk);
-            chunksHad++;
+            chunksReceived++;
         }
-        if (!answer.lastChunk()) {
+        if (!response.lastChunk()) {
             return have;
         }
         ClusterImage image = snapshot.finish().image();

@@ -27,10 +27,10 @@ final class MetadataSpace {
     static final long RESERVE_BYTES = 4 << 20;
 
     /** The free space below which the reserve is released. */
-    private static final long LITTLE_BYTES = 1 << 20;
+    private static final long LOW_SPACE_BYTES = 1 << 20;
 
     /** The free space kept for the small files that Ratis replaces: term, vote and voters. */
-    private static final long LAST_BYTES = 256 << 10;
+    private static final long MIN_FREE_BYTES = 256 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataSpace.class);
 
@@ -45,13 +45,13 @@ final class MetadataSpace {
         this.directory = directory;
         this.store = Files.getFileStore(directory);
         this.reserved = Files.exists(reserve());
-        look();
+        check();
     }
 
     /** Releases or reacquires the reserve. Call it about once per second. */
-    synchronized void look() throws IOException {
+    synchronized void check() throws IOException {
         free = store.getUsableSpace();
-        if (reserved && free < LITTLE_BYTES) {
+        if (reserved && free < LOW_SPACE_BYTES) {
             reserved = false;
             Files.deleteIfExists(reserve());
             LOG.warn(
@@ -59,21 +59,22 @@ final class MetadataSpace {
                     directory,
                     free);
             free = store.getUsableSpace();
-        } else if (!reserved && free >= RESERVE_BYTES + 2 * LITTLE_BYTES) {
-            reserved = take();
+        } else if (!reserved && free >= RESERVE_BYTES + 2 * LOW_SPACE_BYTES) {
+            reserved = acquireReserve();
         }
     }
 
     /** Returns a rejection if the command must not be written now. */
-    synchronized Optional<CommandResult> refusal(Command command) {
+    synchronized Optional<CommandResult> rejection(Command command) {
         try {
-            look();
+            check();
         } catch (IOException e) {
-            return Optional.of(refused("the directory of the metadata log cannot be used: " + e));
+            return Optional.of(storageError("the directory of the metadata log cannot be used: " + e));
         }
         boolean adds = command instanceof Command.CreateTopics || command instanceof Command.CreatePartitions;
-        return free < LAST_BYTES || (adds && !reserved)
-                ? Optional.of(refused("no space for the metadata log: " + free + " bytes are free in " + directory))
+        return free < MIN_FREE_BYTES || (adds && !reserved)
+                ? Optional.of(
+                        storageError("no space for the metadata log: " + free + " bytes are free in " + directory))
                 : Optional.empty();
     }
 
@@ -82,7 +83,7 @@ final class MetadataSpace {
         return !reserved;
     }
 
-    private static CommandResult refused(String message) {
+    private static CommandResult storageError(String message) {
         return CommandResult.failed(Errors.KAFKA_STORAGE_ERROR, message);
     }
 
@@ -90,7 +91,7 @@ final class MetadataSpace {
         return directory.resolve(RESERVE_FILE);
     }
 
-    private boolean take() {
+    private boolean acquireReserve() {
         try (FileChannel channel = FileChannel.open(
                 reserve(), StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             ByteBuffer zeros = ByteBuffer.allocate(1 << 16);

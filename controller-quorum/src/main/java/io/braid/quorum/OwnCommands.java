@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
 /** Assigns request ids to the commands of a client that sends each only once. Thread-safe. */
 final class OwnCommands {
     private final Uuid client;
-    private final TreeSet<Long> unanswered = new TreeSet<>();
+    private final TreeSet<Long> inFlight = new TreeSet<>();
     private long next;
 
     OwnCommands(Uuid client) {
@@ -27,11 +27,11 @@ final class OwnCommands {
 
     private synchronized RequestId begin() {
         long sequence = next++;
-        unanswered.add(sequence);
-        return new RequestId(client, sequence, unanswered.first());
+        inFlight.add(sequence);
+        return new RequestId(client, sequence, inFlight.first());
     }
 
     private synchronized void end(long sequence) {
-        unanswered.remove(sequence);
+        inFlight.remove(sequence);
     }
 }

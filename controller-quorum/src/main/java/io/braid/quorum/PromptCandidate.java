@@ -40,13 +40,13 @@ final class PromptCandidate implements RaftInterceptor {
             public void onMessage(Q message) {
                 super.onMessage(message); // respond to the candidate first
                 if (message instanceof RequestVoteRequestProto request) {
-                    onRefused(request);
+                    onVoteRequest(request);
                 }
             }
         };
     }
 
-    private void onRefused(RequestVoteRequestProto request) {
+    private void onVoteRequest(RequestVoteRequestProto request) {
         try {
             RaftServer.Division division = server.getDivision(RaftSetup.GROUP);
             DivisionInfo member = division.getInfo();
@@ -56,10 +56,11 @@ final class PromptCandidate implements RaftInterceptor {
                     && own != null
                     && own.getTerm() == member.getCurrentTerm()
                     && own.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) > 0) {
-                RaftPeerId asker = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
-                LOG.info("event=stands_for_election instead_of={} end={}", asker, own);
+                RaftPeerId candidate =
+                        RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+                LOG.info("event=stands_for_election instead_of={} end={}", candidate, own);
                 // The candidate was down, and gRPC waits a second or more before it reconnects to an unreachable peer.
-                SilentVoters.renew(server, asker);
+                SilentVoters.renew(server, candidate);
                 server.startLeaderElection(takeOver(own));
             }
         } catch (IOException | RuntimeException e) {

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class QuorumBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumBootstrap.class);
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
-    private static final long ASK_AGAIN_MS = 100;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final long RETRY_MS = 100;
 
     private final int nodeId;
     private final List<ControllerImage> configured;
@@ -81,9 +81,9 @@ public final class QuorumBootstrap {
             return begin(generation, generation == 0 ? first() : List.of());
         }
         long deadlineNs = System.nanoTime() + timeout.toNanos();
-        String told = "";
+        String lastLogged = "";
         while (true) {
-            BootstrapDecision decision = BootstrapDecision.decide(nodeId, configured.size(), claimed, ask());
+            BootstrapDecision decision = BootstrapDecision.decide(nodeId, configured.size(), claimed, queryPeers());
             String problem = decision.reason();
             if (decision.kind() == BootstrapDecision.Kind.FORM) {
                 return begin(0, first());
@@ -95,22 +95,22 @@ public final class QuorumBootstrap {
                 ControllerImage me = decision.join().orElseThrow();
                 ControllerIdentity.write(directory, nodeId, me.generation());
                 claimed = OptionalInt.of(me.generation());
-                Optional<String> refused = claim(me);
-                if (refused.isEmpty()) {
+                Optional<String> rejected = claim(me);
+                if (rejected.isEmpty()) {
                     return begin(me.generation(), decision.voters());
                 }
-                problem = refused.get();
+                problem = rejected.get();
             }
-            if (!problem.equals(told)) {
+            if (!problem.equals(lastLogged)) {
                 LOG.info("controller is waiting to join node={} reason=\"{}\"", nodeId, problem);
-                told = problem;
+                lastLogged = problem;
             }
             if (System.nanoTime() - deadlineNs >= 0) {
                 throw new IOException(
                         "the metadata directory is empty, and the other controllers have not confirmed whether a"
                                 + " cluster exists: " + problem);
             }
-            Thread.sleep(ASK_AGAIN_MS);
+            Thread.sleep(RETRY_MS);
         }
     }
 
@@ -126,40 +126,40 @@ public final class QuorumBootstrap {
         return configured.stream().map(Voter::of).toList();
     }
 
-    private List<QuorumStatusResponse> ask() throws InterruptedException {
-        List<CompletableFuture<ApiMessage>> asked = new ArrayList<>();
+    private List<QuorumStatusResponse> queryPeers() throws InterruptedException {
+        List<CompletableFuture<ApiMessage>> requested = new ArrayList<>();
         for (ControllerChannel peer : peers) {
-            asked.add(peer.send(new QuorumStatusRequest(), ASK_TIMEOUT));
+            requested.add(peer.send(new QuorumStatusRequest(), REQUEST_TIMEOUT));
         }
-        List<QuorumStatusResponse> answers = new ArrayList<>();
-        for (CompletableFuture<ApiMessage> each : asked) {
-            answer(each, QuorumStatusResponse.class).ifPresent(answers::add);
+        List<QuorumStatusResponse> responses = new ArrayList<>();
+        for (CompletableFuture<ApiMessage> each : requested) {
+            awaitResponse(each, QuorumStatusResponse.class).ifPresent(responses::add);
         }
-        return answers;
+        return responses;
     }
 
     /** Claims this controller's generation from the leader. Returns empty on success, or the reason for the failure. */
     private Optional<String> claim(ControllerImage me) throws InterruptedException {
         String problem = "there is no active controller";
         for (ControllerChannel peer : peers) {
-            Optional<AlterQuorumResponse> answer = answer(
-                    peer.send(AlterQuorumRequest.claim(nodeId, me.generation()), ASK_TIMEOUT),
+            Optional<AlterQuorumResponse> response = awaitResponse(
+                    peer.send(AlterQuorumRequest.claim(nodeId, me.generation()), REQUEST_TIMEOUT),
                     AlterQuorumResponse.class);
-            if (answer.isPresent() && answer.get().error() == Errors.NONE) {
+            if (response.isPresent() && response.get().error() == Errors.NONE) {
                 return Optional.empty();
             }
-            if (answer.isPresent() && answer.get().error() != Errors.NOT_CONTROLLER) {
-                problem = answer.get().message();
+            if (response.isPresent() && response.get().error() != Errors.NOT_CONTROLLER) {
+                problem = response.get().message();
             }
         }
         return Optional.of(problem);
     }
 
-    private static <T extends ApiMessage> Optional<T> answer(CompletableFuture<ApiMessage> asked, Class<T> type)
-            throws InterruptedException {
+    private static <T extends ApiMessage> Optional<T> awaitResponse(
+            CompletableFuture<ApiMessage> requested, Class<T> type) throws InterruptedException {
         try {
-            ApiMessage answer = asked.get(ASK_TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS);
-            return type.isInstance(answer) ? Optional.of(type.cast(answer)) : Optional.empty();
+            ApiMessage response = requested.get(REQUEST_TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS);
+            return type.isInstance(response) ? Optional.of(type.cast(response)) : Optional.empty();
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("a controller did not respond", e);
             return Optional.empty();

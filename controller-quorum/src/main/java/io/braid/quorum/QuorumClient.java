@@ -60,15 +60,15 @@ public final class QuorumClient implements AutoCloseable {
         IOException failure = new IOException("no controller responded");
         while (true) {
             try {
-                QuorumStatusResponse answer = ask(new QuorumStatusRequest(), QuorumStatusResponse.class);
-                last = answer;
-                if (answer.info().leaderId() == answer.member().nodeId()) {
-                    return answer;
+                QuorumStatusResponse response = request(new QuorumStatusRequest(), QuorumStatusResponse.class);
+                last = response;
+                if (response.info().leaderId() == response.member().nodeId()) {
+                    return response;
                 }
-                follow(answer);
+                follow(response);
             } catch (IOException e) {
                 failure = e;
-                turnBack();
+                useBootstrapController();
             }
             if (System.nanoTime() - deadlineNs >= 0) {
                 if (last == null) {
@@ -91,19 +91,19 @@ public final class QuorumClient implements AutoCloseable {
         String problem = "there is no active controller";
         while (true) {
             try {
-                AlterQuorumResponse answer = ask(request, AlterQuorumResponse.class);
-                if (answer.error() == Errors.NONE) {
-                    return answer;
+                AlterQuorumResponse response = request(request, AlterQuorumResponse.class);
+                if (response.error() == Errors.NONE) {
+                    return response;
                 }
-                if (answer.error() != Errors.NOT_CONTROLLER && answer.error() != Errors.INVALID_UPDATE_VERSION) {
-                    throw new RefusedException(answer.message());
+                if (response.error() != Errors.NOT_CONTROLLER && response.error() != Errors.INVALID_UPDATE_VERSION) {
+                    throw new RejectedException(response.message());
                 }
-                follow(answer);
-            } catch (RefusedException e) {
+                follow(response);
+            } catch (RejectedException e) {
                 throw e;
             } catch (IOException e) {
                 problem = e.getMessage();
-                turnBack();
+                useBootstrapController();
             }
             if (System.nanoTime() - deadlineNs >= 0) {
                 throw new IOException(problem);
@@ -113,16 +113,16 @@ public final class QuorumClient implements AutoCloseable {
     }
 
     /** Thrown when the controllers reject a change. */
-    public static final class RefusedException extends IOException {
+    public static final class RejectedException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        RefusedException(String message) {
+        RejectedException(String message) {
             super(message);
         }
     }
 
-    private void follow(VendorResponse answer) {
-        VendorResponse.Leader leader = answer.leader();
+    private void follow(VendorResponse response) {
+        VendorResponse.Leader leader = response.leader();
         String target = leader.host() + ":" + leader.port();
         if (!leader.host().isEmpty() && !current.target().equals(target)) {
             closeCurrent();
@@ -130,7 +130,7 @@ public final class QuorumClient implements AutoCloseable {
         }
     }
 
-    private void turnBack() {
+    private void useBootstrapController() {
         closeCurrent();
         current = first;
     }
@@ -141,12 +141,13 @@ public final class QuorumClient implements AutoCloseable {
         }
     }
 
-    private <T extends ApiMessage> T ask(ApiMessage request, Class<T> type) throws IOException, InterruptedException {
+    private <T extends ApiMessage> T request(ApiMessage request, Class<T> type)
+            throws IOException, InterruptedException {
         try {
-            ApiMessage answer =
+            ApiMessage response =
                     current.send(request, REQUEST_TIMEOUT).get(REQUEST_TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS);
-            if (type.isInstance(answer)) {
-                return type.cast(answer);
+            if (type.isInstance(response)) {
+                return type.cast(response);
             }
             throw new IOException(current.target() + " is not a controller");
         } catch (ExecutionException e) {

@@ -57,9 +57,9 @@ public final class QuorumNode implements AutoCloseable {
     private QuorumNode(QuorumConfig config, MetadataSpace space, FatalListener fatal) throws IOException {
         this.config = config;
         this.space = space;
-        AtomicBoolean told = new AtomicBoolean();
+        AtomicBoolean reported = new AtomicBoolean();
         this.stateMachine = new MetadataStateMachine(config.snapshotEntries(), (reason, cause) -> {
-            if (told.compareAndSet(false, true)) {
+            if (reported.compareAndSet(false, true)) {
                 fatal.onFatal(reason, cause);
             }
         });
@@ -108,10 +108,10 @@ public final class QuorumNode implements AutoCloseable {
             MetadataFiles.checkEnd(config, node.server.getDivision(RaftSetup.GROUP));
             node.watch.start();
         } catch (CompletionException | IllegalStateException e) {
-            node.giveUp();
+            node.abortStart();
             throw MetadataFiles.explain(config, e);
         } catch (IOException | RuntimeException e) {
-            node.giveUp();
+            node.abortStart();
             throw e;
         }
         return node;
@@ -138,10 +138,10 @@ public final class QuorumNode implements AutoCloseable {
         if (!stateMachine.leads()) {
             return CompletableFuture.completedFuture(notController());
         }
-        Optional<CommandResult> refusal =
-                Admission.refusal(proposal.command(), image()).or(() -> space.refusal(proposal.command()));
-        if (refusal.isPresent()) {
-            return CompletableFuture.completedFuture(refusal.get());
+        Optional<CommandResult> rejection =
+                Admission.rejection(proposal.command(), image()).or(() -> space.rejection(proposal.command()));
+        if (rejection.isPresent()) {
+            return CompletableFuture.completedFuture(rejection.get());
         }
         if (proposal.command().validateOnly()) {
             return CompletableFuture.completedFuture(stateMachine.state().preview(proposal.command()));
@@ -299,7 +299,7 @@ public final class QuorumNode implements AutoCloseable {
     }
 
     /** Releases the resources of a failed start. */
-    private void giveUp() throws IOException {
+    private void abortStart() throws IOException {
         stateMachine.onClosing();
         watch.close();
         CacheEviction.end(server);
@@ -311,9 +311,9 @@ public final class QuorumNode implements AutoCloseable {
     public void close() {
         stateMachine.onClosing();
         watch.close();
-        LogWriterEnd writerEnd = LogWriterEnd.of(server);
+        LogWriterWakeup writerEnd = LogWriterWakeup.of(server);
         try {
-            Optional<TermIndex> end = view.agreed();
+            Optional<TermIndex> end = view.lastCommitted();
             CacheEviction.end(server);
             server.close();
             if (end.isPresent()) {

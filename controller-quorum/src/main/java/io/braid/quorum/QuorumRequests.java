@@ -24,9 +24,9 @@ final class QuorumRequests {
      */
     private static final long STOPPED_MS = 3_000;
     /** A controller that responds this long after the request arrived is considered running. */
-    private static final long LATE_ANSWERS_MS = 500;
+    private static final long LATE_RESPONSE_MS = 500;
 
-    private static final long LOOK_AGAIN_MS = 100;
+    private static final long RECHECK_MS = 100;
 
     private final QuorumNode node;
     private final LeaderHints hints;
@@ -57,7 +57,7 @@ final class QuorumRequests {
         return alter(request, System.nanoTime());
     }
 
-    private CompletableFuture<AlterQuorumResponse> alter(AlterQuorumRequest request, long askedNs) {
+    private CompletableFuture<AlterQuorumResponse> alter(AlterQuorumRequest request, long requestedNs) {
         if (!node.leads()) {
             return done(failed(Errors.NOT_CONTROLLER, "this is not the active controller"));
         }
@@ -70,13 +70,13 @@ final class QuorumRequests {
                             + " others can reach it"));
         }
         Optional<ControllerImage> found = image.controller(request.nodeId());
-        Optional<String> refused = refuse(request, found, before);
-        if (refused.isPresent()) {
-            return done(failed(Errors.INVALID_REQUEST, refused.get()));
+        Optional<String> rejected = validate(request, found, before);
+        if (rejected.isPresent()) {
+            return done(failed(Errors.INVALID_REQUEST, rejected.get()));
         }
         if (request.change() == Change.REPLACE) {
             long silentMs = silentMs(request.nodeId());
-            if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNs) - silentMs > LATE_ANSWERS_MS) {
+            if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - requestedNs) - silentMs > LATE_RESPONSE_MS) {
                 return done(failed(
                         Errors.INVALID_REQUEST,
                         "controller " + request.nodeId() + " is running: stop it first, or remove it"));
@@ -84,8 +84,8 @@ final class QuorumRequests {
             if (silentMs < Math.max(STOPPED_MS, node.electionTimeout().toMillis())) {
                 return done(request)
                         .thenComposeAsync(
-                                again -> alter(again, askedNs),
-                                CompletableFuture.delayedExecutor(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS, thread));
+                                again -> alter(again, requestedNs),
+                                CompletableFuture.delayedExecutor(RECHECK_MS, TimeUnit.MILLISECONDS, thread));
             }
         }
         // Only one change can follow a version, so this generation is unique.
@@ -117,7 +117,7 @@ final class QuorumRequests {
                 request.nodeId(), generation, request.host(), request.controllerPort(), request.raftPort(), false);
     }
 
-    private Optional<String> refuse(
+    private Optional<String> validate(
             AlterQuorumRequest request, Optional<ControllerImage> found, List<ControllerImage> controllers) {
         int id = request.nodeId();
         if (request.change() == Change.ADD) {

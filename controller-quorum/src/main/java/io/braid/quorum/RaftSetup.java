@@ -66,7 +66,7 @@ final class RaftSetup {
         List<RaftPeer> peers = config.voters().stream().map(Voter::toPeer).toList();
         // A standalone node loads no gRPC classes.
         List<RaftInterceptor> interceptors = config.networked()
-                ? List.of(new FirstVotes(config.electionTimeoutMax().toMillis()), new PromptCandidate())
+                ? List.of(new NewVoterUnblocker(config.electionTimeoutMax().toMillis()), new PromptCandidate())
                 : List.of();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(config.self().toPeer().getId())
@@ -104,7 +104,7 @@ final class RaftSetup {
      *
      * @throws IOException if the restart fails, which leaves the server without a member
      */
-    static void startAgain(RaftServer server) throws IOException {
+    static void restartMember(RaftServer server) throws IOException {
         CacheEviction.end(server);
         ClientId client = ClientId.randomId();
         List<GroupManagementRequest> steps = List.of(

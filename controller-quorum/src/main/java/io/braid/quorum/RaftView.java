@@ -52,7 +52,7 @@ final class RaftView {
     }
 
     /** Returns the last committed entry, or empty if the log has purged it or is closed. */
-    Optional<TermIndex> agreed() {
+    Optional<TermIndex> lastCommitted() {
         try {
             RaftLog log = division().getRaftLog();
             return Optional.ofNullable(log.getTermIndex(log.getLastCommittedIndex()));

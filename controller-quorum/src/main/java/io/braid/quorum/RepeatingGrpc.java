@@ -40,12 +40,12 @@ public final class RepeatingGrpc implements RpcType {
          * Longer than a follower needs to write an entry. A slower follower receives the entry twice and skips the
          * duplicate.
          */
-        private static final long UNANSWERED_NS = TimeUnit.SECONDS.toNanos(3);
+        private static final long RESEND_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
         private static final Logger LOG = LoggerFactory.getLogger(RepeatingGrpc.class);
 
         private long matchIndex = Long.MIN_VALUE;
-        private long answeredNs;
+        private long lastProgressNs;
 
         Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
             super(server, leader, follower);
@@ -64,9 +64,9 @@ public final class RepeatingGrpc implements RpcType {
             long last = follower.getNextIndex() - 1;
             if (matched != matchIndex || last <= matched) {
                 matchIndex = matched;
-                answeredNs = nowNs;
-            } else if (nowNs - answeredNs >= UNANSWERED_NS) {
-                answeredNs = nowNs;
+                lastProgressNs = nowNs;
+            } else if (nowNs - lastProgressNs >= RESEND_AFTER_NS) {
+                lastProgressNs = nowNs;
                 // The request needs the preceding entry; if that was purged, resending would require a snapshot.
                 if (last == 0 || last > getRaftLog().getStartIndex()) {
                     LOG.info("event=entry_sent_again voter={} index={}", follower.getId(), last);

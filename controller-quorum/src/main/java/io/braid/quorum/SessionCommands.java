@@ -80,19 +80,21 @@ final class SessionCommands {
             return;
         }
         ControllerChannel to = controllers.leader();
-        thread.ask(to, new SubmitCommandRequest(pending.bytes), SubmitCommandResponse.class, (answer, failure) -> {
-            if (failure != null || answer.error() != Errors.NONE) {
-                controllers.leaderLost(to, failure == null ? answer.leader() : Leader.UNKNOWN);
-                thread.later(() -> send(pending));
-            } else {
-                images.await(
-                        image -> image.version() >= answer.result().version(), whenShown(pending, answer.result()));
-            }
-        });
+        thread.request(
+                to, new SubmitCommandRequest(pending.bytes), SubmitCommandResponse.class, (response, failure) -> {
+                    if (failure != null || response.error() != Errors.NONE) {
+                        controllers.leaderLost(to, failure == null ? response.leader() : Leader.UNKNOWN);
+                        thread.later(() -> send(pending));
+                    } else {
+                        images.await(
+                                image -> image.version() >= response.result().version(),
+                                whenVisible(pending, response.result()));
+                    }
+                });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the chain completes the command's future
-    private CompletableFuture<Void> whenShown(CommandSender.Pending pending, CommandResult result) {
+    private CompletableFuture<Void> whenVisible(CommandSender.Pending pending, CommandResult result) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         shown.thenRun(() -> finish(pending, result));
         return shown;

@@ -62,13 +62,13 @@ final class SessionThread {
     }
 
     /** Sends a request, and passes the response or failure to the callback on the session thread. */
-    <T extends ApiMessage> void ask(
-            ControllerChannel controller, ApiMessage request, Class<T> answer, BiConsumer<T, Throwable> then) {
+    <T extends ApiMessage> void request(
+            ControllerChannel controller, ApiMessage request, Class<T> reply, BiConsumer<T, Throwable> then) {
         controller
                 .send(request, config.requestTimeout())
                 .whenComplete((response, failure) -> execute(() -> {
-                    if (failure == null && answer.isInstance(response)) {
-                        then.accept(answer.cast(response), null);
+                    if (failure == null && reply.isInstance(response)) {
+                        then.accept(reply.cast(response), null);
                     } else {
                         then.accept(null, failure != null ? failure : new IOException("unexpected response type"));
                     }

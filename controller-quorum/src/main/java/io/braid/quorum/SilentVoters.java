@@ -39,16 +39,16 @@ final class SilentVoters {
     }
 
     /** Checks the voters. Call it frequently. */
-    void look(RaftServer.Division division, long nowNs) {
+    void check(RaftServer.Division division, long nowNs) {
         boolean leads = division.getInfo().isLeader();
         long silenceMs = Math.max(SILENCE_MS, division.properties().maxRpcTimeoutMs() + BEYOND_ELECTION_MS);
         List<RaftPeerId> silent = silent(division, silenceMs, nowNs);
         renewedNs.keySet().removeIf(peer -> {
-            boolean gone = !silent.contains(peer);
-            if (gone && leads) {
+            boolean removed = !silent.contains(peer);
+            if (removed && leads) {
                 LOG.info("event=voter_heard_again voter={}", peer);
             }
-            return gone;
+            return removed;
         });
         for (RaftPeerId peer : silent) {
             Long last = renewedNs.get(peer);

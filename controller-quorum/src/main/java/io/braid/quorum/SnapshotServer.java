@@ -30,7 +30,7 @@ final class SnapshotServer {
     }
 
     /** Returns the requested chunks. The future completes on a background thread. */
-    CompletableFuture<FetchMetadataResponse> answer(
+    CompletableFuture<FetchMetadataResponse> respond(
             FetchMetadataRequest request, ClusterImage image, Leader leader, long nowNs) {
         if (currentVersion < 0 || request.snapshotVersion() != currentVersion) {
             if (currentVersion < image.version()) {
@@ -63,7 +63,7 @@ final class SnapshotServer {
     }
 
     private static FetchMetadataResponse part(Encoded encoded, int first, int wantedBytes, Leader leader) {
-        int maxBytes = Math.min(wantedBytes, MetadataFeed.MAX_ANSWER_BYTES);
+        int maxBytes = Math.min(wantedBytes, MetadataFeed.MAX_RESPONSE_BYTES);
         List<byte[]> chunks = encoded.chunks();
         int from = Math.min(Math.max(0, first), chunks.size() - 1);
         int to = from;

@@ -139,7 +139,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         completed = -1;
         Path unfinished = new File(directory, "unfinished-snapshot").toPath();
         try {
-            long began = System.nanoTime();
+            long started = System.nanoTime();
             File target = getSnapshotFile(at.getTerm(), at.getIndex());
             long bytes = SnapshotFiles.write(state, unfinished);
             MD5Hash md5 = MD5FileUtil.computeMd5ForFile(unfinished.toFile());
@@ -158,7 +158,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
                     "metadata snapshot index={} bytes={} ms={}",
                     at.getIndex(),
                     bytes,
-                    (System.nanoTime() - began) / 1_000_000);
+                    (System.nanoTime() - started) / 1_000_000);
         } catch (IOException | RuntimeException e) {
             LOG.error("cannot write metadata snapshot index={}: {}; will retry later", at.getIndex(), e.toString());
             FileUtils.deletePathQuietly(unfinished); // frees its space, in case the disk is full

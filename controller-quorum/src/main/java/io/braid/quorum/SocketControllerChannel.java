@@ -71,11 +71,11 @@ public final class SocketControllerChannel implements ControllerChannel {
                 };
         return lane.client()
                 .thenCompose(client -> client.send(request.apiKey(), (short) 0, request, timeout)
-                        .whenComplete((answer, failure) -> {
+                        .whenComplete((response, failure) -> {
                             if (failure instanceof TimeoutException) {
                                 lane.onSilence(client);
                             } else if (failure == null) {
-                                lane.onAnswer(client);
+                                lane.onResponse(client);
                             }
                         }))
                 .exceptionallyCompose(SocketControllerChannel::asIoException);
@@ -130,14 +130,14 @@ public final class SocketControllerChannel implements ControllerChannel {
             }
         }
 
-        void onAnswer(ProtocolClient client) {
+        void onResponse(ProtocolClient client) {
             if (silent.isPresent()) {
                 endSilent(client);
             }
         }
 
-        private synchronized void endSilent(ProtocolClient answering) {
-            if (isCurrent(answering::equals)) {
+        private synchronized void endSilent(ProtocolClient responding) {
+            if (isCurrent(responding::equals)) {
                 silent.ifPresent(ProtocolClient::close);
                 silent = Optional.empty();
             }

@@ -7,12 +7,12 @@ import java.time.Duration;
  * version. It may be partitioned from the quorum, or no longer a member. Pure; owned by the session thread.
  */
 final class StaleFeed {
-    private final long patienceNs;
+    private final long timeoutNs;
     private long missing = -1;
     private long sinceNs;
 
-    StaleFeed(Duration patience) {
-        this.patienceNs = patience.toNanos();
+    StaleFeed(Duration timeout) {
+        this.timeoutNs = timeout.toNanos();
     }
 
     /**
@@ -33,7 +33,7 @@ final class StaleFeed {
             sinceNs = nowNs;
             return false;
         }
-        if (nowNs - sinceNs < patienceNs) {
+        if (nowNs - sinceNs < timeoutNs) {
             return false;
         }
         missing = -1;

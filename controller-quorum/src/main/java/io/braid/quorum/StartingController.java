@@ -42,7 +42,7 @@ final class StartingController {
     }
 
     /** Returns the response, or empty if the request is not a controller request. */
-    Optional<ApiMessage> answer(ApiMessage request) {
+    Optional<ApiMessage> respond(ApiMessage request) {
         if (request instanceof QuorumStatusRequest) {
             return Optional.of(new QuorumStatusResponse(
                     new QuorumStatusResponse.Member(nodeId, blank.getAsBoolean(), "", 0),

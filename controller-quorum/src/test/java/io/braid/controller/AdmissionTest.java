@@ -29,20 +29,21 @@ class AdmissionTest {
         ConfigChange change = new ConfigChange(TOPIC, "t", false, List.of(ConfigChange.Operation.set(key, value)));
         Command alter = new Command.AlterConfigs(List.of(change), false);
         for (Command command : List.of(create, alter)) {
-            assertThat(refusal(command, MetadataVersion.SHARD_MOVES).isEmpty()).isEqualTo(always);
-            assertThat(refusal(command, MetadataVersion.LATEST)).isEmpty();
+            assertThat(rejection(command, MetadataVersion.SHARD_MOVES).isEmpty())
+                    .isEqualTo(always);
+            assertThat(rejection(command, MetadataVersion.LATEST)).isEmpty();
         }
     }
 
-    private static Optional<CommandResult> refusal(Command command, short level) {
+    private static Optional<CommandResult> rejection(Command command, short level) {
         MetadataState state = MetadataState.EMPTY
                 .apply(1, new Proposal(new RequestId(new Uuid(3, 4), 0, 0), new Command.CreateCluster("c", level)))
                 .state();
-        Optional<CommandResult> refusal = Admission.refusal(command, state.image());
-        refusal.ifPresent(refused -> {
-            assertThat(refused.error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
-            assertThat(refused.message()).contains("requires metadata.version 3");
+        Optional<CommandResult> rejection = Admission.rejection(command, state.image());
+        rejection.ifPresent(rejected -> {
+            assertThat(rejected.error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
+            assertThat(rejected.message()).contains("requires metadata.version 3");
         });
-        return refusal;
+        return rejection;
     }
 }

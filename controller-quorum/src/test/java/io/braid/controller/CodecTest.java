@@ -10,7 +10,7 @@ import io.braid.image.ControllerImage;
 import io.braid.image.Endpoint;
 import io.braid.image.FeatureRange;
 import io.braid.image.HostPattern;
-import io.braid.image.HostRights;
+import io.braid.image.HostPermissions;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
@@ -101,7 +101,7 @@ class CodecTest {
                         new MetadataRecord.AclsChanged(new AclGrant(
                                 "User:a",
                                 new ResourceName((byte) 2, true, "t"),
-                                List.of(new HostRights(HostPattern.of("*"), 0b1000, 0b10000)))),
+                                List.of(new HostPermissions(HostPattern.of("*"), 0b1000, 0b10000)))),
                         "1200" + "06557365723a61" + "02010174" + "01" + "012a" + "0810" + "00"));
     }
 

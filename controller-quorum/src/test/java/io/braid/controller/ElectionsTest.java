@@ -28,9 +28,9 @@ class ElectionsTest {
         assertThat(elect(Election.PREFERRED).error()).isEqualTo(Errors.ELECTION_NOT_NEEDED);
         brokers.fence(1);
         assertThat(brokers.shard(0).leader()).isEqualTo(2);
-        CommandResult.Item refused = elect(Election.PREFERRED);
-        assertThat(refused.error()).isEqualTo(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
-        assertThat(refused.message()).endsWith("broker 1, is not running");
+        CommandResult.Item rejected = elect(Election.PREFERRED);
+        assertThat(rejected.error()).isEqualTo(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
+        assertThat(rejected.message()).endsWith("broker 1, is not running");
         brokers.join(1);
         assertThat(elect(Election.PREFERRED).message()).endsWith("broker 1, is not in sync");
         brokers.inSync(0, 1, 2, 3);
@@ -143,10 +143,10 @@ class ElectionsTest {
     @Test
     void brokerThatDiesAgainBeforeServingLeavesEveryIsr() {
         brokers.register(2, "boot");
-        assertThat(ShardDecisions.holdsBack(controller.image(), 2)).isTrue();
+        assertThat(ShardDecisions.isAffectedByFencing(controller.image(), 2)).isTrue();
         brokers.fence(2);
         assertThat(controller.image().shards()).noneMatch(s -> s.isr().contains(2));
-        assertThat(ShardDecisions.holdsBack(controller.image(), 2)).isFalse();
+        assertThat(ShardDecisions.isAffectedByFencing(controller.image(), 2)).isFalse();
         long version = controller.image().version();
         brokers.fence(2);
         assertThat(controller.image().version()).isEqualTo(version);

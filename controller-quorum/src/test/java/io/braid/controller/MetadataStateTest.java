@@ -49,11 +49,11 @@ class MetadataStateTest {
             state = state.apply(100_000 + i, new Proposal(id, new Command.RaiseMetadataVersion((short) 1)))
                     .state();
         }
-        int[] answers = new int[1];
+        int[] responses = new int[1];
         state.requests()
                 .forEach(client ->
-                        answers[0] = Math.max(answers[0], client.answers().size()));
-        assertThat(answers[0]).isEqualTo(201);
+                        responses[0] = Math.max(responses[0], client.results().size()));
+        assertThat(responses[0]).isEqualTo(201);
     }
 
     @Test

@@ -142,7 +142,7 @@ class MovesTest {
         assertThat(shard().isr()).containsExactlyInAnyOrder(2, 4);
     }
 
-    static Stream<Arguments> refused() {
+    static Stream<Arguments> rejected() {
         return Stream.of(
                 Arguments.of(List.of(1, 2), Errors.INVALID_REPLICA_ASSIGNMENT, "replication factor 3, not 2"),
                 Arguments.of(List.of(1, 2, 2), Errors.INVALID_REPLICA_ASSIGNMENT, "appears twice"),
@@ -152,7 +152,7 @@ class MovesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("refused")
+    @MethodSource("rejected")
     void invalidMovesAreRejected(List<Integer> to, Errors error, String message) {
         controller.apply(new CordonBroker(4, true));
         brokers.fence(5);

@@ -40,9 +40,9 @@ class PrefixRuleCommandsTest {
                         old.image().version() + 1,
                         List.of(new io.braid.image.MetadataRecord.MetadataVersionRaised(MetadataVersion.ACCESS)));
 
-        CommandResult refused = Admission.refusal(set("devices.", Operation.set("retention.ms", "5")), image)
+        CommandResult rejected = Admission.rejection(set("devices.", Operation.set("retention.ms", "5")), image)
                 .orElseThrow();
-        assertThat(refused.error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
-        assertThat(refused.message()).contains("metadata.version 8", "the cluster is at 7");
+        assertThat(rejected.error()).isEqualTo(Errors.UNSUPPORTED_VERSION);
+        assertThat(rejected.message()).contains("metadata.version 8", "the cluster is at 7");
     }
 }

@@ -77,13 +77,13 @@ class ViewsTest {
     void viewHasOnePartitionPerShardThatCanHoldItsTopics() {
         create("devices.1", Map.of());
         create("other", Map.of("cleanup.policy", "compact"));
-        Item made = createView("all", "devices.");
-        assertThat(made.error()).isEqualTo(Errors.NONE);
-        assertThat(made.partitionCount()).isEqualTo(topic("all").partitionCount());
+        Item created = createView("all", "devices.");
+        assertThat(created.error()).isEqualTo(Errors.NONE);
+        assertThat(created.partitionCount()).isEqualTo(topic("all").partitionCount());
         assertThat(shards(topic("all"))).isEqualTo(ordinaryShards());
         assertThat(image().views()).containsExactly(topic("all"));
-        assertThat(topic("all").shows("devices.7")).isTrue();
-        assertThat(topic("all").shows("device")).isFalse();
+        assertThat(topic("all").covers("devices.7")).isTrue();
+        assertThat(topic("all").covers("device")).isFalse();
     }
 
     @Test
@@ -193,13 +193,13 @@ class ViewsTest {
                         "a view cannot include compacted topics, and logs.compacted is compacted");
         create("devices.1", Map.of());
         createView("all", "devices.");
-        String why = "the view all covers topics that start with devices., and cannot include compacted topics";
+        String reason = "the view all covers topics that start with devices., and cannot include compacted topics";
         assertThat(create("devices.2", Map.of("cleanup.policy", "delete,compact")))
                 .extracting(Item::error, Item::message)
-                .containsExactly(Errors.POLICY_VIOLATION, why);
+                .containsExactly(Errors.POLICY_VIOLATION, reason);
         assertThat(configure("devices.1", Operation.set("cleanup.policy", "compact")))
                 .extracting(Item::error, Item::message)
-                .containsExactly(Errors.INVALID_CONFIG, why);
+                .containsExactly(Errors.INVALID_CONFIG, reason);
         assertThat(create("elsewhere", Map.of("cleanup.policy", "compact")).error())
                 .isEqualTo(Errors.NONE);
     }

@@ -60,14 +60,14 @@ class AclsTest {
         for (int i = 0; i < 40; i++) {
             String who = principal(random);
             String where = HOSTS[random.nextInt(HOSTS.length)];
-            AclOperation what = OPERATIONS[random.nextInt(OPERATIONS.length - 1)];
+            AclOperation description = OPERATIONS[random.nextInt(OPERATIONS.length - 1)];
             String name = name(random);
-            assertThat(acls.decide(who, address(where), what, ResourceType.TOPIC, name))
-                    .as("%s %s from %s on %s with %s", who, what, where, name, list)
-                    .isEqualTo(naive(list, who, where, what, ResourceType.TOPIC, name));
-            assertThat(acls.allowSome(who, address(where), what, ResourceType.TOPIC))
-                    .as("%s %s from %s on some topic with %s", who, what, where, list)
-                    .isEqualTo(naiveSome(list, who, where, what, ResourceType.TOPIC));
+            assertThat(acls.decide(who, address(where), description, ResourceType.TOPIC, name))
+                    .as("%s %s from %s on %s with %s", who, description, where, name, list)
+                    .isEqualTo(naive(list, who, where, description, ResourceType.TOPIC, name));
+            assertThat(acls.allowSome(who, address(where), description, ResourceType.TOPIC))
+                    .as("%s %s from %s on some topic with %s", who, description, where, list)
+                    .isEqualTo(naiveSome(list, who, where, description, ResourceType.TOPIC));
         }
     }
 
@@ -105,8 +105,8 @@ class AclsTest {
 
     @Test
     void lookupCountDoesNotDependOnAclCount() {
-        int few = looks(acls(10));
-        int many = looks(acls(100_000));
+        int few = lookups(acls(10));
+        int many = lookups(acls(100_000));
         assertThat(many).isEqualTo(few).isLessThan(20);
     }
 
@@ -124,12 +124,12 @@ class AclsTest {
         return acls;
     }
 
-    private static int looks(Acls acls) {
+    private static int lookups(Acls acls) {
         String tenant = "tenant-0000003";
         assertThat(acls.decide(
                         "User:" + tenant, address("10.0.0.1"), AclOperation.READ, ResourceType.TOPIC, tenant + ".x"))
                 .isEqualTo(Acls.Verdict.ALLOWED);
-        return acls.looks(
+        return acls.lookupCount(
                 "User:" + tenant, address("10.0.0.1"), AclOperation.READ, ResourceType.TOPIC, "tenant-0000004.x");
     }
 
@@ -146,16 +146,16 @@ class AclsTest {
                 .isTrue();
         assertThat(HostPattern.of("0.0.0.0/0").matches(address("1.2.3.4"))).isTrue();
         for (String broken : List.of("10.0.0.0/33", "10.0.0.0/", "10.0.0/8", "a/8", "/8", "10.0.0.0/-1", "::/129")) {
-            assertThat(HostPattern.of(broken).isBrokenNetwork()).as(broken).isTrue();
+            assertThat(HostPattern.of(broken).isMalformedNetwork()).as(broken).isTrue();
             assertThat(HostPattern.of(broken).matches(address("10.0.0.0"))).isFalse();
         }
-        assertThat(HostPattern.of("no.address").isBrokenNetwork()).isFalse();
+        assertThat(HostPattern.of("no.address").isMalformedNetwork()).isFalse();
     }
 
     // ---- reference implementation: Kafka's rules on a plain list
 
     private static Acls.Verdict naive(
-            Set<AclBinding> all, String who, String where, AclOperation what, ResourceType type, String name) {
+            Set<AclBinding> all, String who, String where, AclOperation description, ResourceType type, String name) {
         List<AclBinding> about =
                 all.stream().filter(acl -> matches(acl.pattern(), type, name)).toList();
         if (about.isEmpty()) {
@@ -165,17 +165,17 @@ class AclsTest {
                 about.stream().filter(acl -> isOf(acl, who, where)).toList();
         boolean denied = ofCaller.stream()
                 .filter(acl -> acl.entry().permissionType() == AclPermissionType.DENY)
-                .anyMatch(acl -> names(acl, what));
+                .anyMatch(acl -> names(acl, description));
         boolean allowed = ofCaller.stream()
                 .filter(acl -> acl.entry().permissionType() == AclPermissionType.ALLOW)
-                .anyMatch(acl -> names(acl, what) || implied(acl.entry().operation(), what));
+                .anyMatch(acl -> names(acl, description) || implied(acl.entry().operation(), description));
         return allowed && !denied ? Acls.Verdict.ALLOWED : Acls.Verdict.DENIED;
     }
 
     private static boolean naiveSome(
-            Set<AclBinding> all, String who, String where, AclOperation what, ResourceType type) {
+            Set<AclBinding> all, String who, String where, AclOperation description, ResourceType type) {
         List<AclBinding> mine = all.stream()
-                .filter(acl -> acl.pattern().resourceType() == type && isOf(acl, who, where) && names(acl, what))
+                .filter(acl -> acl.pattern().resourceType() == type && isOf(acl, who, where) && names(acl, description))
                 .toList();
         List<ResourcePattern> denied = patterns(mine, AclPermissionType.DENY);
         List<ResourcePattern> allowed = patterns(mine, AclPermissionType.ALLOW);
@@ -211,12 +211,12 @@ class AclsTest {
                 && (host.equals("*") || host.equals(where));
     }
 
-    private static boolean names(AclBinding acl, AclOperation what) {
-        return acl.entry().operation() == what || acl.entry().operation() == AclOperation.ALL;
+    private static boolean names(AclBinding acl, AclOperation description) {
+        return acl.entry().operation() == description || acl.entry().operation() == AclOperation.ALL;
     }
 
-    private static boolean implied(AclOperation has, AclOperation what) {
-        return switch (what) {
+    private static boolean implied(AclOperation has, AclOperation description) {
+        return switch (description) {
             case DESCRIBE ->
                 Set.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE, AclOperation.ALTER)
                         .contains(has);

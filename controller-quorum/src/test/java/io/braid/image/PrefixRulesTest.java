@@ -44,12 +44,12 @@ class PrefixRulesTest {
 
     @Test
     void lookupCountDoesNotDependOnRuleCount() {
-        int few = looks(10);
-        int many = looks(100_000);
+        int few = lookups(10);
+        int many = lookups(100_000);
         assertThat(many).isEqualTo(few).isLessThan(6);
     }
 
-    private static int looks(int count) {
+    private static int lookups(int count) {
         PrefixRules rules = PrefixRules.NONE;
         for (int i = 0; i < count; i++) {
             rules = rule(rules, String.format("tenant-%07d.", i), Map.of("retention.ms", "1"));

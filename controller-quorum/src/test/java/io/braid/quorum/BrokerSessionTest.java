@@ -73,7 +73,7 @@ class BrokerSessionTest {
     void brokerWaitsForStartingControllerWithoutBeingDisconnected() throws Exception {
         createCluster();
         server.close();
-        AtomicInteger answered = new AtomicInteger();
+        AtomicInteger responded = new AtomicInteger();
         AtomicInteger closed = new AtomicInteger();
         NetworkListener counts = new NetworkListener() {
             @Override
@@ -84,7 +84,7 @@ class BrokerSessionTest {
                     long responseBytes,
                     long handlerNs,
                     long totalNs) {
-                answered.incrementAndGet();
+                responded.incrementAndGet();
             }
 
             @Override
@@ -94,7 +94,7 @@ class BrokerSessionTest {
         };
         server = ControllerServer.bind(1, () -> false, ServerConfig.of("CONTROLLER", "127.0.0.1", 0), group, counts);
         BrokerSession session = start(1, false);
-        TestQuorum.await("the broker does not retry", () -> answered.get() >= 5);
+        TestQuorum.await("the broker does not retry", () -> responded.get() >= 5);
         assertThat(session.ready()).isNotDone();
         server.serve(service);
         session.ready().get(60, TimeUnit.SECONDS);

@@ -49,12 +49,12 @@ class BrokersAndControllersTest {
         BrokerSession staying = serving(1);
         BrokerSession going = serving(2);
         replicated(staying);
-        long began = System.nanoTime();
+        long started = System.nanoTime();
         going.close();
         TestQuorum.await(
                 "the broker is not fenced",
                 () -> staying.image().broker(2).orElseThrow().fenced());
-        assertThat(System.nanoTime() - began)
+        assertThat(System.nanoTime() - started)
                 .isLessThan(TestQuorum.QUICK.sessionTimeout().toNanos());
         assertThat(staying.image().shards())
                 .allMatch(s -> s.leader() == 1 && s.isr().equals(List.of(1)));
@@ -81,11 +81,11 @@ class BrokersAndControllersTest {
         BrokerSession session = serving(quorum.session(1, Duration.ofSeconds(10)));
         ClusterImage before = session.image();
         Duration aWhile = Duration.ofSeconds(1);
-        TestQuorum.await("heartbeats are not acknowledged", () -> session.isHeardWithin(aWhile));
+        TestQuorum.await("heartbeats are not acknowledged", () -> session.isAcknowledgedWithin(aWhile));
         int stopped = quorum.followerId();
         quorum.stop(stopped);
         quorum.stop(quorum.followerId());
-        TestQuorum.await("one controller of three counts as a majority", () -> !session.isHeardWithin(aWhile));
+        TestQuorum.await("one controller of three counts as a majority", () -> !session.isAcknowledgedWithin(aWhile));
         CompletableFuture<CommandResult> waiting = session.submit(TestClusters.topic("later", 1));
         assertThat(waiting.get(60, TimeUnit.SECONDS).error()).isEqualTo(Errors.REQUEST_TIMED_OUT);
         // The leader's own last commits may have arrived meanwhile.
@@ -100,7 +100,7 @@ class BrokersAndControllersTest {
         TestQuorum.await(
                 "still fenced", () -> !session.image().broker(1).orElseThrow().fenced());
         assertThat(session.image().broker(1).orElseThrow().epoch()).isEqualTo(session.brokerEpoch());
-        TestQuorum.await("heartbeats are still not acknowledged", () -> session.isHeardWithin(aWhile));
+        TestQuorum.await("heartbeats are still not acknowledged", () -> session.isAcknowledgedWithin(aWhile));
     }
 
     @Test

@@ -87,9 +87,9 @@ class FullMetadataDiskTest {
     }
 
     private static void assertNothingIsCreated(QuorumNode node) throws Exception {
-        CommandResult refused = node.submit(TestClusters.topic("new", 1)).get();
-        assertThat(refused.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-        assertThat(refused.message()).contains("no space for the metadata log", "metadata");
+        CommandResult rejected = node.submit(TestClusters.topic("new", 1)).get();
+        assertThat(rejected.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(rejected.message()).contains("no space for the metadata log", "metadata");
     }
 
     /** Fills the currently free space. Space that the node releases later stays free. */

@@ -18,39 +18,39 @@ class LivenessTest {
 
     @Test
     void silentBrokerExpires() {
-        liveness.heard(1, 7, 100, START);
+        liveness.onHeartbeat(1, 7, 100, START);
         assertThat(liveness.expired(START + 299 * MS)).isEmpty();
         assertThat(liveness.expired(START + 300 * MS)).containsExactly(new Liveness.Expired(1, 7));
     }
 
     @Test
     void closedConnectionStartsShortGracePeriod() {
-        liveness.heard(1, 7, 100, START);
+        liveness.onHeartbeat(1, 7, 100, START);
         liveness.closed(1, 100, START + 10 * MS);
         assertThat(liveness.expired(START + 39 * MS)).isEmpty();
         assertThat(liveness.expired(START + 40 * MS)).hasSize(1);
-        liveness.heard(1, 7, 101, START + 39 * MS);
+        liveness.onHeartbeat(1, 7, 101, START + 39 * MS);
         assertThat(liveness.expired(START + 40 * MS)).isEmpty();
     }
 
     @Test
     void closeOfOlderConnectionIsIgnored() {
-        liveness.heard(1, 7, 100, START);
-        liveness.heard(1, 7, 101, START + MS);
+        liveness.onHeartbeat(1, 7, 100, START);
+        liveness.onHeartbeat(1, 7, 101, START + MS);
         liveness.closed(1, 100, START + 2 * MS);
         assertThat(liveness.expired(START + 200 * MS)).isEmpty();
     }
 
     @Test
     void olderIncarnationIsIgnored() {
-        liveness.heard(1, 8, 101, START);
-        liveness.heard(1, 7, 100, START + 200 * MS);
+        liveness.onHeartbeat(1, 8, 101, START);
+        liveness.onHeartbeat(1, 7, 100, START + 200 * MS);
         assertThat(liveness.expired(START + 300 * MS)).containsExactly(new Liveness.Expired(1, 8));
     }
 
     @Test
     void idIsInUseWhileItsConnectionIsOpen() {
-        liveness.heard(1, 7, 100, START);
+        liveness.onHeartbeat(1, 7, 100, START);
         assertThat(liveness.connectedElsewhere(1, 101, START)).isTrue();
         assertThat(liveness.connectedElsewhere(1, 100, START)).isFalse();
         liveness.closed(1, 100, START);
@@ -59,7 +59,7 @@ class LivenessTest {
 
     @Test
     void newLeaderGivesUnknownBrokersGracePeriod() {
-        liveness.heard(1, 7, 100, START);
+        liveness.onHeartbeat(1, 7, 100, START);
         liveness.startLeading(Map.of(1, 7L, 2, 9L), START + 200 * MS);
         assertThat(liveness.expired(START + 300 * MS)).containsExactly(new Liveness.Expired(2, 9));
         assertThat(liveness.expired(START + 499 * MS)).hasSize(1);
@@ -78,11 +78,11 @@ class LivenessTest {
 
     @Test
     void newLeaderDoesNotExtendSessionOfDisconnectedBroker() {
-        liveness.heard(1, 7, 100, START);
-        liveness.heard(2, 9, 200, START);
+        liveness.onHeartbeat(1, 7, 100, START);
+        liveness.onHeartbeat(2, 9, 200, START);
         liveness.closed(1, 100, START + 100 * MS);
         liveness.closed(2, 200, START + 100 * MS);
-        liveness.heard(2, 9, 201, START + 110 * MS); // it reconnected, so it is alive
+        liveness.onHeartbeat(2, 9, 201, START + 110 * MS); // it reconnected, so it is alive
         long elected = START + 2_000 * MS;
         liveness.startLeading(Map.of(1, 7L, 2, 9L), elected);
         assertThat(liveness.expired(elected)).containsExactly(new Liveness.Expired(1, 7));
@@ -90,7 +90,7 @@ class LivenessTest {
 
     @Test
     void newLeaderHonorsGracePeriodOfJustClosedConnection() {
-        liveness.heard(1, 7, 100, START);
+        liveness.onHeartbeat(1, 7, 100, START);
         liveness.closed(1, 100, START + 10 * MS);
         liveness.startLeading(Map.of(1, 7L), START + 11 * MS);
         assertThat(liveness.expired(START + 11 * MS)).isEmpty();
@@ -98,7 +98,7 @@ class LivenessTest {
 
     @Test
     void controllerStallExtendsEverySession() {
-        liveness.heard(1, 7, 100, START);
+        liveness.onHeartbeat(1, 7, 100, START);
         liveness.extendAll(1_000 * MS);
         assertThat(liveness.expired(START + 1_299 * MS)).isEmpty();
         liveness.forget(1, 7);

@@ -20,20 +20,20 @@ final class MeasureQuorum {
         int topics = Integer.parseInt(args[1]);
         Files.createDirectories(directory);
         long base = usedHeap();
-        long began = System.nanoTime();
+        long started = System.nanoTime();
         QuorumNode node = QuorumNode.start(QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
-        say("start returns", began);
+        say("start returns", started);
         node.ready().get();
-        say("start to ready", began);
+        say("start to ready", started);
         long epoch = TestClusters.createWithOneBroker(node);
-        say("start to registered and unfenced", began);
+        say("start to registered and unfenced", started);
         ControllerService service = new ControllerService(node, LivenessConfig.DEFAULT);
         BrokerSession session =
                 BrokerSession.start(SessionConfig.of(TestClusters.registration(1)), List.of(service.channel()));
         session.ready().get();
-        say("start to session", began);
+        say("start to session", started);
         session.unfence().get();
-        say("start to serving; epoch after " + epoch, began);
+        say("start to serving; epoch after " + epoch, started);
         System.out.println("process CPU time so far "
                 + ProcessHandle.current().info().totalCpuDuration().orElseThrow());
         if (topics == 0) {
@@ -94,7 +94,7 @@ final class MeasureQuorum {
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
-    private static void say(String what, long sinceNs) {
-        System.out.printf("%-45s %8.1f ms%n", what, (System.nanoTime() - sinceNs) / 1e6);
+    private static void say(String description, long sinceNs) {
+        System.out.printf("%-45s %8.1f ms%n", description, (System.nanoTime() - sinceNs) / 1e6);
     }
 }

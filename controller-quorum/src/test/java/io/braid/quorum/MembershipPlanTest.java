@@ -70,21 +70,21 @@ class MembershipPlanTest {
         assertThat(decide(OptionalInt.empty())).isEqualTo(BootstrapDecision.Kind.WAIT);
         assertThat(decide(OptionalInt.empty(), blank(2))).isEqualTo(BootstrapDecision.Kind.FORM);
         assertThat(decide(OptionalInt.of(0), blank(2))).isEqualTo(BootstrapDecision.Kind.WAIT);
-        assertThat(decide(OptionalInt.empty(), blank(2), answer(3, false, "", 0, List.of())))
+        assertThat(decide(OptionalInt.empty(), blank(2), response(3, false, "", 0, List.of())))
                 .isEqualTo(BootstrapDecision.Kind.WAIT);
     }
 
     @Test
     void existingClusterDecidesWhichControllersJoin() {
-        QuorumStatusResponse member = answer(2, false, "c", 7, JOINED);
+        QuorumStatusResponse member = response(2, false, "c", 7, JOINED);
         assertThat(decide(OptionalInt.empty(), member)).isEqualTo(BootstrapDecision.Kind.REFUSE);
         assertThat(decide(OptionalInt.of(0), member)).isEqualTo(BootstrapDecision.Kind.JOIN);
-        assertThat(decide(OptionalInt.empty(), answer(2, false, "c", 7, JOINED.subList(1, 3))))
+        assertThat(decide(OptionalInt.empty(), response(2, false, "c", 7, JOINED.subList(1, 3))))
                 .isEqualTo(BootstrapDecision.Kind.REFUSE);
-        assertThat(decide(OptionalInt.empty(), member, answer(3, false, "other", 9, JOINED)))
+        assertThat(decide(OptionalInt.empty(), member, response(3, false, "other", 9, JOINED)))
                 .isEqualTo(BootstrapDecision.Kind.REFUSE);
         List<ControllerImage> expecting = List.of(controller(1, 9, false), JOINED.get(1), JOINED.get(2));
-        assertThat(decide(OptionalInt.empty(), member, answer(3, false, "c", 8, expecting)))
+        assertThat(decide(OptionalInt.empty(), member, response(3, false, "c", 8, expecting)))
                 .isEqualTo(BootstrapDecision.Kind.JOIN);
         assertThat(decide(OptionalInt.empty(), member, blank(3))).isEqualTo(BootstrapDecision.Kind.REFUSE);
     }
@@ -93,31 +93,31 @@ class MembershipPlanTest {
     void controllerAlreadyInRaftGroupStartsAsVoter() {
         List<ControllerImage> expecting = List.of(controller(1, 0, false), JOINED.get(1), JOINED.get(2));
         BootstrapDecision late = BootstrapDecision.decide(
-                1, 3, OptionalInt.empty(), List.of(answer(2, false, "c", 7, expecting, VOTERS)));
+                1, 3, OptionalInt.empty(), List.of(response(2, false, "c", 7, expecting, VOTERS)));
         assertThat(late.kind()).isEqualTo(BootstrapDecision.Kind.JOIN);
         assertThat(late.voters()).containsExactlyElementsOf(VOTERS);
 
         List<ControllerImage> replaced = List.of(controller(1, 9, false), JOINED.get(1), JOINED.get(2));
         BootstrapDecision taken = BootstrapDecision.decide(
-                1, 3, OptionalInt.empty(), List.of(answer(2, false, "c", 8, replaced, VOTERS)));
+                1, 3, OptionalInt.empty(), List.of(response(2, false, "c", 8, replaced, VOTERS)));
         assertThat(taken.kind()).isEqualTo(BootstrapDecision.Kind.JOIN);
         assertThat(taken.voters()).as("another generation is in the group").isEmpty();
     }
 
-    private static BootstrapDecision.Kind decide(OptionalInt claimed, QuorumStatusResponse... answers) {
-        return BootstrapDecision.decide(1, 3, claimed, List.of(answers)).kind();
+    private static BootstrapDecision.Kind decide(OptionalInt claimed, QuorumStatusResponse... responses) {
+        return BootstrapDecision.decide(1, 3, claimed, List.of(responses)).kind();
     }
 
     private static QuorumStatusResponse blank(int nodeId) {
-        return answer(nodeId, true, "", 0, List.of());
+        return response(nodeId, true, "", 0, List.of());
     }
 
-    private static QuorumStatusResponse answer(
+    private static QuorumStatusResponse response(
             int nodeId, boolean blank, String cluster, long version, List<ControllerImage> controllers) {
-        return answer(nodeId, blank, cluster, version, controllers, List.of());
+        return response(nodeId, blank, cluster, version, controllers, List.of());
     }
 
-    private static QuorumStatusResponse answer(
+    private static QuorumStatusResponse response(
             int nodeId,
             boolean blank,
             String cluster,

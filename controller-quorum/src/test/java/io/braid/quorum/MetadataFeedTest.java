@@ -54,7 +54,7 @@ class MetadataFeedTest {
         long bytes = feed.after(0, Integer.MAX_VALUE).orElseThrow().stream()
                 .mapToLong(batch -> batch.length)
                 .sum();
-        assertThat(bytes).isBetween(MetadataFeed.MAX_ANSWER_BYTES / 2L, (long) MetadataFeed.MAX_ANSWER_BYTES);
+        assertThat(bytes).isBetween(MetadataFeed.MAX_RESPONSE_BYTES / 2L, (long) MetadataFeed.MAX_RESPONSE_BYTES);
     }
 
     @Test

@@ -53,9 +53,9 @@ final class MetadataLoad implements AutoCloseable {
 
     /** Checks that no command is lost or applied twice: each result must be the only correct one. */
     private void change(String name) {
-        TestQuorum.await("no broker is available for the topic", () -> refusals(TestClusters.topic(name, 1))
+        TestQuorum.await("no broker is available for the topic", () -> rejections(TestClusters.topic(name, 1))
                 .isEmpty());
-        refusals(new Command.AlterConfigs(
+        rejections(new Command.AlterConfigs(
                 List.of(new ConfigChange(
                         (byte) 2, name, false, List.of(ConfigChange.Operation.set("retention.ms", "1000")))),
                 false));
@@ -63,23 +63,23 @@ final class MetadataLoad implements AutoCloseable {
                 "the topic is not in the image",
                 () -> broker.image().topic(name).isPresent());
         TopicImage topic = broker.image().topic(name).orElseThrow();
-        refusals(new Command.DeleteTopics(List.of(new Command.TopicRef(name, topic.id()))));
+        rejections(new Command.DeleteTopics(List.of(new Command.TopicRef(name, topic.id()))));
     }
 
     /**
      * Returns an empty list on success, or the errors caused by the only broker being fenced, as it may be briefly
      * during a failover.
      */
-    private List<Errors> refusals(Command command) {
+    private List<Errors> rejections(Command command) {
         CommandResult result = broker.submit(command).join();
-        List<Errors> refusals = Stream.concat(
+        List<Errors> rejections = Stream.concat(
                         Stream.of(result.error()), result.items().stream().map(CommandResult.Item::error))
                 .filter(error -> error != Errors.NONE)
                 .toList();
-        if (!refusals.isEmpty() && !refusals.equals(List.of(Errors.INVALID_REPLICATION_FACTOR))) {
+        if (!rejections.isEmpty() && !rejections.equals(List.of(Errors.INVALID_REPLICATION_FACTOR))) {
             throw new AssertionError(command + ": " + result);
         }
-        return refusals;
+        return rejections;
     }
 
     /** Stops after the change in progress, or when the session closes. */

@@ -35,9 +35,9 @@ class PromptCandidateTest {
 
             quorum.electionsAfter(ELECTION_TIMEOUT);
             ControllerImage other = quorum.configured().get(others.get(0) - 1);
-            try (ServerSocket asked = new ServerSocket(other.raftPort(), 1, InetAddress.getByName(other.host()))) {
+            try (ServerSocket requested = new ServerSocket(other.raftPort(), 1, InetAddress.getByName(other.host()))) {
                 quorum.start(ahead);
-                asked.accept().close(); // instead of a vote
+                requested.accept().close(); // instead of a vote
             }
             quorum.start(other.nodeId());
 

@@ -41,8 +41,8 @@ final class QuietProxy implements AutoCloseable {
     }
 
     /** Drops all further traffic to clients on the existing connections. */
-    void silenceAnswers() {
-        links.forEach(link -> link.answersSilent = true);
+    void silenceResponses() {
+        links.forEach(link -> link.responsesDropped = true);
     }
 
     /** Closes the existing connections on both sides. */
@@ -100,7 +100,7 @@ final class QuietProxy implements AutoCloseable {
         private final Socket client;
         private final Socket server = new Socket();
         private volatile boolean silent;
-        private volatile boolean answersSilent;
+        private volatile boolean responsesDropped;
 
         Link(Socket client) {
             this.client = client;
@@ -129,7 +129,7 @@ final class QuietProxy implements AutoCloseable {
                         waitForLink(count);
                         QuietProxy.this.toServer.addAndGet(count);
                     }
-                    if (!silent && (toServer || !answersSilent)) {
+                    if (!silent && (toServer || !responsesDropped)) {
                         out.write(bytes, 0, count);
                     }
                 }

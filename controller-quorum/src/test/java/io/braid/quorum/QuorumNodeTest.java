@@ -49,7 +49,7 @@ class QuorumNodeTest {
         try (QuorumNode node = start(5_000)) {
             TestClusters.createWithOneBroker(node);
             TestQuorum.await(
-                    "the backup file does not exist", () -> Files.exists(directory.resolve(RaftStateNote.FILE)));
+                    "the backup file does not exist", () -> Files.exists(directory.resolve(RaftStateBackup.FILE)));
             before = node.image();
             term = node.info().leaderEpoch();
         }

@@ -18,8 +18,8 @@ class RaftCertificatesTest {
 
     @Test
     void certificateThatDoesNotMatchKeyIsIgnored() throws Exception {
-        TlsFiles first = TestCertificates.make(directory, "first");
-        TlsFiles second = TestCertificates.make(directory, "second");
+        TlsFiles first = TestCertificates.create(directory, "first");
+        TlsFiles second = TestCertificates.create(directory, "second");
         TlsFiles used = new TlsFiles(directory.resolve("key"), directory.resolve("certificate"), first.authority());
         replace(used.key(), first.key());
         replace(used.certificate(), first.certificate());

@@ -29,7 +29,7 @@ class RaftTlsTest {
 
     @Test
     void votersOfOneCaFormQuorumAndOtherPeersAreRejected() throws Exception {
-        TlsFiles files = TestCertificates.make(directory, "controllers");
+        TlsFiles files = TestCertificates.create(directory, "controllers");
         try (TestQuorum quorum = new TestQuorum(directory, 3).withTls(files).startAll()) {
             TestClusters.createWithOneBroker(quorum.leader().node());
             for (QuorumController controller : quorum.all()) {

@@ -64,8 +64,8 @@ class SeveralVotersTest {
         quorum.stop(quorum.followerId());
         QuorumNode left = quorum.get(leader).node();
         TestQuorum.await("the controller is still the leader", () -> !left.leads());
-        CommandResult refused = left.submit(TestClusters.topic("refused", 1)).get(60, TimeUnit.SECONDS);
-        assertThat(refused.error()).isEqualTo(Errors.NOT_CONTROLLER);
+        CommandResult rejected = left.submit(TestClusters.topic("refused", 1)).get(60, TimeUnit.SECONDS);
+        assertThat(rejected.error()).isEqualTo(Errors.NOT_CONTROLLER);
         assertThat(left.image().broker(1)).isPresent();
         quorum.start(first);
         assertThat(quorum.submit(TestClusters.topic("accepted", 1)).ok()).isTrue();
@@ -77,18 +77,18 @@ class SeveralVotersTest {
         TestClusters.createWithOneBroker(quorum.leader().node());
         int behind = quorum.followerId();
         quorum.stop(behind);
-        AtomicInteger made = new AtomicInteger();
+        AtomicInteger created = new AtomicInteger();
         quorum.purgeLogs(() -> {
             for (int i = 0; i < 60; i++) {
-                quorum.createTopics(made.getAndIncrement(), 1);
+                quorum.createTopics(created.getAndIncrement(), 1);
             }
         });
         QuorumNode back = quorum.start(behind).node();
         // The controllers also make changes of their own, so the leader's image may advance meanwhile.
         TestQuorum.await("the follower does not catch up", () -> back.image()
                 .equals(quorum.leader().node().image()));
-        quorum.createTopics(made.get(), 1);
-        int all = made.get() + 1;
+        quorum.createTopics(created.get(), 1);
+        int all = created.get() + 1;
         TestQuorum.await("the follower stopped replicating", () -> back.image().topicCount() == all);
 
         quorum.stop(behind);
@@ -108,7 +108,7 @@ class SeveralVotersTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("has no controller 4")
                 .hasMessageContaining("braid quorum add 4@");
-        AlterQuorumResponse added = quorum.ask(
+        AlterQuorumResponse added = quorum.request(
                 AlterQuorumRequest.add(4, fourth.host(), fourth.controllerPort(), fourth.raftPort()),
                 AlterQuorumResponse.class);
         assertThat(added.error()).isEqualTo(Errors.NONE);
@@ -120,19 +120,19 @@ class SeveralVotersTest {
                 "the broker does not know the new controller",
                 () -> broker.image().controller(4).isPresent());
 
-        int gone = quorum.leaderId();
-        assertThat(quorum.ask(AlterQuorumRequest.remove(gone), AlterQuorumResponse.class)
+        int removed = quorum.leaderId();
+        assertThat(quorum.request(AlterQuorumRequest.remove(removed), AlterQuorumResponse.class)
                         .error())
                 .isEqualTo(Errors.NONE);
         TestQuorum.await("the removed controller is still a voter", () -> quorum.all().stream()
-                .filter(c -> c.node().self().nodeId() != gone)
+                .filter(c -> c.node().self().nodeId() != removed)
                 .allMatch(c -> c.node().voters().size() == 3));
-        quorum.stop(gone);
+        quorum.stop(removed);
         assertThat(quorum.leader().node().voters())
                 .extracting(Voter::nodeId)
                 .hasSize(3)
                 .contains(4)
-                .doesNotContain(gone);
+                .doesNotContain(removed);
         assertThat(broker.submit(TestClusters.topic("t", 1))
                         .get(60, TimeUnit.SECONDS)
                         .error())
@@ -150,7 +150,7 @@ class SeveralVotersTest {
                                 .filter(ControllerImage::joined)
                                 .count()
                         == 3);
-        assertThat(quorum.ask(AlterQuorumRequest.replace(lost), AlterQuorumResponse.class)
+        assertThat(quorum.request(AlterQuorumRequest.replace(lost), AlterQuorumResponse.class)
                         .message())
                 .contains("is running");
         quorum.wipe(lost);
@@ -159,7 +159,7 @@ class SeveralVotersTest {
                 .hasMessageContaining("braid quorum replace " + lost);
         TestQuorum.await("the controller cannot be replaced", () -> {
             try {
-                return quorum.ask(AlterQuorumRequest.replace(lost), AlterQuorumResponse.class)
+                return quorum.request(AlterQuorumRequest.replace(lost), AlterQuorumResponse.class)
                                 .error()
                         == Errors.NONE;
             } catch (Exception e) {
@@ -228,7 +228,7 @@ class SeveralVotersTest {
 
     private QuorumInfo status() {
         try {
-            return quorum.ask(new QuorumStatusRequest(), QuorumStatusResponse.class)
+            return quorum.request(new QuorumStatusRequest(), QuorumStatusResponse.class)
                     .info();
         } catch (Exception e) {
             throw new AssertionError(e);
@@ -237,7 +237,7 @@ class SeveralVotersTest {
 
     @Test
     void singleControllerOfThreeDoesNotFormCluster() throws Exception {
-        quorum = new TestQuorum(directory, 3).patientFor(Duration.ofSeconds(1));
+        quorum = new TestQuorum(directory, 3).bootstrapTimeout(Duration.ofSeconds(1));
         assertThatThrownBy(() -> quorum.start(1))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("0 of the 2 other controllers responded");
@@ -250,7 +250,7 @@ class SeveralVotersTest {
                 "the controller is not recorded",
                 () -> quorum.leader().node().image().controllers().size() == 1);
         ControllerImage second = TestQuorum.address(2);
-        assertThat(quorum.ask(
+        assertThat(quorum.request(
                                 AlterQuorumRequest.add(2, second.host(), second.controllerPort(), second.raftPort()),
                                 AlterQuorumResponse.class)
                         .error())

@@ -102,7 +102,7 @@ class SilentHostsTest {
         long end = leader.info().commitIndex() + 1;
         TestQuorum.await("followers lag", () -> followers.stream().allMatch(node -> logEnd(node) >= end));
 
-        proxies.forEach(QuietProxy::silenceAnswers);
+        proxies.forEach(QuietProxy::silenceResponses);
         var created = leader.submit(TestClusters.topic("first", 1));
         TestQuorum.await("the entry does not arrive", () -> followers.stream().allMatch(node -> logEnd(node) > end));
         assertThat(created).isNotDone();

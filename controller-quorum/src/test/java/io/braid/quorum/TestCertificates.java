@@ -15,7 +15,7 @@ final class TestCertificates {
     private TestCertificates() {}
 
     /** Creates a key and a certificate in a directory. */
-    static TlsFiles make(Path directory, String name) throws Exception {
+    static TlsFiles create(Path directory, String name) throws Exception {
         Path store = directory.resolve(name + ".p12");
         Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
@@ -56,11 +56,12 @@ final class TestCertificates {
                 pem(directory.resolve(name + ".key"), "PRIVATE KEY", key.getEncoded()), certificate, certificate);
     }
 
-    private static Path pem(Path file, String what, byte[] bytes) throws Exception {
+    private static Path pem(Path file, String description, byte[] bytes) throws Exception {
         return Files.writeString(
                 file,
-                "-----BEGIN " + what + "-----\n"
-                        + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes) + "\n-----END " + what
+                "-----BEGIN " + description + "-----\n"
+                        + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes) + "\n-----END "
+                        + description
                         + "-----\n");
     }
 }

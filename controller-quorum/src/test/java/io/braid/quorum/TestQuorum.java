@@ -82,7 +82,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /** Sets how long a controller with an empty directory waits for the others. */
-    TestQuorum patientFor(Duration timeout) {
+    TestQuorum bootstrapTimeout(Duration timeout) {
         bootstrapTimeout = timeout;
         return this;
     }
@@ -273,11 +273,11 @@ final class TestQuorum implements AutoCloseable {
     }
 
     /** Sends a request to the active controller's listener. */
-    <T extends ApiMessage> T ask(ApiMessage request, Class<T> answer) throws Exception {
+    <T extends ApiMessage> T request(ApiMessage request, Class<T> response) throws Exception {
         QuorumController leader = leader();
         ControllerImage at =
                 QuorumController.named(0, "127.0.0.1", leader.address().getPort(), 1);
-        return answer.cast(channel(at).send(request, Duration.ofSeconds(5)).get(60, TimeUnit.SECONDS));
+        return response.cast(channel(at).send(request, Duration.ofSeconds(5)).get(60, TimeUnit.SECONDS));
     }
 
     /** Starts a broker session that knows the initial controllers and discovers the others. */
@@ -308,12 +308,12 @@ final class TestQuorum implements AutoCloseable {
         return session;
     }
 
-    static void await(String what, BooleanSupplier condition) {
-        await(what, Duration.ofSeconds(60), condition);
+    static void await(String description, BooleanSupplier condition) {
+        await(description, Duration.ofSeconds(60), condition);
     }
 
-    static void await(String what, Duration timeout, BooleanSupplier condition) {
-        Awaitility.await(what)
+    static void await(String description, Duration timeout, BooleanSupplier condition) {
+        Awaitility.await(description)
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)

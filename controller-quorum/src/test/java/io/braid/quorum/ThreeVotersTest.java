@@ -56,9 +56,9 @@ class ThreeVotersTest {
         for (int i = 0; i < 60; i++) {
             TestClusters.createTopics(leader, i, 1);
         }
-        CommandResult refused =
+        CommandResult rejected =
                 follower.submit(TestClusters.topic("refused", 1)).get();
-        assertThat(refused.error()).isEqualTo(Errors.NOT_CONTROLLER);
+        assertThat(rejected.error()).isEqualTo(Errors.NOT_CONTROLLER);
 
         ClusterImage image = leader.image();
         for (QuorumNode node : nodes) {

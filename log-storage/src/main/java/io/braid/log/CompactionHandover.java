@@ -67,11 +67,11 @@ final class CompactionHandover {
     }
 
     /** See {@link SharedLog#onCompacted}. */
-    void take(CompactionResult.Install install) {
+    void install(CompactionResult.Install install) {
         if (install.log != scans) {
             return;
         }
-        takeSegments();
+        installSegments();
         apply(install.changes);
         if (log.active().isPresent() && log.active().get().ordinal() == install.sealOrdinal) {
             log.rollActive();
@@ -91,14 +91,16 @@ final class CompactionHandover {
     }
 
     /** Installs the segments written since the last call. A scan may be running. */
-    void takeSegments() {
-        List<Compactor.Made> made = scans.takeMade();
-        if (!made.isEmpty()) {
+    void installSegments() {
+        List<Compactor.CompletedSegment> created = scans.drainCompleted();
+        if (!created.isEmpty()) {
             SegmentSet segments = log.segments();
             segments.compacted(segments.compacted()
-                    .with(made.stream().map(Compactor.Made::segment).toList()));
-            made.forEach(one -> apply(one.changes()));
-            log.views().forget();
+                    .with(created.stream()
+                            .map(Compactor.CompletedSegment::segment)
+                            .toList()));
+            created.forEach(one -> apply(one.changes()));
+            log.views().invalidate();
             reclaim.raise();
         }
     }

@@ -16,7 +16,7 @@ final class DeletedTopic {
     private long[] fields = new long[64];
     private int size;
     /** Transaction state by partition, for the partitions that have any. */
-    private final Map<Integer, TransactionTable.Aside> transactions = new HashMap<>();
+    private final Map<Integer, TransactionTable.SavedPartition> transactions = new HashMap<>();
 
     private DeletedTopic(long idMsb, long idLsb) {
         this.idMsb = idMsb;
@@ -35,7 +35,7 @@ final class DeletedTopic {
         add(tables.partitions.nextOffset(row));
         add(tables.partitions.sizeBytes(row));
         add(pack(tables.partitions.newestSegment(row), tables.partitions.newestActiveRow(row)));
-        tables.transactions.aside(row).ifPresent(any -> transactions.put(tables.partitions.partition(row), any));
+        tables.transactions.save(row).ifPresent(any -> transactions.put(tables.partitions.partition(row), any));
         int count = size;
         add(0);
         tables.producers.forEach(row, producer -> {
@@ -67,7 +67,7 @@ final class DeletedTopic {
             tables.partitions.setNextOffset(row, fields[i + 2]);
             tables.partitions.addBytes(row, fields[i + 3] - tables.partitions.sizeBytes(row));
             tables.partitions.setNewest(row, (int) (fields[i + 4] >> 32), (int) fields[i + 4]);
-            TransactionTable.Aside any = transactions.get((int) fields[i]);
+            TransactionTable.SavedPartition any = transactions.get((int) fields[i]);
             if (any != null) {
                 tables.transactions.restore(row, any);
             }

@@ -84,10 +84,10 @@ final class LogAppender {
         lifecycle.checkOpen();
         LogTables tables = applier.tables();
         try {
-            replicated.take(run, applier.nextLsn(), tables.epochs.latestEpoch(), tables.partitions);
+            replicated.load(run, applier.nextLsn(), tables.epochs.latestEpoch(), tables.partitions);
             if (replicated.size() > 0) {
                 makeRoom(replicated.batches(), replicated.bytesInLog(), nowMs);
-                replicated.restamp(tail.logTag(), flusher.forcedPlace());
+                replicated.restamp(tail.logTag(), flusher.flushedPosition());
                 for (int document = 0; document < replicated.documents(); document++) {
                     writeReplicated(document, listener);
                 }
@@ -115,7 +115,7 @@ final class LogAppender {
             throw new LogFullException("log directory " + context.directory().path() + " is low on disk space");
         }
         if (tail.mustRoll(batches, bytes, nowMs)) {
-            begin(prepare(bytes, batches == 0, nowMs), nowMs);
+            startSegment(prepare(bytes, batches == 0, nowMs), nowMs);
         }
     }
 
@@ -130,13 +130,13 @@ final class LogAppender {
     }
 
     /** Switches to the next segment, which starts at the next LSN. */
-    void begin(LogEnd.NextSegment next, long nowMs) throws IOException {
+    void startSegment(LogEnd.NextSegment next, long nowMs) throws IOException {
         try {
-            tail.begin(next, applier.nextLsn(), nowMs);
+            tail.startSegment(next, applier.nextLsn(), nowMs);
         } catch (IOException | RuntimeException | InternalError e) {
             throw lifecycle.fail(e);
         }
-        views.forget();
+        views.invalidate();
     }
 
     /** Writes the entries to the active segment as one document. The segment must have room for them. */
@@ -144,7 +144,7 @@ final class LogAppender {
         long at;
         try {
             entries.number(applier.nextLsn(), counts || applier.tables().countsRecords());
-            at = tail.writer().append(entries, tail.logTag(), flusher.forcedPlace());
+            at = tail.writer().append(entries, tail.logTag(), flusher.flushedPosition());
         } catch (IOException | RuntimeException | InternalError e) {
             throw lifecycle.fail(e);
         }
@@ -157,13 +157,13 @@ final class LogAppender {
         long nextLsn = applier.nextLsn();
         active.file().recent().onWrite(position - SegmentWriter.FRAME_BYTES, System.nanoTime());
         active.endsAt(nextLsn, tail.writer().endPosition());
-        views.forget();
+        views.invalidate();
         flusher.onAppended(nextLsn, LogPosition.of(active.ordinal(), active.endPosition()), bytes);
     }
 
     /** Rolls the active segment. The next append starts a new one. */
     void rollActive() {
         tail.retire();
-        views.forget();
+        views.invalidate();
     }
 }

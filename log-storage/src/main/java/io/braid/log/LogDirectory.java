@@ -97,7 +97,7 @@ public final class LogDirectory implements AutoCloseable {
             Files.createDirectories(dir.resolve("shards"));
             lock = lock(dir);
             SnapshotSwitch.recover(dir.resolve("shards"));
-            Uuid id = readOrMakeId(dir);
+            Uuid id = readOrCreateId(dir);
             boolean clean = Files.deleteIfExists(dir.resolve(CLEAN_FILE));
             DurableFiles.force(dir);
             DirectoryState state = new DirectoryState(dir, config, events);
@@ -129,7 +129,7 @@ public final class LogDirectory implements AutoCloseable {
         return channel;
     }
 
-    private static Uuid readOrMakeId(Path dir) throws IOException, LogDirectoryException {
+    private static Uuid readOrCreateId(Path dir) throws IOException, LogDirectoryException {
         Path file = dir.resolve(DirectoryState.PROPERTIES_FILE);
         if (!Files.exists(file)) {
             Uuid id = Uuid.randomUuid();
@@ -242,7 +242,7 @@ public final class LogDirectory implements AutoCloseable {
      * Warms up the append path in temporary files. Chronicle needs more than 0.1 s to load its classes on the first
      * append of a process, and no producer should wait for that. Blocks; must not be called concurrently.
      */
-    public void rehearseAppend() throws IOException {
+    public void warmUpAppend() throws IOException {
         LogFiles files = new LogFiles(path.resolve(REHEARSAL_DIRECTORY));
         files.removeQueues(); // left over from a killed process
         Path queue = Files.createDirectories(files.queue(0));

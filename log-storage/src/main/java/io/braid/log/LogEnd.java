@@ -151,7 +151,7 @@ final class LogEnd {
         if (LogPosition.MAX_POSITION - wanted < SegmentWriter.TAIL_BYTES) {
             throw new IllegalArgumentException("an append of " + bytes + " bytes does not fit into a segment");
         }
-        Path in = writer == null ? makeQueue() : queue;
+        Path in = writer == null ? createQueue() : queue;
         long small = Math.min(wanted, roomFor(bytes) + SMALL_SEGMENT_BYTES);
         try {
             return prepare(in, wanted);
@@ -161,7 +161,7 @@ final class LogEnd {
         try {
             return prepare(in, small);
         } catch (LogFullException e) {
-            if (freesSpace && context.directory().giveReserve()) {
+            if (freesSpace && context.directory().releaseReserve()) {
                 return prepare(in, small);
             }
             throw e;
@@ -172,13 +172,13 @@ final class LogEnd {
         return new NextSegment(in, nextOrdinal, bytes, preallocator.take(in, nextOrdinal, bytes));
     }
 
-    private Path makeQueue() throws IOException {
+    private Path createQueue() throws IOException {
         if (!context.files().exists()) {
-            logTag = context.files().readOrMakeTag(context.shard(), new SecureRandom().nextInt());
+            logTag = context.files().readOrCreateTag(context.shard(), new SecureRandom().nextInt());
         }
-        Path made = context.files().queue(nextOrdinal);
-        Files.createDirectories(made);
-        return made;
+        Path created = context.files().queue(nextOrdinal);
+        Files.createDirectories(created);
+        return created;
     }
 
     private static long roomFor(long bytes) {
@@ -194,7 +194,7 @@ final class LogEnd {
     }
 
     /** Switches to the prepared file. The previous segment stays indexed in memory until it is sealed. */
-    void begin(NextSegment next, long nextLsn, long nowMs) throws IOException {
+    void startSegment(NextSegment next, long nextLsn, long nowMs) throws IOException {
         rollActive();
         boolean newQueue = writer == null;
         if (newQueue) {

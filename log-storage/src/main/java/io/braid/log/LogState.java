@@ -85,8 +85,8 @@ final class LogState implements MergeableLog {
     }
 
     @Override
-    public void replace(List<Segment> old, Segment made) {
-        segments().replace(old, made);
-        views.forget();
+    public void replace(List<Segment> old, Segment created) {
+        segments().replace(old, created);
+        views.invalidate();
     }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 
 /**
  * Creates immutable views of a log for other threads. The index and entry views are created on demand and cached; every
- * change to the log must call {@link #forget}. Owned by the shard thread.
+ * change to the log must call {@link #invalidate}. Owned by the shard thread.
  */
 final class LogViews {
     private final LogEnd tail;
@@ -34,7 +34,7 @@ final class LogViews {
     }
 
     /** Invalidates the cached views after a change to the log. */
-    void forget() {
+    void invalidate() {
         index = null;
         entries = null;
         producers = null;

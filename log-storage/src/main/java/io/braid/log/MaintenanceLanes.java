@@ -73,7 +73,7 @@ final class MaintenanceLanes {
     private final AtomicInteger round = new AtomicInteger();
 
     private volatile boolean forcing;
-    private volatile boolean keepingHouse;
+    private volatile boolean housekeepingInFlight;
     private volatile boolean checkpointWritten;
     private volatile boolean indexRepaired;
     private volatile long checkpointBytes;
@@ -163,8 +163,8 @@ final class MaintenanceLanes {
             onSealed.accept(done.segment(), done.info());
             reclaim.raise();
         }
-        for (List<Segment> gone = dead.poll(); gone != null; gone = dead.poll()) {
-            onDeleted.accept(gone);
+        for (List<Segment> removed = dead.poll(); removed != null; removed = dead.poll()) {
+            onDeleted.accept(removed);
             directory.pollSpace();
         }
         if (checkpointWritten || indexRepaired) {
@@ -172,7 +172,7 @@ final class MaintenanceLanes {
             indexRepaired = false;
             reclaim.raise();
         }
-        if (!keepingHouse || stopped) {
+        if (!housekeepingInFlight || stopped) {
             merger.takeResults();
         }
     }
@@ -188,19 +188,19 @@ final class MaintenanceLanes {
         if (preallocator.isFree(nowMs)) {
             Optional<SegmentPreallocator.NextFile> file = log.tail().nextFile();
             if (file.isPresent()) {
-                return Optional.of(preallocator.make(file.get(), nowMs));
+                return Optional.of(preallocator.create(file.get(), nowMs));
             }
         }
         if (!forcing && forceIsDue(nowMs)) {
             forcing = true;
             return Optional.of(this::force);
         }
-        if (!keepingHouse && sealed.isEmpty() && dead.isEmpty() && !merger.hasResults()) {
-            Optional<Merger.Piece> work = housekeepingDue(nowMs);
+        if (!housekeepingInFlight && sealed.isEmpty() && dead.isEmpty() && !merger.hasResults()) {
+            Optional<Merger.Task> work = housekeepingDue(nowMs);
             if (work.isPresent()) {
-                keepingHouse = true;
+                housekeepingInFlight = true;
                 int scheduledRound = round.get();
-                return Optional.of(() -> keepHouse(work.get(), scheduledRound));
+                return Optional.of(() -> runHousekeeping(work.get(), scheduledRound));
             }
         }
         return merger.next(nowMs, oldestCheckpointLsn);
@@ -223,9 +223,9 @@ final class MaintenanceLanes {
         return due;
     }
 
-    private Optional<Merger.Piece> housekeepingDue(long nowMs) {
+    private Optional<Merger.Task> housekeepingDue(long nowMs) {
         for (Segment segment : log.segments().withCompacted()) {
-            if (segment.indexHealth() == Segment.IndexHealth.DAMAGED) {
+            if (segment.indexHealth() == Segment.IndexHealth.CORRUPT) {
                 int logTag = log.tail().logTag();
                 return Optional.of(() -> repairIndex(segment, log.segments(), logTag));
             }
@@ -234,7 +234,7 @@ final class MaintenanceLanes {
                 return Optional.of(() -> seal(segment, older, nowMs));
             }
         }
-        Optional<Merger.Piece> rewritten = merger.housekeepingDue(!pins.isPinned());
+        Optional<Merger.Task> rewritten = merger.housekeepingDue(!pins.isPinned());
         if (rewritten.isPresent()) {
             return rewritten;
         }
@@ -265,10 +265,10 @@ final class MaintenanceLanes {
         return Optional.empty();
     }
 
-    private void keepHouse(Merger.Piece work, int scheduledRound) {
+    private void runHousekeeping(Merger.Task work, int scheduledRound) {
         synchronized (housekeeping) {
             try {
-                if (!isOver(scheduledRound)) {
+                if (!isCanceled(scheduledRound)) {
                     work.run();
                 }
             } catch (LogFullException e) {
@@ -278,12 +278,12 @@ final class MaintenanceLanes {
             } catch (IOException | RuntimeException e) {
                 directory.onWorkFailed(e);
             } finally {
-                keepingHouse = false;
+                housekeepingInFlight = false;
             }
         }
     }
 
-    private boolean isOver(int scheduledRound) {
+    private boolean isCanceled(int scheduledRound) {
         return stopped || scheduledRound != round.get();
     }
 
@@ -315,7 +315,7 @@ final class MaintenanceLanes {
             outcome = "corrupt index cannot be rebuilt: " + e;
         }
         indexRepaired = true;
-        events.onDamage(shard, segment.firstLsn(), segment.firstLsn(), index, 0, outcome);
+        events.onCorruption(shard, segment.firstLsn(), segment.firstLsn(), index, 0, outcome);
     }
 
     /** Writes a rolled segment's index and moves its file out of Chronicle's directory. */
@@ -377,21 +377,21 @@ final class MaintenanceLanes {
     }
 
     private void delete(DeadSegments search) throws IOException {
-        List<Segment> gone = search.find(oldestCheckpointLsn);
-        boolean newest = search.isNewest(gone);
-        gone.addAll(search.findCompacted());
-        if (gone.isEmpty() || pins.isPinned()) {
+        List<Segment> removed = search.find(oldestCheckpointLsn);
+        boolean newest = search.isNewest(removed);
+        removed.addAll(search.findCompacted());
+        if (removed.isEmpty() || pins.isPinned()) {
             return;
         }
         // The entries that made these segments dead must be durable before the segments are deleted.
         flusher.flush();
-        merger.forget(gone, newest);
-        for (Segment segment : gone) {
+        merger.removeFromManifest(removed, newest);
+        for (Segment segment : removed) {
             segment.delete();
             events.onSegmentDeleted(shard, segment.firstLsn(), segment.endPosition());
         }
         DurableFiles.force(files.directory());
-        dead.add(gone);
+        dead.add(removed);
     }
 
     /** Seals all segments and writes a checkpoint on the calling thread, for a clean shutdown. */
@@ -405,7 +405,7 @@ final class MaintenanceLanes {
                 sealAll(onSealed);
             } catch (CorruptIndexException e) {
                 for (Segment segment : log.segments().all()) {
-                    if (segment.indexHealth() == Segment.IndexHealth.DAMAGED) {
+                    if (segment.indexHealth() == Segment.IndexHealth.CORRUPT) {
                         repairIndex(segment, log.segments(), log.tail().logTag());
                     }
                 }

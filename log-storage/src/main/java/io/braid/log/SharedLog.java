@@ -5,7 +5,7 @@ import io.braid.log.compact.CompactionScan;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.LogFullException;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.AppliedEntries;
 import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryBatch;
@@ -94,7 +94,7 @@ public final class SharedLog implements AutoCloseable {
                 context.shard(),
                 context.events(),
                 context.directory()::onFailed,
-                context.files().forcedMark());
+                context.files().flushMark());
         this.tail = new LogEnd(context, flusher, preallocator);
         this.applier = new EntryApplier(reclaim);
         this.views = new LogViews(tail, applier);
@@ -247,7 +247,7 @@ public final class SharedLog implements AutoCloseable {
             return Optional.empty();
         }
         maintenance.takeResults(this::onSealed, this::onDeleted);
-        compaction.takeSegments();
+        compaction.installSegments();
         if (tail.isOld(nowMs)) {
             rollActive();
         }
@@ -266,7 +266,7 @@ public final class SharedLog implements AutoCloseable {
      * when the log is opened and never decreases.
      */
     public void rewriteBelow(long lsn) {
-        merger.below(lsn);
+        merger.advanceHorizon(lsn);
     }
 
     /**
@@ -281,19 +281,19 @@ public final class SharedLog implements AutoCloseable {
             int known = tables.producers.size();
             expiryRow = tables.producers.expireBefore(beforeMs, Math.max(0, expiryRow), EXPIRY_ROWS);
             if (tables.producers.size() != known) {
-                views.forget();
+                views.invalidate();
             }
         }
     }
 
     private void onSealed(Segment segment, SegmentInfo info) {
         segment.seal(info);
-        views.forget();
+        views.invalidate();
     }
 
     private void onDeleted(List<Segment> dead) {
         segments.remove(dead);
-        views.forget();
+        views.invalidate();
     }
 
     /**
@@ -326,7 +326,7 @@ public final class SharedLog implements AutoCloseable {
     /** Installs the result of a scan, regardless of how the log has changed since. Cheap. */
     public void onCompacted(CompactionResult result) {
         if (lifecycle.isOpen()) {
-            compaction.take(result.install());
+            compaction.install(result.install());
         }
     }
 
@@ -345,7 +345,7 @@ public final class SharedLog implements AutoCloseable {
      *
      * <p>The entries are undone one by one if they are all in the active segment, fit in the undo log, and were
      * appended after the log was opened and {@link #onCommitted} was called. Otherwise the log is replayed from a
-     * checkpoint. Earlier views throw {@link SegmentGoneException}, and callers must get the tables again.
+     * checkpoint. Earlier views throw {@link SegmentDeletedException}, and callers must get the tables again.
      *
      * @throws IllegalArgumentException if {@code lsn} is below the commit LSN or above the next LSN
      * @throws LogFullException if there is no space; the log is unchanged
@@ -364,7 +364,7 @@ public final class SharedLog implements AutoCloseable {
         maintenance.stop();
         compaction.stop();
         maintenance.takeResults(this::onSealed, this::onDeleted);
-        compaction.takeSegments();
+        compaction.installSegments();
         EntryBatch entry = new EntryBatch();
         entry.addTruncation(Math.max(0, tables.epochs.latestEpoch()));
         try {
@@ -396,9 +396,9 @@ public final class SharedLog implements AutoCloseable {
         segments.onTruncated();
         applier.undo(lsn, cut);
         flusher.onTruncated(lsn);
-        appender.begin(next, nowMs);
+        appender.startSegment(next, nowMs);
         appender.write(entry);
-        flusher.forceNow();
+        flusher.flushNow();
         if (cut.firstLsn() == lsn) {
             onDeleted(List.of(cut));
             cut.delete();
@@ -409,9 +409,9 @@ public final class SharedLog implements AutoCloseable {
 
     private void replayTo(long lsn, LogEnd.NextSegment next, EntryBatch entry, long nowMs) throws IOException {
         applier.nextLsn(lsn);
-        appender.begin(next, nowMs);
+        appender.startSegment(next, nowMs);
         appender.write(entry);
-        flusher.forceNow();
+        flusher.flushNow();
         tail.retire();
         segments.close();
         recover();
@@ -424,7 +424,7 @@ public final class SharedLog implements AutoCloseable {
         segments = recovered.segments();
         lost = recovered.lost();
         applier.start(tables, recovered.nextLsn());
-        views.forget();
+        views.invalidate();
         tail.start(segments, tables, recovered.nextOrdinal(), tag);
         flusher.reset(nextLsn(), LogPosition.of(recovered.nextOrdinal(), 0));
         maintenance.start(recovered.replayedBytes(), recovered.manifest());
@@ -440,7 +440,7 @@ public final class SharedLog implements AutoCloseable {
         maintenance.stop();
         compaction.stop();
         maintenance.takeResults(this::onSealed, this::onDeleted);
-        compaction.takeSegments();
+        compaction.installSegments();
         try {
             appender.rollActive();
             if (!lifecycle.hasFailed()) {
@@ -465,8 +465,8 @@ public final class SharedLog implements AutoCloseable {
         return views.index();
     }
 
-    long forcedPlace() {
-        return flusher.forcedPlace();
+    long flushedPosition() {
+        return flusher.flushedPosition();
     }
 
     long committedLsn() {

@@ -7,7 +7,7 @@ import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.Keyed;
 import io.braid.log.compact.TopicCompaction;
 import io.braid.log.disk.DurableFiles;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.PartitionView;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
@@ -123,7 +123,7 @@ class AbortMarkersTest extends CompactedLog {
         compactAfter(DELETE_RETENTION_MS);
 
         assertThatThrownBy(() -> slow.read(0, 1 << 20, true, Long.MAX_VALUE, LogFixture.ALLOC))
-                .isInstanceOf(SegmentGoneException.class);
+                .isInstanceOf(SegmentDeletedException.class);
     }
 
     @Test

@@ -37,7 +37,7 @@ final class AppendFaults {
     private AppendFaults() {}
 
     /** A write method. */
-    private enum Way {
+    private enum WriteMethod {
         LOG,
         /** The appending thread prepares the pages itself. */
         LOG_WITHOUT_PAGES_AHEAD,
@@ -60,9 +60,9 @@ final class AppendFaults {
     static void measure(Path directory, long totalBytes, int rounds, int... sizes) throws Exception {
         for (int size : sizes) {
             for (int round = 0; round < rounds; round++) {
-                for (Way way : Way.values()) {
+                for (WriteMethod way : WriteMethod.values()) {
                     Path path = directory.resolve("appends-" + size);
-                    if (way == Way.PLAIN_FILE) {
+                    if (way == WriteMethod.PLAIN_FILE) {
                         plain(path, size, totalBytes);
                     } else {
                         log(path, size, totalBytes, way);
@@ -72,7 +72,7 @@ final class AppendFaults {
         }
     }
 
-    private static void log(Path path, int size, long totalBytes, Way way) throws Exception {
+    private static void log(Path path, int size, long totalBytes, WriteMethod way) throws Exception {
         List<Thread> threads = new CopyOnWriteArrayList<>();
         ExecutorService background = Executors.newFixedThreadPool(2, task -> {
             Thread thread = new Thread(task);
@@ -94,7 +94,7 @@ final class AppendFaults {
                 long started = System.nanoTime();
                 log.append(entries);
                 figures.took(i, System.nanoTime() - started);
-                if (way == Way.LOG_WITHOUT_PAGES_AHEAD) {
+                if (way == WriteMethod.LOG_WITHOUT_PAGES_AHEAD) {
                     log.log.tail().writer().pagesAhead().take(); // discard the task
                 }
                 for (Optional<Runnable> work = log.log.pollMaintenance(log.nowMs);
@@ -125,7 +125,7 @@ final class AppendFaults {
                 file.write(direct.clear());
                 figures.took(i, System.nanoTime() - started);
             }
-            figures.print(Way.PLAIN_FILE, 0);
+            figures.print(WriteMethod.PLAIN_FILE, 0);
         } finally {
             Files.deleteIfExists(path);
         }
@@ -155,7 +155,7 @@ final class AppendFaults {
             nanos[append] = ns;
         }
 
-        void print(Way way, long backgroundNs) throws IOException {
+        void print(WriteMethod way, long backgroundNs) throws IOException {
             double cpuSeconds = (THREADS.getCurrentThreadCpuTime() - cpuBefore) / 1e9;
             long faults = minorFaults() - faultsBefore;
             Arrays.sort(nanos);

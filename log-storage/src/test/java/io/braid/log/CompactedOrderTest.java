@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.log.compact.Keyed;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.LogOrderReader;
@@ -87,7 +87,7 @@ class CompactedOrderTest extends CompactedLog {
         compact();
 
         assertThatThrownBy(() -> reader.read(outdated, 0, end, 1 << 20, (msb, lsb) -> true, batch -> true))
-                .isInstanceOf(SegmentGoneException.class);
+                .isInstanceOf(SegmentDeletedException.class);
         assertThat(read(0, 1 << 20, 10)).extracting(Found::position).containsExactly(new Position(0, 1));
     }
 

@@ -46,7 +46,7 @@ class CompactionFailuresTest extends CompactedLog {
             assertThat(Problems.in(copy)).isEmpty();
             log = new LogFixture(copy, whole.config);
             assertThat(latest()).as("%s", copy.getFileName()).isEqualTo(latest);
-            assertThat(log.events.damages).isEmpty();
+            assertThat(log.events.corruptions).isEmpty();
             scan();
             scan();
             assertThat(latest()).isEqualTo(latest);
@@ -124,17 +124,17 @@ class CompactionFailuresTest extends CompactedLog {
             bytes[bytes.length - 64 - 4096 + random.nextInt(4096)] ^= 1; // in the last page of the index
             Files.write(file, bytes);
         }
-        log.damaged = true;
+        log.corrupted = true;
         log.open();
         assertThatThrownBy(() -> records(0)).hasMessageContaining("checksum mismatch");
         assertThatThrownBy(() -> records(1)).hasMessageContaining("checksum mismatch");
-        while (log.events.damages.size() < files.size()) {
+        while (log.events.corruptions.size() < files.size()) {
             log.maintain(); // rebuilds the corrupt index that a lookup found
             for (Segment segment : log.log.segments().withCompacted()) {
                 try {
                     segment.index().verify();
                 } catch (CorruptIndexException e) {
-                    assertThat(segment.indexHealth()).isEqualTo(Segment.IndexHealth.DAMAGED);
+                    assertThat(segment.indexHealth()).isEqualTo(Segment.IndexHealth.CORRUPT);
                 }
             }
         }
@@ -145,9 +145,11 @@ class CompactionFailuresTest extends CompactedLog {
         assertThat(records(0)).hasSize(100);
         log.close();
         Files.delete(files.get(files.size() - 1));
-        log.events.damages.clear();
+        log.events.corruptions.clear();
         log.open();
-        assertThat(log.events.damages).hasSize(1).allMatch(damage -> damage.endsWith("a compacted segment is missing"));
+        assertThat(log.events.corruptions)
+                .hasSize(1)
+                .allMatch(corruption -> corruption.endsWith("a compacted segment is missing"));
         assertThat(records(0)).hasSize(100);
     }
 }

@@ -103,8 +103,8 @@ class CompactionTest extends CompactedLog {
             entries.addBatch(log.log.partitions().findOrAdd(topic, 1, 0), 0, Batches.of(0, 0, record("a", "1")));
             log.append(entries);
         }
-        assertThat(topicsAskedFor()).isEqualTo(10);
-        assertThat(topicsAskedFor()).isZero();
+        assertThat(requestedTopics()).isEqualTo(10);
+        assertThat(requestedTopics()).isZero();
 
         append(0, record("a", "1"));
         append(0, record("a", "2"));
@@ -112,13 +112,13 @@ class CompactionTest extends CompactedLog {
         assertThat(records(0)).containsExactly("1:a=2");
     }
 
-    private int topicsAskedFor() throws IOException {
-        AtomicInteger asked = new AtomicInteger();
+    private int requestedTopics() throws IOException {
+        AtomicInteger requested = new AtomicInteger();
         CompactionPolicy topics = policy();
         CompactionPolicy counted = new CompactionPolicy() {
             @Override
             public Optional<TopicCompaction> of(Uuid topic) {
-                asked.incrementAndGet();
+                requested.incrementAndGet();
                 return topics.of(topic);
             }
 
@@ -133,7 +133,7 @@ class CompactionTest extends CompactedLog {
                 .compactionScan()
                 .orElseThrow()
                 .run(counted, CompactionLimits.DEFAULTS, CompactionBudget.UNLIMITED, log.nowMs);
-        return asked.get();
+        return requested.get();
     }
 
     @Test

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.log.config.LogConfig;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.RunWalk;
 import io.braid.log.read.EntryReader;
 import io.braid.log.read.EntryView;
-import io.braid.log.read.LsnGoneException;
+import io.braid.log.read.LsnDeletedException;
 import io.braid.log.segment.MappedRun;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.IOException;
@@ -156,7 +156,7 @@ class EntryReaderTest {
             reader.read(before, 0, 700, LogFixture.ALLOC).release();
             log.log.truncateTo(5, log.nowMs);
             assertThatThrownBy(() -> reader.read(before, 3, 10_000, LogFixture.ALLOC))
-                    .isInstanceOf(SegmentGoneException.class);
+                    .isInstanceOf(SegmentDeletedException.class);
             log.append(1, 1, 10);
             log.append(1, 1, 10);
             assertReadable(log, 0, 1 << 20);
@@ -171,7 +171,7 @@ class EntryReaderTest {
             long start = log.log.startLsn();
             assertThat(start).isPositive();
             assertThatThrownBy(() -> read(log, start - 1, 1000))
-                    .isInstanceOfSatisfying(LsnGoneException.class, e -> assertThat(e.startLsn())
+                    .isInstanceOfSatisfying(LsnDeletedException.class, e -> assertThat(e.startLsn())
                             .isEqualTo(start));
             assertReadable(log, start, 50_000);
         }
@@ -183,10 +183,10 @@ class EntryReaderTest {
             DeadLog.makeAtTheEnd(log);
             for (int i = 0; i < 2; i++) {
                 assertThat(log.log.startLsn()).isEqualTo(2);
-                for (long gone = 0; gone < 2; gone++) {
-                    long from = gone;
+                for (long removed = 0; removed < 2; removed++) {
+                    long from = removed;
                     assertThatThrownBy(() -> read(log, from, 1000))
-                            .isInstanceOfSatisfying(LsnGoneException.class, e -> assertThat(e.startLsn())
+                            .isInstanceOfSatisfying(LsnDeletedException.class, e -> assertThat(e.startLsn())
                                     .isEqualTo(2));
                 }
                 assertThat(read(log, 2, 1000).isEmpty()).isTrue();
@@ -194,7 +194,7 @@ class EntryReaderTest {
             }
             log.append(0, 1, 100);
             assertThat(log.log.startLsn()).isEqualTo(2);
-            assertThatThrownBy(() -> read(log, 1, 1000)).isInstanceOf(LsnGoneException.class);
+            assertThatThrownBy(() -> read(log, 1, 1000)).isInstanceOf(LsnDeletedException.class);
             assertReadable(log, 2, 1000);
         }
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Records the events that a log reports. */
 final class Events implements LogListener {
-    final List<String> damages = new CopyOnWriteArrayList<>();
+    final List<String> corruptions = new CopyOnWriteArrayList<>();
     final List<String> lostTails = new CopyOnWriteArrayList<>();
     final List<Long> deleted = new CopyOnWriteArrayList<>();
     final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -22,8 +22,8 @@ final class Events implements LogListener {
     }
 
     @Override
-    public void onDamage(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {
-        damages.add(fromLsn + ".." + toLsn + " " + reason);
+    public void onCorruption(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {
+        corruptions.add(fromLsn + ".." + toLsn + " " + reason);
     }
 
     @Override

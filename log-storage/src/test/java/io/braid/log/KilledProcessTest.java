@@ -32,7 +32,7 @@ class KilledProcessTest {
             assertThat(Problems.in(temp.resolve("log"))).isEmpty();
             try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
                 assertThat(log.log.nextLsn()).isGreaterThanOrEqualTo(reported);
-                assertThat(log.events.damages).isEmpty();
+                assertThat(log.events.corruptions).isEmpty();
                 long batches = 0;
                 for (int partition = 0; partition < PARTITIONS; partition++) {
                     batches += countBatches(log, partition);

@@ -47,7 +47,7 @@ class LargeEntriesTest {
             log.kill(temp.resolve("killed"));
 
             assertThat(log.checksum(0)).isEqualTo(before);
-            assertThat(log.events.damages).isEmpty();
+            assertThat(log.events.corruptions).isEmpty();
             assertThat(log.events.lostTails).isEmpty();
             log.append(0, 1, 100);
             assertThat(log.log.nextLsn()).isEqualTo(5);
@@ -146,7 +146,7 @@ class LargeEntriesTest {
                 open.seek(5 << 20); // a page that never reached the disk
                 open.write(new byte[4096]);
             }
-            log.damaged = true;
+            log.corrupted = true;
             log.kill(temp.resolve("killed"));
             assertThat(log.log.nextLsn()).isEqualTo(1);
             assertThat(log.events.lostTails).hasSize(1);

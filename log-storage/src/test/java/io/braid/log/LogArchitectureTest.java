@@ -25,7 +25,7 @@ import io.braid.log.index.SegmentIndexWriter;
 import io.braid.log.rows.RowFileWriter;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.SegmentFile;
-import io.braid.log.write.ForcedMark;
+import io.braid.log.write.FlushMark;
 import io.braid.log.write.PagesAhead;
 import io.braid.log.write.SegmentWriter;
 import java.nio.channels.FileChannel;
@@ -46,7 +46,7 @@ class LogArchitectureTest {
                     SegmentWriter.class,
                     PagesAhead.class,
                     Preallocation.class,
-                    ForcedMark.class,
+                    FlushMark.class,
                     RowFileWriter.class,
                     SegmentIndexBuilder.class,
                     SegmentIndexWriter.class,

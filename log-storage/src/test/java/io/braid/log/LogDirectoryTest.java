@@ -23,7 +23,7 @@ class LogDirectoryTest {
             Files.createDirectories(left.getParent());
             Files.createFile(left);
 
-            directory.rehearseAppend();
+            directory.warmUpAppend();
 
             assertThat(files()).isEqualTo(before);
         }

@@ -38,7 +38,7 @@ final class LogFixture implements AutoCloseable {
     SharedLog log;
     long nowMs = 1_000_000;
     /** Set if the test has corrupted the files, so that an inspection may find problems. */
-    boolean damaged;
+    boolean corrupted;
     /** Whether new entries use one LSN per record. */
     boolean counts;
 
@@ -93,7 +93,7 @@ final class LogFixture implements AutoCloseable {
     /** Asserts that an inspection finds no problems in the files left by a shutdown or kill. */
     private void assertNoProblems(Path left) {
         try {
-            if (!damaged) {
+            if (!corrupted) {
                 assertThat(Problems.in(left)).isEmpty();
             }
         } catch (IOException e) {

@@ -40,7 +40,7 @@ class LogInspectionTest {
             log.maintain();
             assertThat(LogFiles.index(sealed(log).get(0).path())).exists();
             log.kill(temp.resolve("2"));
-            assertThat(log.events.damages).isEmpty();
+            assertThat(log.events.corruptions).isEmpty();
         }
     }
 

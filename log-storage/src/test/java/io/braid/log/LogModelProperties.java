@@ -12,7 +12,7 @@ import io.braid.log.entry.LogPosition;
 import io.braid.log.files.LogFiles;
 import io.braid.log.read.EntryReader;
 import io.braid.log.read.EntryView;
-import io.braid.log.read.LsnGoneException;
+import io.braid.log.read.LsnDeletedException;
 import io.braid.log.read.PartitionView;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
@@ -193,7 +193,7 @@ class LogModelProperties {
             EntryRun run;
             try {
                 run = reader.read(view, follower.log.nextLsn(), maxBytes, LogFixture.ALLOC);
-            } catch (LsnGoneException e) {
+            } catch (LsnDeletedException e) {
                 copySnapshot();
                 continue;
             }
@@ -259,7 +259,7 @@ class LogModelProperties {
                     follower.kill(nextCopy());
                 }
                 commit(committed);
-                assertThat(follower.events.damages).isEmpty();
+                assertThat(follower.events.corruptions).isEmpty();
             }
             case COUNT_RECORDS -> {
                 log.countRecords();
@@ -405,7 +405,7 @@ class LogModelProperties {
     /** Kills the process and corrupts the unflushed part of the file by truncating, zeroing or randomizing it. */
     private void tear(Random random) throws IOException {
         long flushedLsn = log.log.flushedLsn();
-        long forced = log.log.forcedPlace();
+        long forced = log.log.flushedPosition();
         Path copy = nextCopy();
         LogFixture.copy(log.path, copy);
         Files.deleteIfExists(copy.resolve(".lock"));
@@ -431,7 +431,7 @@ class LogModelProperties {
         while (model.deleted(topic)) {
             topic++;
         }
-        assertThat(log.events.damages).isEmpty();
+        assertThat(log.events.corruptions).isEmpty();
         check();
     }
 

@@ -203,8 +203,8 @@ class LogOrderReaderTest {
         try (LogFixture log = new LogFixture(temp.resolve("a"), REWRITING)) {
             fillAndRewrite(log);
             List<Found> expected = readAll(log, 0, 1 << 20, Integer.MAX_VALUE);
-            long made = windows.made();
-            assertThat(made).isGreaterThan(1);
+            long created = windows.builtCount();
+            assertThat(created).isGreaterThan(1);
             List<Found> found = new ArrayList<>();
             for (long at = 0; at < end(log); ) {
                 int room = found.size() + 3;
@@ -218,7 +218,7 @@ class LogOrderReaderTest {
                                 one -> found.size() < room && found.add(Found.of(one)));
             }
             assertThat(found).isEqualTo(expected);
-            assertThat(windows.made()).isEqualTo(made);
+            assertThat(windows.builtCount()).isEqualTo(created);
         }
     }
 
@@ -294,9 +294,9 @@ class LogOrderReaderTest {
             Found first = append(log, 0, 1, 1000);
             append(log, 1, 1, 1000);
             log.reopen();
-            log.damaged = true;
+            log.corrupted = true;
             Path file = log.log.segments().all().get(0).file().path();
-            FileDamage.flip(file, Files.size(file) - 100, 3);
+            FileCorruption.flip(file, Files.size(file) - 100, 3);
             List<Found> found = new ArrayList<>();
             assertThatThrownBy(() -> reader.read(
                             log.log.entries(),

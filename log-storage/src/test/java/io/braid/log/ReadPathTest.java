@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.braid.log.config.LogConfig;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
 import io.braid.log.segment.Segment;
@@ -114,7 +114,7 @@ class ReadPathTest {
 
         log.log.segments().all().get(0).delete();
 
-        assertThatThrownBy(() -> log.readAll(before)).hasCauseInstanceOf(SegmentGoneException.class);
+        assertThatThrownBy(() -> log.readAll(before)).hasCauseInstanceOf(SegmentDeletedException.class);
         assertThat(log.readAll(0)).isNotEmpty();
     }
 
@@ -128,7 +128,7 @@ class ReadPathTest {
 
         log.log.segments().all().get(0).close();
 
-        assertThatThrownBy(this::read).isInstanceOf(SegmentGoneException.class);
+        assertThatThrownBy(this::read).isInstanceOf(SegmentDeletedException.class);
     }
 
     private boolean isMapped(String suffix) {

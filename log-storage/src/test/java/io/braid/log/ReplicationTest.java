@@ -71,7 +71,7 @@ class ReplicationTest {
         assertSame(4);
         follower.kill(temp.resolve("killed"));
         assertSame(4);
-        assertThat(follower.events.damages).isEmpty();
+        assertThat(follower.events.corruptions).isEmpty();
     }
 
     @Test

@@ -14,7 +14,7 @@ import io.braid.log.entry.EntryRun;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.SegmentWalk;
 import io.braid.log.read.EntryReader;
-import io.braid.log.read.LsnGoneException;
+import io.braid.log.read.LsnDeletedException;
 import io.braid.log.read.PartitionView;
 import io.braid.log.segment.Segment;
 import io.braid.protocol.records.FetchedRecords;
@@ -109,7 +109,7 @@ class RewritingTest {
         assertSame(wanted);
         log.reopen();
         assertSame(wanted);
-        assertThat(log.events.damages).isEmpty();
+        assertThat(log.events.corruptions).isEmpty();
     }
 
     /** Makes half of each segment's batches dead, with the live batches spread over all partitions. */
@@ -140,7 +140,7 @@ class RewritingTest {
                 wanted.forEach((partition, bytes) -> assertThat(crashed.readAll(partition))
                         .as("%s partition %d", copy.getFileName(), partition)
                         .isEqualTo(bytes));
-                assertThat(crashed.events.damages).isEmpty();
+                assertThat(crashed.events.corruptions).isEmpty();
                 settle(crashed);
                 wanted.forEach((partition, bytes) ->
                         assertThat(crashed.readAll(partition)).isEqualTo(bytes));
@@ -285,20 +285,20 @@ class RewritingTest {
         for (boolean cut : new boolean[] {true, false}) {
             Path copy = path.resolve("cut-" + cut);
             LogFixture.copy(log.path, copy);
-            Path damaged = copy.resolve("shards/0").resolve(lost.getFileName());
+            Path corrupt = copy.resolve("shards/0").resolve(lost.getFileName());
             if (cut) {
-                Files.write(damaged, Arrays.copyOf(Files.readAllBytes(damaged), 200));
+                Files.write(corrupt, Arrays.copyOf(Files.readAllBytes(corrupt), 200));
             } else {
-                Files.delete(damaged);
+                Files.delete(corrupt);
             }
             try (LogFixture left = new LogFixture(copy, log.config)) {
-                left.damaged = true;
+                left.corrupted = true;
                 for (int i = 0; i < 3; i++) {
                     byte[] read = left.readAll(0);
                     assertThat(Arrays.copyOf(read, older.length / 2)).isEqualTo(Arrays.copyOf(older, older.length / 2));
                     assertThat(new String(read, StandardCharsets.ISO_8859_1))
                             .contains(new String(newer, StandardCharsets.ISO_8859_1));
-                    assertThat(left.events.damages).isNotEmpty();
+                    assertThat(left.events.corruptions).isNotEmpty();
                     left.append(0, 2, 700);
                     left.reopen();
                     settle(left);
@@ -323,7 +323,7 @@ class RewritingTest {
         assertThat(run.firstLsn()).isEqualTo(horizon);
         run.release();
         assertThatThrownBy(() -> new EntryReader().read(log.log.entries(), horizon - 1, 1 << 20, LogFixture.ALLOC))
-                .isInstanceOf(LsnGoneException.class);
+                .isInstanceOf(LsnDeletedException.class);
     }
 
     /**
@@ -368,7 +368,7 @@ class RewritingTest {
             assertThat(follower.log.startLsn()).isEqualTo(log.log.startLsn());
             wanted.forEach((partition, bytes) ->
                     assertThat(follower.readAll(partition)).isEqualTo(bytes));
-            assertThat(follower.events.damages).isEmpty();
+            assertThat(follower.events.corruptions).isEmpty();
         }
     }
 
@@ -419,7 +419,7 @@ class RewritingTest {
                 wanted.forEach((partition, bytes) -> assertThat(without.readAll(partition))
                         .as("without %s, partition %d", name, partition)
                         .isEqualTo(bytes));
-                assertThat(without.events.damages).allMatch(damage -> damage.contains("manifest"));
+                assertThat(without.events.corruptions).allMatch(corruption -> corruption.contains("manifest"));
             }
         }
         log.open();
@@ -438,7 +438,7 @@ class RewritingTest {
         assertThat(log.log.segments().all()).noneMatch(segment -> segment.firstLsn() == 0);
         log.reopen();
         assertSame(wanted);
-        assertThat(log.events.damages).isEmpty();
+        assertThat(log.events.corruptions).isEmpty();
     }
 
     @Test

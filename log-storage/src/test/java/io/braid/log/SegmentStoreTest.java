@@ -53,7 +53,7 @@ class SegmentStoreTest extends CompactedLog {
     void close() {
         log.close();
         assertThat(log.events.failures).isEmpty();
-        assertThat(log.events.damages).isEmpty();
+        assertThat(log.events.corruptions).isEmpty();
         assertThat(store.openReaders).hasValue(0);
     }
 

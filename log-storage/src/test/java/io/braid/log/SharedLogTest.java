@@ -81,7 +81,7 @@ class SharedLogTest {
                 assertAllThere(log);
             }
             assertThat(log.directory.cleanStart()).isTrue();
-            assertThat(log.events.damages).isEmpty();
+            assertThat(log.events.corruptions).isEmpty();
         }
     }
 
@@ -99,7 +99,7 @@ class SharedLogTest {
                 assertThat(log.directory.cleanStart()).isFalse();
                 assertAllThere(log);
             }
-            assertThat(log.events.damages).isEmpty();
+            assertThat(log.events.corruptions).isEmpty();
             assertThat(log.events.lostTails).isEmpty();
         }
     }

@@ -72,7 +72,7 @@ class SnapshotTest {
         assertThat(follower.log.startLsn()).isEqualTo(leader.log.startLsn());
         assertThat(follower.log.lastEpoch()).isEqualTo(leader.log.lastEpoch());
         assertThat(follower.log.lostEntries()).isEmpty();
-        assertThat(follower.events.damages).isEmpty();
+        assertThat(follower.events.corruptions).isEmpty();
     }
 
     private void follow() throws IOException {

@@ -92,7 +92,7 @@ class TruncationTest {
         log.kill(temp.resolve("killed"));
         assertThat(offsets(log, 1)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
         assertThat(log.log.nextLsn()).isEqualTo(12);
-        assertThat(log.events.damages).isEmpty();
+        assertThat(log.events.corruptions).isEmpty();
         assertThat(log.log.lostEntries()).isEmpty();
     }
 
@@ -124,7 +124,7 @@ class TruncationTest {
         log.kill(temp.resolve("killed"));
         assertThat(offsets(log, 0)).containsExactly(0L, 1L, 2L, 3L, 4L);
         assertThat(log.log.nextLsn()).isEqualTo(5);
-        assertThat(log.events.damages).isEmpty();
+        assertThat(log.events.corruptions).isEmpty();
     }
 
     @Test

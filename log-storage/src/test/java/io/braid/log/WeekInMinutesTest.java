@@ -219,7 +219,7 @@ class WeekInMinutesTest {
 
     private static RewriteConfig withoutRate(RewriteConfig config) {
         return new RewriteConfig(
-                config.logsAtOnce(),
+                config.concurrentLogs(),
                 1L << 50,
                 config.minDeadRatio(),
                 config.maxDeadAgeMs(),

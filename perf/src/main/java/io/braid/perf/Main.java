@@ -73,7 +73,7 @@ public final class Main {
     /** Returns a command line that reports errors caused by brokers in one line, without a stack trace. */
     public static CommandLine commandLine(Object root) {
         return new CommandLine(root).setExecutionExceptionHandler((e, command, parsed) -> {
-            if (!isOfBrokers(e)) {
+            if (!isBrokerFailure(e)) {
                 throw e;
             }
             Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
@@ -90,7 +90,7 @@ public final class Main {
      * Returns whether the exception comes from the brokers rather than from a bug, in which case its stack trace is
      * useless.
      */
-    private static boolean isOfBrokers(Exception e) {
+    private static boolean isBrokerFailure(Exception e) {
         return e instanceof TimeoutException
                 || e instanceof KafkaException
                 || (e instanceof ExecutionException && e.getCause() instanceof KafkaException);

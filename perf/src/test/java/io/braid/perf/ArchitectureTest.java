@@ -17,6 +17,12 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 class ArchitectureTest {
 
     @ArchTest
+    static final ArchRule packagesHaveNoCycles = SlicesRuleDefinition.slices()
+            .matching("io.braid.perf.(**)")
+            .should()
+            .beFreeOfCycles();
+
+    @ArchTest
     static final ArchRule toolsDependOnNoServerModule = noClasses()
             .that()
             .resideInAPackage("io.braid.perf..")

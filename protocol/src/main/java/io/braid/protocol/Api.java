@@ -19,7 +19,7 @@ public final class Api {
     private final ApiMessageType type; // null for a vendor key
     private final Supplier<ApiMessage> request;
     private final Supplier<ApiMessage> response;
-    private final boolean answeredInAnyOrder;
+    private final boolean respondsOutOfOrder;
 
     private Api(
             short key,
@@ -29,7 +29,7 @@ public final class Api {
             ApiMessageType type,
             Supplier<ApiMessage> request,
             Supplier<ApiMessage> response,
-            boolean answeredInAnyOrder) {
+            boolean respondsOutOfOrder) {
         if (minVersion < 0 || maxVersion < minVersion) {
             throw new IllegalArgumentException(
                     "versions of " + name + " must be 0 <= min <= max: " + minVersion + ".." + maxVersion);
@@ -41,7 +41,7 @@ public final class Api {
         this.type = type;
         this.request = request;
         this.response = response;
-        this.answeredInAnyOrder = answeredInAnyOrder;
+        this.respondsOutOfOrder = respondsOutOfOrder;
     }
 
     static Api kafka(ApiKeys key, short minVersion, short maxVersion) {
@@ -56,12 +56,12 @@ public final class Api {
             Supplier<ApiMessage> request,
             Supplier<ApiMessage> response,
             String name,
-            boolean answeredInAnyOrder) {
+            boolean unordered) {
         if (key < ApiCatalog.FIRST_VENDOR_KEY) {
             throw new IllegalArgumentException(
                     "vendor key " + key + " of " + name + " must be at least " + ApiCatalog.FIRST_VENDOR_KEY);
         }
-        return new Api(key, name, minVersion, maxVersion, null, request, response, answeredInAnyOrder);
+        return new Api(key, name, minVersion, maxVersion, null, request, response, unordered);
     }
 
     public short key() {
@@ -89,8 +89,8 @@ public final class Api {
      * Returns whether a response is sent as soon as it is ready, possibly before responses to earlier requests. Such
      * requests do not count toward a connection's in-flight limit, so their handler must bound them.
      */
-    public boolean answeredInAnyOrder() {
-        return answeredInAnyOrder;
+    public boolean respondsOutOfOrder() {
+        return respondsOutOfOrder;
     }
 
     /** Creates an empty request to decode into. */

@@ -128,7 +128,7 @@ public final class ApiCatalog {
             return add(Api.vendor(key, min, max, request, response, name, false));
         }
 
-        /** Adds a Braid request type whose responses may be sent out of order; see {@link Api#answeredInAnyOrder}. */
+        /** Adds a Braid request type whose responses may be sent out of order; see {@link Api#respondsOutOfOrder}. */
         public Builder vendorInAnyOrder(
                 short key,
                 short min,

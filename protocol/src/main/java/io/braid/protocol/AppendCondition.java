@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /**
  * Encodes the condition that a batch is appended only if its partition ends at a given offset. The offset is an 8-byte
  * big-endian tagged field of the partition in a Produce request. On a conflict, the response has the error
- * {@link #REFUSED} and the actual end offset in the same field.
+ * {@link #CONFLICT} and the actual end offset in the same field.
  *
  * <p>A broker that does not know the field appends unconditionally, so it may be sent only if {@code metadata.version}
  * is at least 8, and only in versions with tagged fields (9 and later). Stateless.
@@ -23,7 +23,7 @@ public final class AppendCondition {
     public static final short FIRST_VERSION = 9;
 
     /** The partition ends at another offset. Nothing was appended, and the conflicting records are committed. */
-    public static final Errors REFUSED = Errors.INVALID_UPDATE_VERSION;
+    public static final Errors CONFLICT = Errors.INVALID_UPDATE_VERSION;
 
     private AppendCondition() {}
 
@@ -38,13 +38,13 @@ public final class AppendCondition {
     }
 
     /** Adds the partition's actual end offset to a response. */
-    public static void tellEnd(PartitionProduceResponse answer, long end) {
-        answer.unknownTaggedFields().add(field(end));
+    public static void addEndOffset(PartitionProduceResponse response, long end) {
+        response.unknownTaggedFields().add(field(end));
     }
 
-    /** Returns the partition's actual end offset, or empty unless the error is {@link #REFUSED}. */
-    public static OptionalLong endIn(PartitionProduceResponse answer) {
-        return value(answer.unknownTaggedFields());
+    /** Returns the partition's actual end offset, or empty unless the error is {@link #CONFLICT}. */
+    public static OptionalLong endIn(PartitionProduceResponse response) {
+        return value(response.unknownTaggedFields());
     }
 
     private static RawTaggedField field(long offset) {

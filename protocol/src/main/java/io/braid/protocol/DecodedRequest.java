@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * @param version the version of the response; 0 for an unsupported version of ApiVersions
  * @param clientId empty if the client sent none
  * @param viewsFrame whether the body references the frame's memory
- * @param refusal the error response if the entire request is rejected without reaching a handler
+ * @param rejection the error response if the entire request is rejected without reaching a handler
  */
 public record DecodedRequest(
         Api api,
@@ -18,4 +18,4 @@ public record DecodedRequest(
         String clientId,
         ApiMessage body,
         boolean viewsFrame,
-        Optional<ApiMessage> refusal) {}
+        Optional<ApiMessage> rejection) {}

@@ -29,7 +29,7 @@ final class LegacyProduce {
 
     private LegacyProduce() {}
 
-    static DecodedRequest refuse(
+    static DecodedRequest reject(
             Api api,
             short version,
             int correlationId,
@@ -49,7 +49,7 @@ final class LegacyProduce {
 
     /** Prepends a null transactional id, which is the only difference from a version 3 request. */
     private static final class AsVersion3 extends MeteredReadable {
-        private boolean begun;
+        private boolean started;
 
         AsVersion3(HeapMeter meter) {
             super(meter);
@@ -57,8 +57,8 @@ final class LegacyProduce {
 
         @Override
         public short readShort() {
-            boolean first = !begun;
-            begun = true;
+            boolean first = !started;
+            started = true;
             return first ? -1 : super.readShort();
         }
     }

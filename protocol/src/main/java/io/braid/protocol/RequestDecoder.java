@@ -67,14 +67,14 @@ public final class RequestDecoder {
             readClientId(frame);
             meter.charge(clientIdBytes.length);
             if (!api.supports(version)) {
-                return refuseVersion(api, version, correlationId);
+                return rejectVersion(api, version, correlationId);
             }
             if (api.requestHeaderVersion(version) >= 2) {
                 skipTaggedFields(frame);
             }
             DuplicateKeys.checkRequest(api, version, frame);
             if (key == ApiKeys.PRODUCE.id && version < LegacyProduce.FIRST_DECODABLE_VERSION) {
-                return LegacyProduce.refuse(api, version, correlationId, clientId, frame, maxPlainBytes, meter);
+                return LegacyProduce.reject(api, version, correlationId, clientId, frame, maxPlainBytes, meter);
             }
             boolean dataPath = key == ApiKeys.PRODUCE.id || key == ApiKeys.FETCH.id;
             readable.start(frame, maxPlainBytes, dataPath ? HeapMeter.PARTITION_BYTES : HeapMeter.ELEMENT_BYTES);
@@ -89,7 +89,7 @@ public final class RequestDecoder {
         }
     }
 
-    private DecodedRequest refuseVersion(Api api, short version, int correlationId) throws InvalidRequestException {
+    private DecodedRequest rejectVersion(Api api, short version, int correlationId) throws InvalidRequestException {
         if (api.key() != ApiKeys.API_VERSIONS.id || version < 0) {
             throw new InvalidRequestException("unsupported version " + version + " of " + api);
         }

@@ -94,7 +94,7 @@ class CodecTest {
             if (frame.length >= 10) {
                 ByteBuffer.wrap(frame).putShort(8, (short) (random.nextInt(4) - 1));
             }
-            decodeOrRefuse(decoder, frame);
+            decodeOrReject(decoder, frame);
         }
     }
 
@@ -111,7 +111,7 @@ class CodecTest {
                 for (int changes = random.nextInt(4); changes >= 0; changes--) {
                     frame = mutate(frame, random);
                 }
-                decodeOrRefuse(decoder, frame);
+                decodeOrReject(decoder, frame);
             }
         }
     }
@@ -133,7 +133,7 @@ class CodecTest {
     }
 
     /** Fails the test unless decoding succeeds or throws an InvalidRequestException. */
-    private static void decodeOrRefuse(RequestDecoder decoder, byte[] frame) {
+    private static void decodeOrReject(RequestDecoder decoder, byte[] frame) {
         try {
             assertThat(decoder.decode(direct(frame))).isNotNull();
         } catch (InvalidRequestException e) {
@@ -216,11 +216,11 @@ class CodecTest {
         DecodedRequest request = new RequestDecoder(catalog, MAX_PLAIN_BYTES).decode(direct(frame));
 
         assertThat(request.version()).isZero();
-        ApiVersionsResponseData refusal =
-                (ApiVersionsResponseData) request.refusal().orElseThrow();
-        assertThat(refusal.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
-        assertThat(refusal.apiKeys().find(ApiKeys.PRODUCE.id).minVersion()).isZero();
-        assertThat(refusal.apiKeys()).hasSize(catalog.apis().size());
+        ApiVersionsResponseData rejection =
+                (ApiVersionsResponseData) request.rejection().orElseThrow();
+        assertThat(rejection.errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        assertThat(rejection.apiKeys().find(ApiKeys.PRODUCE.id).minVersion()).isZero();
+        assertThat(rejection.apiKeys()).hasSize(catalog.apis().size());
     }
 
     @Test
@@ -233,18 +233,18 @@ class CodecTest {
 
             DecodedRequest request = new RequestDecoder(catalog, MAX_PLAIN_BYTES).decode(direct(frame));
 
-            ApiMessage refusal = request.refusal().orElseThrow();
-            encoder.encodeResponse(PooledByteBufAllocator.DEFAULT, request.api(), version, 9, refusal);
-            ByteBuffer answer = ByteBuffer.wrap(Frames.join(encoder.pieces()));
-            assertThat(answer.getInt()).isEqualTo(answer.remaining());
-            assertThat(answer.getInt()).isEqualTo(9);
-            assertThat(answer.getInt()).isEqualTo(1);
-            assertThat(answer.getShort()).isEqualTo((short) 3);
-            assertThat(answer.position(answer.position() + 3).getInt()).isEqualTo(1);
-            assertThat(answer.getInt()).isEqualTo(4); // partition
-            assertThat(answer.getShort()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
-            assertThat(answer.getLong()).isEqualTo(-1);
-            assertThat(answer.remaining()).isEqualTo(new int[] {0, 4, 12}[version]);
+            ApiMessage rejection = request.rejection().orElseThrow();
+            encoder.encodeResponse(PooledByteBufAllocator.DEFAULT, request.api(), version, 9, rejection);
+            ByteBuffer response = ByteBuffer.wrap(Frames.join(encoder.pieces()));
+            assertThat(response.getInt()).isEqualTo(response.remaining());
+            assertThat(response.getInt()).isEqualTo(9);
+            assertThat(response.getInt()).isEqualTo(1);
+            assertThat(response.getShort()).isEqualTo((short) 3);
+            assertThat(response.position(response.position() + 3).getInt()).isEqualTo(1);
+            assertThat(response.getInt()).isEqualTo(4); // partition
+            assertThat(response.getShort()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+            assertThat(response.getLong()).isEqualTo(-1);
+            assertThat(response.remaining()).isEqualTo(new int[] {0, 4, 12}[version]);
         }
     }
 

@@ -34,11 +34,11 @@ final class Bugs {
     }
 
     /** Called when a coordinator responds to a shard's request to join a transaction. */
-    Joined joined(Joined answer) {
-        boolean refused = answer.error() == Errors.PRODUCER_FENCED
-                || answer.error() == Errors.INVALID_TXN_STATE
-                || answer.error() == Errors.INVALID_PRODUCER_ID_MAPPING;
-        return bug == Bug.LATE_WRITE_ACCEPTED && refused ? new Joined(Errors.NONE, 0) : answer;
+    Joined joined(Joined response) {
+        boolean rejected = response.error() == Errors.PRODUCER_FENCED
+                || response.error() == Errors.INVALID_TXN_STATE
+                || response.error() == Errors.INVALID_PRODUCER_ID_MAPPING;
+        return bug == Bug.LATE_WRITE_ACCEPTED && rejected ? new Joined(Errors.NONE, 0) : response;
     }
 
     /** Called when a controller applies an entry. */
@@ -48,7 +48,7 @@ final class Bugs {
             return withAnyLeader(applied);
         }
         if (bug == Bug.MOVE_WITHOUT_CATCHING_UP && proposal.command() instanceof Command.MoveShards) {
-            return movedAtOnce(applied);
+            return withMovesCompleted(applied);
         }
         if (bug == Bug.SAME_EPOCH_WITHOUT_REPLICA) {
             return withOldEpoch(before, applied);
@@ -72,7 +72,7 @@ final class Bugs {
     }
 
     /** Completes each move immediately: the target replicas become the ISR and the old replicas are removed. */
-    private static MetadataState.Applied movedAtOnce(MetadataState.Applied applied) {
+    private static MetadataState.Applied withMovesCompleted(MetadataState.Applied applied) {
         List<MetadataRecord> moved = new ArrayList<>();
         for (ShardImage shard : applied.state().image().shards()) {
             if (shard.moving() && shard.leader() != ShardImage.NO_LEADER) {

@@ -18,7 +18,7 @@ final class ClockJumps implements Workload {
     }
 
     private void jump(int machine) {
-        if (cluster.mended()) {
+        if (cluster.healed()) {
             cluster.clock(machine).wallError(MAX_ERROR_MS); // Jump forward, so that the run need not wait for timeouts.
             return;
         }

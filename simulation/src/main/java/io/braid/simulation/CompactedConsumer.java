@@ -35,7 +35,7 @@ final class CompactedConsumer {
     }
 
     private void fetch() {
-        if (!cluster.mended() && cluster.chance.percent(25)) {
+        if (!cluster.healed() && cluster.chance.percent(25)) {
             position = cluster.chance.between(0, position);
         }
         Route route = client.route(partition);
@@ -99,12 +99,12 @@ final class CompactedConsumer {
                     offset++) {
                 Integer value = received.get(offset);
                 if (value == null && newest.containsValue(offset)) {
-                    throw Oracle.broken(INVARIANT, "offset %d of %s is missing", offset, batch);
+                    throw Oracle.violation(INVARIANT, "offset %d of %s is missing", offset, batch);
                 }
                 if (value != null
                         && (!isCommitted(batch)
                                 || value != SimBatches.value(batch.payload(), (int) (offset - batch.offset())))) {
-                    throw Oracle.broken(
+                    throw Oracle.violation(
                             INVARIANT,
                             "offset %d of %s was read, but is not committed or has another value",
                             offset,

@@ -73,7 +73,7 @@ final class ConditionWorkload implements Workload {
                             cluster.tally.count("conditions met");
                             cluster.oracle.onAcknowledged(partition, producerId, 0, response.baseOffset());
                             writing.remove(client);
-                        } else if (response.error() == AppendCondition.REFUSED) {
+                        } else if (response.error() == AppendCondition.CONFLICT) {
                             onRejected(partition, producerId, expected, response.baseOffset());
                             send(client, producerId, response.baseOffset());
                         } else {
@@ -92,7 +92,7 @@ final class ConditionWorkload implements Workload {
         ShardOracle shard = cluster.oracle.shardOf(partition);
         if (!shard.lost()
                 && (end == expected || end > shard.nextOffset(partition) || appended.containsKey(producerId))) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     INVARIANT,
                     "%s rejected offset %d of producer %d and reported end %d; the committed end is %d, and the batch is at %s",
                     partition,
@@ -113,7 +113,7 @@ final class ConditionWorkload implements Workload {
         appended.put(producerId, entry.offset());
         long expected = SimBatches.firstValue(entry.payload());
         if (entry.offset() != expected || rejected.get(producerId).contains(expected)) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     INVARIANT,
                     "%s expected offset %d; the rejected offsets were %s",
                     entry,

@@ -83,10 +83,11 @@ final class Convergence {
 
             for (ModelConsumer consumer : client.consumers()) {
                 long end = cluster.oracle.shardOf(consumer.partition()).nextOffset(consumer.partition());
-                boolean promised = !cluster.oracle.shardOf(consumer.partition()).lost()
-                        && !(consumer.waitsForEnds()
-                                && cluster.oracle.transactions().mayHang(consumer.partition()));
-                if (promised && consumer.position() < end) {
+                boolean guaranteed =
+                        !cluster.oracle.shardOf(consumer.partition()).lost()
+                                && !(consumer.isReadCommitted()
+                                        && cluster.oracle.transactions().mayHang(consumer.partition()));
+                if (guaranteed && consumer.position() < end) {
                     missing.add(
                             "a consumer of " + consumer.partition() + " at " + end + ", not " + consumer.position());
                 }

@@ -1,6 +1,6 @@
 package io.braid.simulation;
 
-import io.braid.broker.peer.Decider;
+import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.SimulatedDeletions;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
@@ -57,7 +57,8 @@ final class EmptyTopicWorkload implements Workload {
                             .noneMatch(other ->
                                     other.broker == broker && other.topic.id().equals(topic.id()))
                     && cluster.chance.percent(50)) {
-                Attempt attempt = new Attempt(broker, topic, new Decider(first.id(), first.leaderEpoch(), ++attempts));
+                Attempt attempt =
+                        new Attempt(broker, topic, new DeletionOwner(first.id(), first.leaderEpoch(), ++attempts));
                 running.add(attempt);
                 attempt.close(image);
             }
@@ -68,11 +69,11 @@ final class EmptyTopicWorkload implements Workload {
     private final class Attempt {
         private final SimBroker broker;
         private final TopicImage topic;
-        private final Decider decider;
+        private final DeletionOwner decider;
         private final List<Command.LedShard> closed = new ArrayList<>();
         private int responses;
 
-        Attempt(SimBroker broker, TopicImage topic, Decider decider) {
+        Attempt(SimBroker broker, TopicImage topic, DeletionOwner decider) {
             this.broker = broker;
             this.topic = topic;
             this.decider = decider;
@@ -80,7 +81,7 @@ final class EmptyTopicWorkload implements Workload {
 
         void close(ClusterImage image) {
             for (int shardId : topic.shardIds()) {
-                ask(
+                sendToLeader(
                         image,
                         shardId,
                         (leader, deletions) ->
@@ -124,7 +125,7 @@ final class EmptyTopicWorkload implements Workload {
 
         private void open(ClusterImage image, int shardId) {
             int leaderId = image.shard(shardId).orElseThrow().leader();
-            ask(
+            sendToLeader(
                     image,
                     shardId,
                     (leader, deletions) -> {
@@ -146,7 +147,7 @@ final class EmptyTopicWorkload implements Workload {
         }
 
         /** Sends a request to the leader of a shard. The result is -1 if the request fails. */
-        private void ask(
+        private void sendToLeader(
                 ClusterImage image,
                 int shardId,
                 BiFunction<SimBroker, SimulatedDeletions, Integer> request,
@@ -194,7 +195,7 @@ final class EmptyTopicWorkload implements Workload {
         ShardOracle shard = cluster.oracle.shardOf(partition);
         long offset = newestAcknowledged.getOrDefault(partition, -1L);
         if (!shard.lost() && offset >= shard.deletableBelow(partition)) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "only empty topics are deleted",
                     "%s was deleted as empty, but offset %d was acknowledged",
                     partition,

@@ -10,9 +10,9 @@ import java.util.Optional;
 /** Injects random faults and heals each after a delay. */
 final class Faults {
     private final SimCluster cluster;
-    private final Chance chance;
+    private final SeededRandom chance;
     private final long paceMs;
-    private boolean over;
+    private boolean stopped;
 
     Faults(SimCluster cluster) {
         this.cluster = cluster;
@@ -29,14 +29,14 @@ final class Faults {
 
     private void next() {
         cluster.timeline.after(chance.between(20, paceMs) * 1000, () -> {
-            if (!over) {
-                strike();
+            if (!stopped) {
+                injectFault();
                 next();
             }
         });
     }
 
-    private void strike() {
+    private void injectFault() {
         int machine = chance.below(cluster.settings.firstClient());
         switch (chance.below(26)) {
             case 0, 1 -> killBroker(anyBroker());
@@ -56,15 +56,15 @@ final class Faults {
             case 10 -> cluster.quorum.depose();
             case 11 -> badNetwork();
             case 12 -> pollAnother();
-            case 13, 14 -> separate(anyBroker());
+            case 13, 14 -> isolateFromCluster(anyBroker());
             case 15 -> wipe(anyBroker());
             case 16, 17 -> quiet();
             case 19 -> electPreferred();
-            case 18 -> lastWords();
+            case 18 -> wipeWithMessagesInFlight();
             case 20, 21, 22 -> moveShard();
             case 23 -> alterPlacement();
-            case 24 -> moveToAndFro();
-            default -> leave(anyBroker());
+            case 24 -> moveAwayAndBack();
+            default -> shutDownBroker(anyBroker());
         }
     }
 
@@ -86,14 +86,14 @@ final class Faults {
         }
         cluster.tally.count("wiped replicas");
         cluster.wipe(id);
-        mend(downTimeMs(), () -> cluster.startBroker(id));
+        healAfter(downTimeMs(), () -> cluster.startBroker(id));
     }
 
     /**
      * Replaces a follower's disk while its last messages are in flight and producers are idle. After the restart, the
      * leaders learn of the new incarnation only through metadata, while the delayed messages still report the old log.
      */
-    private void lastWords() {
+    private void wipeWithMessagesInFlight() {
         int id = cluster.settings.firstBroker() + chance.below(cluster.settings.brokers());
         long lagMs = chance.between(600, 2_500);
         cluster.trace.log("machine %d: messages are delayed by %d ms", id, lagMs);
@@ -101,7 +101,7 @@ final class Faults {
         cluster.network.lag(id, lagMs);
         cluster.timeline.after(chance.between(300, 800) * 1000, () -> {
             cluster.network.lag(id, 0);
-            if (over) {
+            if (stopped) {
                 return;
             }
             if (spared(id)) {
@@ -109,32 +109,32 @@ final class Faults {
             }
             cluster.tally.count("wiped replicas");
             cluster.wipe(id);
-            mend(chance.between(10, 300), () -> cluster.startBroker(id));
+            healAfter(chance.between(10, 300), () -> cluster.startBroker(id));
             SimController controller = cluster.quorum.leader();
             for (int other : cluster.brokerIds()) {
                 if (controller == null || other != controller.machine()) {
                     cluster.network.cut(id, other);
                 }
             }
-            mend(lagMs + chance.between(100, 2_000), cluster.network::heal);
+            healAfter(lagMs + chance.between(100, 2_000), cluster.network::heal);
         });
     }
 
     /** Isolates a broker from all machines except clients, so that it cannot commit the writes that it accepts. */
-    private void separate(int id) {
+    private void isolateFromCluster(int id) {
         cluster.trace.log("machine %d is isolated from all machines except clients", id);
         for (int other = 0; other < cluster.settings.firstClient(); other++) {
             cluster.network.cut(id, other);
             cluster.network.cut(other, id);
         }
-        mend(downTimeMs(), cluster.network::heal);
+        healAfter(downTimeMs(), cluster.network::heal);
     }
 
-    private void leave(int id) {
+    private void shutDownBroker(int id) {
         if (cluster.broker(id) != null) {
             SimBroker leaving = cluster.broker(id);
             leaving.run(leaving::shutDown);
-            mend(1_800 + downTimeMs(), () -> cluster.startBroker(id));
+            healAfter(1_800 + downTimeMs(), () -> cluster.startBroker(id));
         }
     }
 
@@ -166,7 +166,7 @@ final class Faults {
         moveAnywhere(shard);
         if (chance.percent(30)) {
             cluster.timeline.after(chance.between(10, 2_000) * 1000, () -> {
-                if (!over) {
+                if (!stopped) {
                     moveAnywhere(shard);
                 }
             });
@@ -189,7 +189,7 @@ final class Faults {
      * Moves a replica off a follower and immediately back, while the follower's last messages about its old log are in
      * flight.
      */
-    private void moveToAndFro() {
+    private void moveAwayAndBack() {
         List<ShardImage> shards = cluster.oracle.newestImage().shards();
         ShardImage shard = shards.isEmpty() ? null : chance.pick(shards);
         List<Integer> others = new ArrayList<>(cluster.brokerIds());
@@ -214,13 +214,13 @@ final class Faults {
         cluster.timeline.after(50_000, () -> {
             ShardImage now = cluster.oracle.newestImage().shard(back.shardId()).orElseThrow();
             boolean moved = !now.replicas().contains(leaves);
-            if (over || moved || tries == 0) {
+            if (stopped || moved || tries == 0) {
                 cluster.network.lag(leaves, 0);
             }
-            if (!over && moved) {
+            if (!stopped && moved) {
                 cluster.tally.count("shards moved away and back");
                 propose(new Command.MoveShards(List.of(back)));
-            } else if (!over && tries > 0) {
+            } else if (!stopped && tries > 0) {
                 backWhenMoved(back, leaves, tries - 1);
             }
         });
@@ -231,7 +231,7 @@ final class Faults {
         int broker = cluster.settings.firstBroker() + chance.below(cluster.settings.brokers());
         if (chance.percent(70)) {
             propose(new Command.CordonBroker(broker, true));
-            mend(downTimeMs(), () -> propose(new Command.CordonBroker(broker, false)));
+            healAfter(downTimeMs(), () -> propose(new Command.CordonBroker(broker, false)));
         } else {
             cluster.oracle.newestImage().pools().forEach(pool -> {
                 if (pool.replicationFactor() < 3) {
@@ -251,7 +251,7 @@ final class Faults {
     private void quiet() {
         cluster.trace.log("producers are idle");
         cluster.quiet(true);
-        mend(chance.between(1_000, 6_000), () -> cluster.quiet(false));
+        healAfter(chance.between(1_000, 6_000), () -> cluster.quiet(false));
     }
 
     /** Returns a downtime that is often shorter than the session timeout. */
@@ -261,12 +261,12 @@ final class Faults {
 
     private void killBroker(int id) {
         cluster.killBroker(id);
-        mend(downTimeMs(), () -> cluster.startBroker(id));
+        healAfter(downTimeMs(), () -> cluster.startBroker(id));
     }
 
     private void killController(int id) {
         cluster.killController(id);
-        mend(downTimeMs(), () -> cluster.startController(id));
+        healAfter(downTimeMs(), () -> cluster.startController(id));
     }
 
     private void losePower(int machine) {
@@ -275,7 +275,7 @@ final class Faults {
         }
         cluster.tally.count("power losses");
         cluster.losePower(machine);
-        mend(downTimeMs(), () -> {
+        healAfter(downTimeMs(), () -> {
             if (cluster.isController(machine)) {
                 cluster.startController(machine);
             }
@@ -299,7 +299,7 @@ final class Faults {
                     "machine %d: %s pauses",
                     process.machine(), process.getClass().getSimpleName());
             process.pause();
-            mend(downTimeMs(), () -> {
+            healAfter(downTimeMs(), () -> {
                 if (process.alive()) {
                     process.trace.log(
                             "machine %d: %s resumes",
@@ -321,7 +321,7 @@ final class Faults {
                 cluster.network.cut(other, machine);
             }
         }
-        mend(downTimeMs(), cluster.network::heal);
+        healAfter(downTimeMs(), cluster.network::heal);
     }
 
     private void cutPair() {
@@ -332,7 +332,7 @@ final class Faults {
         if (chance.percent(50)) {
             cluster.network.cut(b, a);
         }
-        mend(downTimeMs(), cluster.network::heal);
+        healAfter(downTimeMs(), cluster.network::heal);
     }
 
     private void pollAnother() {
@@ -342,9 +342,9 @@ final class Faults {
         }
     }
 
-    private void mend(long afterMs, Runnable repair) {
+    private void healAfter(long afterMs, Runnable repair) {
         cluster.timeline.after(afterMs * 1000, () -> {
-            if (!over) {
+            if (!stopped) {
                 repair.run();
             }
         });
@@ -352,8 +352,8 @@ final class Faults {
 
     /** Stops injecting faults, heals the network, and resumes or restarts all processes. */
     void end() {
-        over = true;
-        cluster.mend();
+        stopped = true;
+        cluster.markHealed();
         cluster.quiet(false);
         cluster.trace.log("all faults are healed");
         cluster.network.heal();

@@ -94,10 +94,10 @@ record LogEntry(
 
     @Override
     public String toString() {
-        String what = isBatch()
+        String description = isBatch()
                 ? " " + topicPartition() + " offsets " + offset + "-" + lastOffset() + " producer "
                         + BatchHeader.producerId(payload, 0) + " seq " + BatchHeader.baseSequence(payload, 0)
                 : " type " + type;
-        return lsn + "@" + leaderEpoch + what;
+        return lsn + "@" + leaderEpoch + description;
     }
 }

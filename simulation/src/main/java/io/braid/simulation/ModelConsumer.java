@@ -40,7 +40,7 @@ final class ModelConsumer {
     }
 
     /** Whether the isolation level is read_committed. */
-    boolean waitsForEnds() {
+    boolean isReadCommitted() {
         return committed;
     }
 
@@ -50,7 +50,7 @@ final class ModelConsumer {
     }
 
     private void fetch() {
-        if (!cluster.mended() && cluster.chance.percent(SEEK_PERCENT)) {
+        if (!cluster.healed() && cluster.chance.percent(SEEK_PERCENT)) {
             position = cluster.chance.between(Math.max(0, position - MAX_SEEK), position);
             skipped = true;
         }
@@ -70,9 +70,9 @@ final class ModelConsumer {
                 });
     }
 
-    private void check(Fetched answer) {
-        AbortFilter filter = new AbortFilter(answer.aborted());
-        for (LogEntry batch : answer.batches()) {
+    private void check(Fetched response) {
+        AbortFilter filter = new AbortFilter(response.aborted());
+        for (LogEntry batch : response.batches()) {
             boolean passes = filter.passes(batch);
             if (BatchHeader.isTransactional(batch.payload(), 0) && !BatchHeader.isControl(batch.payload(), 0)) {
                 cluster.oracle.transactions().onRead(partition, batch, passes);
@@ -80,32 +80,32 @@ final class ModelConsumer {
         }
     }
 
-    private void onFetched(Fetched answer) {
-        client.learn(partition, answer.hint());
-        if (answer.error() == Errors.OFFSET_OUT_OF_RANGE && answer.logStart() > position) {
-            position = answer.logStart();
+    private void onFetched(Fetched response) {
+        client.learn(partition, response.hint());
+        if (response.error() == Errors.OFFSET_OUT_OF_RANGE && response.logStart() > position) {
+            position = response.logStart();
             skipped = true;
             client.after(1, this::fetch);
             return;
         }
-        if (answer.error() == Errors.OFFSET_OUT_OF_RANGE
+        if (response.error() == Errors.OFFSET_OUT_OF_RANGE
                 && !cluster.oracle.shardOf(partition).lost()) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "consumers see committed records only", "%s: offset %d is out of range", partition, position);
         }
-        if (answer.error() != Errors.NONE) {
+        if (response.error() != Errors.NONE) {
             client.refresh();
             client.after(BACKOFF_MS, this::fetch);
             return;
         }
         if (committed) {
-            check(answer);
+            check(response);
         }
-        for (LogEntry batch : answer.batches()) {
+        for (LogEntry batch : response.batches()) {
             boolean fits = batch.offset() == position || (batch.offset() < position && skipped);
             skipped = false;
             if (!fits && !cluster.oracle.shardOf(partition).lost()) {
-                throw Oracle.broken(
+                throw Oracle.violation(
                         "consumers see committed records only",
                         "%s: read %s, but expected offset %d",
                         partition,
@@ -115,6 +115,6 @@ final class ModelConsumer {
             cluster.oracle.onRead(partition, batch);
             position = batch.lastOffset() + 1;
         }
-        client.after(answer.batches().isEmpty() ? IDLE_MS : 1, this::fetch);
+        client.after(response.batches().isEmpty() ? IDLE_MS : 1, this::fetch);
     }
 }

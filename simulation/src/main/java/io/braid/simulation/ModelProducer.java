@@ -63,7 +63,7 @@ final class ModelProducer {
         if (unacknowledged.size() < allowed && cluster.writing()) {
             int records = (int) cluster.chance.between(1, 3);
             Batch batch =
-                    new Batch(nextSequence, SimBatches.make(producerId, nextSequence, records, client.clock.wallMs()));
+                    new Batch(nextSequence, SimBatches.build(producerId, nextSequence, records, client.clock.wallMs()));
             nextSequence += records;
             unacknowledged.add(batch);
             send(batch);
@@ -78,18 +78,18 @@ final class ModelProducer {
         Route route = client.route(partition);
         if (route.leader() < 0) {
             client.refresh();
-            again(batch);
+            retry(batch);
             return;
         }
         client.produce(
                 route.leader(),
                 new Produce(partition, batch.bytes, Optional.empty()),
-                answer -> {
-                    client.learn(partition, answer.hint());
-                    if (answer.error() == Errors.NONE) {
-                        onAcknowledged(batch, answer.baseOffset());
+                response -> {
+                    client.learn(partition, response.hint());
+                    if (response.error() == Errors.NONE) {
+                        onAcknowledged(batch, response.baseOffset());
                     } else {
-                        onError(batch, answer.error());
+                        onError(batch, response.error());
                     }
                 },
                 () -> onError(batch, Errors.REQUEST_TIMED_OUT));
@@ -98,7 +98,7 @@ final class ModelProducer {
     private void onError(Batch batch, Errors error) {
         switch (error) {
             case INVALID_PRODUCER_EPOCH, CORRUPT_MESSAGE, UNKNOWN_SERVER_ERROR ->
-                throw Oracle.broken(
+                throw Oracle.violation(
                         "each record is written once, in order",
                         "producer %d of %s received %s for sequence %d",
                         producerId,
@@ -107,12 +107,12 @@ final class ModelProducer {
                         batch.sequence);
             default -> {
                 client.refresh();
-                again(batch);
+                retry(batch);
             }
         }
     }
 
-    private void again(Batch batch) {
+    private void retry(Batch batch) {
         client.after(cluster.chance.between(BACKOFF_MS / 2, BACKOFF_MS * 2), () -> send(batch));
     }
 

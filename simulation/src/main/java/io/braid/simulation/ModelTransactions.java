@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class ModelTransactions {
     private static final long BACKOFF_MS = 80;
     private static final int COMMIT_PERCENT = 75;
-    private static final int DIES_PERCENT = 6;
-    private static final int DOUBLED_PERCENT = 4;
+    private static final int CRASH_PERCENT = 6;
+    private static final int ZOMBIE_PERCENT = 4;
 
     private final SimCluster cluster;
     private final SimClient client;
@@ -40,7 +40,7 @@ final class ModelTransactions {
     /** Null between two transactions. */
     private Attempt attempt;
 
-    private boolean gone;
+    private boolean stopped;
 
     private static final class Attempt {
         private final int number;
@@ -70,7 +70,7 @@ final class ModelTransactions {
     }
 
     boolean idle() {
-        return producer != null && attempt == null && !gone;
+        return producer != null && attempt == null && !stopped;
     }
 
     /**
@@ -80,10 +80,13 @@ final class ModelTransactions {
     private void init(Optional<Producer> as) {
         producer = null;
         attempt = null;
-        ask(coordinator -> coordinator.init(id.name(), "User:simulation", timeoutMs, as), this::goOn, error -> leave());
+        sendToCoordinator(
+                coordinator -> coordinator.init(id.name(), "User:simulation", timeoutMs, as),
+                this::resume,
+                error -> stop());
     }
 
-    private void goOn(Producer now) {
+    private void resume(Producer now) {
         if (!now.equals(producer)) {
             nextSequence.clear();
         }
@@ -97,7 +100,7 @@ final class ModelTransactions {
             client.after(cluster.chance.between(1, paceMs), this::begin);
             return;
         }
-        if (cluster.chance.percent(DOUBLED_PERCENT)) {
+        if (cluster.chance.percent(ZOMBIE_PERCENT)) {
             id.start();
         }
         List<Partition> writable = cluster.writable(client);
@@ -120,9 +123,9 @@ final class ModelTransactions {
             List<Participant> announced = participants(partitions, withOffsets);
             Producer as = producer;
             client.<Errors>coordinate(
-                    SimCluster.COORDINATORS,
+                    SimCluster.TRANSACTION_STATE_TOPIC,
                     id.name(),
-                    (broker, answer) -> broker.announce(id.name(), as, announced, answer),
+                    (broker, response) -> broker.announce(id.name(), as, announced, response),
                     error -> {
                         if (error == Errors.NONE) {
                             write(now, partitions);
@@ -188,7 +191,7 @@ final class ModelTransactions {
         int sequence = nextSequence.getOrDefault(partition, 0);
         nextSequence.put(partition, sequence + records);
         ByteBuffer batch =
-                SimBatches.make(producer.id(), producer.epoch(), sequence, records, client.clock.wallMs(), now.number);
+                SimBatches.build(producer.id(), producer.epoch(), sequence, records, client.clock.wallMs(), now.number);
         send(now, partition, sequence, batch, () -> write(now, partition, batches - 1));
     }
 
@@ -201,14 +204,14 @@ final class ModelTransactions {
             return;
         }
         Route route = client.route(partition);
-        Runnable again = () -> {
+        Runnable retry = () -> {
             client.refresh();
             client.after(
                     cluster.chance.between(BACKOFF_MS / 2, BACKOFF_MS * 2),
                     () -> send(now, partition, sequence, batch, then));
         };
         if (route.leader() < 0) {
-            again.run();
+            retry.run();
             return;
         }
         long producerId = producer.id();
@@ -216,18 +219,18 @@ final class ModelTransactions {
         client.produce(
                 route.leader(),
                 new Produce(partition, batch, Optional.of(writer)),
-                answer -> {
-                    client.learn(partition, answer.hint());
-                    if (answer.error() == Errors.NONE) {
-                        cluster.oracle.onAcknowledged(partition, producerId, sequence, answer.baseOffset());
+                response -> {
+                    client.learn(partition, response.hint());
+                    if (response.error() == Errors.NONE) {
+                        cluster.oracle.onAcknowledged(partition, producerId, sequence, response.baseOffset());
                         then.run();
-                    } else if (isFinal(answer.error())) {
+                    } else if (isFinal(response.error())) {
                         fail(now);
                     } else {
-                        again.run();
+                        retry.run();
                     }
                 },
-                again);
+                retry);
     }
 
     /** Whether the error is not retriable. */
@@ -238,7 +241,7 @@ final class ModelTransactions {
                     INVALID_PRODUCER_ID_MAPPING,
                     INVALID_TXN_STATE,
                     TRANSACTION_ABORTABLE -> true;
-            case CORRUPT_MESSAGE, UNKNOWN_SERVER_ERROR -> throw Oracle.broken("nothing throws", "%s", error);
+            case CORRUPT_MESSAGE, UNKNOWN_SERVER_ERROR -> throw Oracle.violation("nothing throws", "%s", error);
             default -> false;
         };
     }
@@ -252,21 +255,21 @@ final class ModelTransactions {
 
     private void end(Attempt now, boolean commit) {
         now.over = true;
-        if (cluster.chance.percent(DIES_PERCENT)) {
-            leave();
+        if (cluster.chance.percent(CRASH_PERCENT)) {
+            stop();
             return;
         }
         if (commit) {
-            cluster.oracle.transactions().onCommitAsked(now.number);
+            cluster.oracle.transactions().onCommitRequested(now.number);
         }
         Producer as = producer;
-        ask(
+        sendToCoordinator(
                 coordinator -> coordinator.end(id.name(), as, commit, id.epochs()),
                 next -> {
                     cluster.oracle.transactions().onEnded(now.number, commit);
                     // With the older protocol, only a new epoch keeps a delayed request out of the next transaction.
                     if (id.epochs() || (now.open == 0 && !now.withOffsets)) {
-                        goOn(next);
+                        resume(next);
                     } else {
                         init(Optional.of(next));
                     }
@@ -275,40 +278,41 @@ final class ModelTransactions {
                     if (!commit && !id.epochs() && error == Errors.INVALID_TXN_STATE) {
                         init(Optional.of(as)); // There was nothing to abort.
                     } else {
-                        leave();
+                        stop();
                     }
                 });
     }
 
-    private void leave() {
-        gone = true;
-        id.onGone(this);
+    private void stop() {
+        stopped = true;
+        id.onStopped(this);
     }
 
     /** Sends a request to the coordinator, retrying until it succeeds or fails with a non-retriable error. */
-    private <A> void ask(
-            Function<TransactionCoordinator, CompletableFuture<A>> question,
-            Consumer<A> onAnswer,
+    private <A> void sendToCoordinator(
+            Function<TransactionCoordinator, CompletableFuture<A>> request,
+            Consumer<A> onResponse,
             Consumer<Errors> onError) {
-        Runnable again = () -> client.after(
-                cluster.chance.between(BACKOFF_MS / 2, BACKOFF_MS * 2), () -> ask(question, onAnswer, onError));
+        Runnable retry = () -> client.after(
+                cluster.chance.between(BACKOFF_MS / 2, BACKOFF_MS * 2),
+                () -> sendToCoordinator(request, onResponse, onError));
         client.<ClientMessages.Coordinated<A>>coordinate(
-                SimCluster.COORDINATORS,
+                SimCluster.TRANSACTION_STATE_TOPIC,
                 id.name(),
-                (broker, answer) -> broker.coordinate(question, answer),
-                answer -> {
-                    if (answer.error() == Errors.NONE) {
-                        onAnswer.accept(answer.value());
-                    } else if (isFinal(answer.error())) {
-                        onError.accept(answer.error());
+                (broker, response) -> broker.coordinate(request, response),
+                response -> {
+                    if (response.error() == Errors.NONE) {
+                        onResponse.accept(response.value());
+                    } else if (isFinal(response.error())) {
+                        onError.accept(response.error());
                     } else {
                         client.refresh();
-                        again.run();
+                        retry.run();
                     }
                 },
                 () -> {
                     client.refresh();
-                    again.run();
+                    retry.run();
                 });
     }
 }

@@ -14,16 +14,16 @@ final class Network {
     private static final int LOCAL_US = 20;
 
     private final Timeline timeline;
-    private final Chance chance;
+    private final SeededRandom chance;
     private final boolean[][] cut;
     /** The extra delay of each machine's outgoing messages. */
     private final long[] lagUs;
 
     private int lossPercent;
-    private int twicePercent;
+    private int duplicatePercent;
     private int latePercent;
 
-    Network(Timeline timeline, Chance chance, int machines) {
+    Network(Timeline timeline, SeededRandom chance, int machines) {
         this.timeline = timeline;
         this.chance = chance;
         this.cut = new boolean[machines][machines];
@@ -33,7 +33,7 @@ final class Network {
     /** Sets the percentages of lost, duplicated and late messages. */
     void quality(int lossPercent, int twicePercent, int latePercent) {
         this.lossPercent = lossPercent;
-        this.twicePercent = twicePercent;
+        this.duplicatePercent = twicePercent;
         this.latePercent = latePercent;
     }
 
@@ -72,16 +72,16 @@ final class Network {
             return;
         }
         later(from, to, deliver);
-        if (chance.percent(twicePercent)) {
+        if (chance.percent(duplicatePercent)) {
             later(from, to, deliver);
         }
     }
 
     private void later(int from, int to, Runnable deliver) {
         long delayUs = chance.percent(latePercent) ? chance.between(20_000, 5_000_000) : chance.between(100, 2_500);
-        boolean onItsWay = lagUs[from] > 0;
+        boolean delayed = lagUs[from] > 0;
         timeline.after(delayUs + lagUs[from], () -> {
-            if (onItsWay || !cut[from][to]) {
+            if (delayed || !cut[from][to]) {
                 deliver.run();
             }
         });
@@ -99,7 +99,7 @@ final class Network {
             Supplier<P> server,
             BiConsumer<P, Consumer<A>> handler,
             long timeoutMs,
-            Consumer<A> onAnswer,
+            Consumer<A> onResponse,
             Runnable onFailure) {
         boolean[] over = new boolean[1];
         int home = from.machine();
@@ -115,7 +115,7 @@ final class Network {
                 send(to, home, () -> once.accept(onFailure));
             } else {
                 target.run(() -> handler.accept(
-                        target, answer -> send(to, home, () -> once.accept(() -> onAnswer.accept(answer)))));
+                        target, response -> send(to, home, () -> once.accept(() -> onResponse.accept(response)))));
             }
         });
         timeline.afterUnless(from.clock.toTrueUs(timeoutMs), () -> over[0], () -> once.accept(onFailure));

@@ -46,13 +46,13 @@ final class OffsetOracle {
     void onFetched(SimBroker broker, String group, long expected, long offset) {
         ShardImage shard = shardOf(group);
         SimShard replica = broker.shard(shard.id());
-        if (!promised(group) || replica == null || replica.leaderEpoch() != shard.leaderEpoch()) {
+        if (!guaranteed(group) || replica == null || replica.leaderEpoch() != shard.leaderEpoch()) {
             return;
         }
         cluster.tally.count("stable offsets checked");
         fetched.put(group, offset);
         if (offset < expected) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     INVARIANT,
                     "group %s has offset %d at broker %d, but transaction %d is committed",
                     group,
@@ -68,14 +68,14 @@ final class OffsetOracle {
     List<String> missing() {
         return added.keySet().stream()
                 .filter(group ->
-                        promised(group) && fetched.getOrDefault(group, Long.MIN_VALUE) < newestCommitted(group))
+                        guaranteed(group) && fetched.getOrDefault(group, Long.MIN_VALUE) < newestCommitted(group))
                 .map(group -> "a stable offset of group " + group)
                 .toList();
     }
 
-    private boolean promised(String group) {
+    private boolean guaranteed(String group) {
         return !cluster.oracle.shard(shardOf(group).id()).lost()
-                && cluster.oracle.transactions().promised(group);
+                && cluster.oracle.transactions().guaranteed(group);
     }
 
     private ShardImage shardOf(String group) {

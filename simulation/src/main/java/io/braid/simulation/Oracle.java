@@ -55,7 +55,7 @@ final class Oracle {
     }
 
     @SuppressWarnings("AnnotateFormatMethod")
-    static Violation broken(String invariant, String format, Object... arguments) {
+    static Violation violation(String invariant, String format, Object... arguments) {
         return new Violation(invariant, String.format(format, arguments));
     }
 
@@ -87,27 +87,28 @@ final class Oracle {
                 applied.records().forEach(record -> cluster.trace.log("metadata %d %s", image.version(), record));
             }
         } else if (!image.equals(images.get(index))) {
-            throw broken("images converge", "controller %d has a different image at index %d", controller.id(), index);
+            throw violation(
+                    "images converge", "controller %d has a different image at index %d", controller.id(), index);
         }
     }
 
     private void checkShard(ShardImage shard, ClusterImage before, ClusterImage after) {
         if (!shard.replicas().containsAll(shard.isr())
                 || new HashSet<>(shard.isr()).size() < shard.isr().size()) {
-            throw broken("ISRs are valid", "the ISR has duplicates or members that are not replicas: %s", shard);
+            throw violation("ISRs are valid", "the ISR has duplicates or members that are not replicas: %s", shard);
         }
         if (shard.leader() != ShardImage.NO_LEADER
                 && (!shard.isr().contains(shard.leader()) || fenced(after, shard.leader()))) {
-            throw broken("ISRs are valid", "the leader is fenced or not in sync: %s", shard);
+            throw violation("ISRs are valid", "the leader is fenced or not in sync: %s", shard);
         }
         checkMove(shard, before, after);
         before.shard(shard.id()).ifPresent(old -> {
             boolean epochGrows = shard.leaderEpoch() > old.leaderEpoch();
             if (shard.leaderEpoch() < old.leaderEpoch() || (shard.leader() != old.leader() && !epochGrows)) {
-                throw broken("at most one leader per epoch", "%s after %s", shard, old);
+                throw violation("at most one leader per epoch", "%s after %s", shard, old);
             }
             if (shard.version() <= old.version()) {
-                throw broken("ISRs are valid", "the version did not increase: %s after %s", shard, old);
+                throw violation("ISRs are valid", "the version did not increase: %s after %s", shard, old);
             }
             boolean outside = shard.leader() != ShardImage.NO_LEADER
                     && shard.leader() != old.leader()
@@ -116,7 +117,7 @@ final class Oracle {
             if (outside && shard(shard.id()).lossAccepted()) {
                 shard(shard.id()).onUncleanLeader(shard.leader());
             } else if (outside) {
-                throw broken("elections are clean", "%s after %s", shard, old);
+                throw violation("elections are clean", "%s after %s", shard, old);
             }
         });
     }
@@ -140,7 +141,7 @@ final class Oracle {
                 && Collections.disjoint(shard.adding(), shard.removing())
                 && new HashSet<>(shard.target()).size() == factor;
         if (!legal) {
-            throw broken("moves preserve the replication factor", "replication factor %d: %s", factor, shard);
+            throw violation("moves preserve the replication factor", "replication factor %d: %s", factor, shard);
         }
         Optional<ShardImage> known = before.shard(shard.id());
         if (known.isEmpty()) {
@@ -153,7 +154,7 @@ final class Oracle {
                 .allMatch(
                         id -> old.settledReplicas().contains(id) || shard.isr().contains(id));
         if (taken && !caughtUp) {
-            throw broken("moves preserve the replication factor", "%s after %s", shard, old);
+            throw violation("moves preserve the replication factor", "%s after %s", shard, old);
         }
         if (old.moving() && !shard.moving() && taken) {
             cluster.tally.count("shards moved");
@@ -167,7 +168,7 @@ final class Oracle {
     /** Called when a broker has a new image. */
     void onImage(SimBroker broker, ClusterImage before, ClusterImage after) {
         if (after.version() < before.version()) {
-            throw broken(
+            throw violation(
                     "metadata is never behind",
                     "broker %d went back from version %d to %d",
                     broker.id(),
@@ -176,7 +177,7 @@ final class Oracle {
         }
         ClusterImage image = imageOfVersion.get(after.version());
         if (image == null || !image.equals(after)) {
-            throw broken(
+            throw violation(
                     "images converge", "broker %d has a different image at version %d", broker.id(), after.version());
         }
     }
@@ -204,7 +205,7 @@ final class Oracle {
     void onMetadata(SimBroker broker, ShardImage shard) {
         int before = announced.getOrDefault(broker.instance() << 32 | shard.id(), -1);
         if (shard.leaderEpoch() < before) {
-            throw broken(
+            throw violation(
                     "metadata is never behind",
                     "broker %d reported epoch %d of shard %d after epoch %d",
                     broker.id(),

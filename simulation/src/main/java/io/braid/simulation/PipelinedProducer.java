@@ -45,7 +45,7 @@ final class PipelinedProducer {
 
     void start() {
         int records = (int) cluster.chance.between(1, 3);
-        ByteBuffer batch = SimBatches.make(producerId, nextSequence, records, client.clock.wallMs());
+        ByteBuffer batch = SimBatches.build(producerId, nextSequence, records, client.clock.wallMs());
         unacknowledged.put(nextSequence, batch);
         nextSequence += records;
         if (!retrying) {

@@ -17,11 +17,11 @@ final class QuorumModel {
     private static final long TICK_US = 100_000;
 
     /** An entry that a leader has accepted but not yet committed. */
-    private record Pending(Proposal proposal, SimController by, Consumer<CommandResult> answer) {}
+    private record Pending(Proposal proposal, SimController by, Consumer<CommandResult> onResult) {}
 
     private final Timeline timeline;
     private final Network network;
-    private final Chance chance;
+    private final SeededRandom chance;
     private final Trace trace;
     private final SimController[] controllers;
     private final List<Proposal> committed = new ArrayList<>();
@@ -31,7 +31,7 @@ final class QuorumModel {
     private long leaderlessSinceUs = -1;
     private long electionUs;
 
-    QuorumModel(Timeline timeline, Network network, Chance chance, Trace trace, int controllers) {
+    QuorumModel(Timeline timeline, Network network, SeededRandom chance, Trace trace, int controllers) {
         this.timeline = timeline;
         this.network = network;
         this.chance = chance;
@@ -71,9 +71,9 @@ final class QuorumModel {
      * Accepts an entry from a controller that considers itself the leader. The callback runs when that controller
      * applies the entry, which may never happen.
      */
-    void submit(SimController by, Proposal proposal, Consumer<CommandResult> answer) {
+    void submit(SimController by, Proposal proposal, Consumer<CommandResult> response) {
         if (by == leader) {
-            pending.add(new Pending(proposal, by, answer));
+            pending.add(new Pending(proposal, by, response));
             timeline.after(chance.between(300, 6_000), this::replicate);
         }
     }
@@ -86,7 +86,7 @@ final class QuorumModel {
     }
 
     private void replicate() {
-        if (leader != null && leadsStill(leader) && !pending.isEmpty()) {
+        if (leader != null && reachesMajority(leader) && !pending.isEmpty()) {
             commit(pending.poll());
         }
     }
@@ -97,8 +97,8 @@ final class QuorumModel {
         trace.log(
                 "quorum commits index=%d term=%d %s",
                 index, term, next.proposal().command());
-        if (next.answer() != null) {
-            next.by().answerAt(index, next.answer());
+        if (next.onResult() != null) {
+            next.by().completeAt(index, next.onResult());
         }
         for (SimController controller : controllers) {
             if (controller != null && controller.alive() && network.reaches(leader.machine(), controller.machine())) {
@@ -112,7 +112,7 @@ final class QuorumModel {
 
     private void tick() {
         timeline.after(TICK_US, this::tick);
-        if (leader != null && leadsStill(leader)) {
+        if (leader != null && reachesMajority(leader)) {
             leaderlessSinceUs = -1;
             while (!pending.isEmpty()) {
                 commit(pending.poll());
@@ -130,7 +130,7 @@ final class QuorumModel {
         }
     }
 
-    private boolean leadsStill(SimController candidate) {
+    private boolean reachesMajority(SimController candidate) {
         int reached = 0;
         for (SimController other : controllers) {
             if (other != null && other.running() && network.reachBoth(candidate.machine(), other.machine())) {
@@ -143,7 +143,7 @@ final class QuorumModel {
     private void elect() {
         List<SimController> candidates = new ArrayList<>();
         for (SimController controller : controllers) {
-            if (controller != null && leadsStill(controller)) {
+            if (controller != null && reachesMajority(controller)) {
                 candidates.add(controller);
             }
         }

@@ -77,27 +77,27 @@ final class ReplicaLoop {
             if (target != null) {
                 target.run(() -> target.serve(
                         fetch,
-                        answer -> cluster.network.send(
-                                to, broker.machine(), () -> broker.run(() -> onAnswer(mine, answer)))));
+                        response -> cluster.network.send(
+                                to, broker.machine(), () -> broker.run(() -> onResponse(mine, response)))));
             }
         });
         broker.afterUnless(TIMEOUT_MS, () -> mine != round, this::fetch);
     }
 
-    private void onAnswer(long mine, SimShard.Answer answer) {
-        shard.apply(answer);
+    private void onResponse(long mine, SimShard.Response response) {
+        shard.apply(response);
         if (mine != round) {
             return;
         }
-        if (answer.answer().error() == Errors.NONE) {
+        if (response.response().error() == Errors.NONE) {
             fetch();
             return;
         }
         long now = ++round;
-        if (answer.answer().error() == Errors.OFFSET_OUT_OF_RANGE) {
+        if (response.response().error() == Errors.OFFSET_OUT_OF_RANGE) {
             copy(leader);
         } else {
-            again(now);
+            retryLater(now);
         }
     }
 
@@ -121,13 +121,13 @@ final class ReplicaLoop {
                         () -> {
                             if (copying == mine) {
                                 copying = null;
-                                again(round);
+                                retryLater(round);
                             }
                         })
                 .start();
     }
 
-    private void again(long since) {
+    private void retryLater(long since) {
         broker.afterUnless(BACKOFF_MS, () -> since != round, this::fetch);
     }
 }

@@ -100,11 +100,11 @@ final class RetentionWorkload implements Workload {
         for (LogEntry batch : shard.batches(partition, shard.deleteRequestedBelow(partition), entry.offset())) {
 
             if (!expired.contains(batch)) {
-                throw Oracle.broken(
+                throw Oracle.violation(
                         "retention deletes only expired records", "%s is deleted, but no scan found it expired", batch);
             }
             if (cluster.oracle.transactions().isOpen(batch)) {
-                throw Oracle.broken(
+                throw Oracle.violation(
                         "retention never cuts an open transaction",
                         "%s is deleted by log start offset %d",
                         batch,

@@ -37,7 +37,7 @@ record Settings(
         Set<Feature> features,
         long upgradeMs) {
 
-    static Settings draw(Chance chance, Set<Feature> features, long upgradeMs) {
+    static Settings draw(SeededRandom chance, Set<Feature> features, long upgradeMs) {
         int brokers = chance.percent(50) ? 3 : 4;
         return new Settings(
                 3,

@@ -28,7 +28,7 @@ final class ShardDisk {
     /** The log was rewritten below this LSN, so followers cannot fetch entries there. */
     private long startLsn;
 
-    private boolean damaged;
+    private boolean corrupted;
     private CompactedBatches compacted = new CompactedBatches();
 
     CompactedBatches compacted() {
@@ -96,7 +96,7 @@ final class ShardDisk {
      *
      * @param chance chooses the prefix; null drops all unsynced entries
      */
-    void losePower(Chance chance) {
+    void losePower(SeededRandom chance) {
         int kept = chance == null ? forced : (int) chance.between(forced, written.size());
         if (kept < written.size()) {
             written.subList(kept, written.size()).clear();
@@ -107,24 +107,24 @@ final class ShardDisk {
     }
 
     /** Drops the newest entries even if they were fsynced. Recovery detects the loss. */
-    void damage(int entries) {
+    void corrupt(int entries) {
         int kept = Math.max(0, written.size() - entries);
         written.subList(kept, written.size()).clear();
         checkpoints.removeIf(checkpoint -> checkpoint.written() > kept);
         live.clear();
         written.forEach(this::toLive);
         forced = written.size();
-        damaged = true;
+        corrupted = true;
     }
 
     /** Whether entries are missing that the replica is still assumed to have. */
-    boolean damaged() {
-        return damaged;
+    boolean corrupted() {
+        return corrupted;
     }
 
     /** Clears the corruption flag, because a replica outside the ISR must catch up anyway. */
     void onLeftInSync() {
-        damaged = false;
+        corrupted = false;
     }
 
     /** Atomically replaces the contents with another disk's, as a completed snapshot copy does. */
@@ -138,6 +138,6 @@ final class ShardDisk {
         forced = written.size();
         startLsn = other.startLsn;
         compacted = other.compacted;
-        damaged = false;
+        corrupted = false;
     }
 }

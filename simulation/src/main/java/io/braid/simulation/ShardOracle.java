@@ -111,7 +111,7 @@ final class ShardOracle {
     void onLeading(SimBroker broker, int epoch) {
         Long before = leaderOfEpoch.putIfAbsent(epoch, broker.instance());
         if (before != null && before != broker.instance()) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "at most one leader per epoch",
                     "shard %d epoch %d: broker %d (process %d) after process %d",
                     shardId,
@@ -128,7 +128,7 @@ final class ShardOracle {
             return;
         }
         if (until < from) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "high watermarks never go back",
                     "shard %d at broker %d: commit LSN %d after %d",
                     shardId,
@@ -139,7 +139,7 @@ final class ShardOracle {
         long lsn = from;
         for (int i = Lsns.index(log, from); lsn < until; i++) {
             if (i >= log.size() || log.get(i).lsn() != lsn || log.get(i).nextLsn() > until) {
-                throw Oracle.broken(
+                throw Oracle.violation(
                         "committed entries never change",
                         "shard %d: broker %d has no complete entry at LSN %d, but reports commit LSN %d",
                         shardId,
@@ -154,7 +154,7 @@ final class ShardOracle {
             } else if (leads) {
                 commit(broker, entry);
             } else {
-                throw Oracle.broken(
+                throw Oracle.violation(
                         "committed entries never change",
                         "shard %d: follower %d reports %s as committed before its leader",
                         shardId,
@@ -170,7 +170,7 @@ final class ShardOracle {
     private void checkSame(SimBroker broker, LogEntry entry) {
         LogEntry known = committed.get(Lsns.index(committed, entry.lsn()));
         if (!known.sameAs(entry)) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "committed entries never change",
                     "shard %d: broker %d has %s instead of %s",
                     shardId,
@@ -193,7 +193,7 @@ final class ShardOracle {
         }
         PartitionOracle of = of(entry.topicPartition());
         if (entry.offset() != of.nextOffset) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "no offset is assigned twice",
                     "shard %d: broker %d commits %s, but the next offset is %d",
                     shardId,
@@ -212,7 +212,7 @@ final class ShardOracle {
         int sequence = BatchHeader.baseSequence(entry.payload(), 0);
         int expected = of.nextSequence.getOrDefault(producer, 0);
         if (sequence != expected) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "each record is written once, in order",
                     "shard %d: broker %d commits %s, but the next sequence is %d",
                     shardId,
@@ -233,12 +233,12 @@ final class ShardOracle {
         LogEntry last = committed.get(newest);
         for (int member : shard.isr()) {
             ShardDisk disk = cluster.machine(member).disk(shardId);
-            if (!cluster.oracle.intact(member) || disk.damaged()) {
+            if (!cluster.oracle.intact(member) || disk.corrupted()) {
                 continue;
             }
             List<LogEntry> log = disk.live();
             if (log.size() <= newest || !log.get(newest).sameAs(last)) {
-                throw Oracle.broken(
+                throw Oracle.violation(
                         "in-sync replicas have all committed entries",
                         "shard %d: broker %d has %s, but the last committed entry is %s; %s",
                         shardId,
@@ -260,7 +260,7 @@ final class ShardOracle {
         if (entry == null
                 || BatchHeader.producerId(entry.payload(), 0) != producer
                 || BatchHeader.baseSequence(entry.payload(), 0) != sequence) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "acknowledged writes are safe",
                     "shard %d %s: producer %d had sequence %d acknowledged at offset %d, which holds %s",
                     shardId,
@@ -276,7 +276,7 @@ final class ShardOracle {
     void onLogStart(SimBroker broker, Partition partition, long logStart) {
         PartitionOracle of = partitions.get(partition);
         if (!lost && logStart > (of == null ? 0 : of.logStart)) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "only committed deletions are visible",
                     "shard %d %s: leader %d reports log start offset %d, but the committed one is %d",
                     shardId,
@@ -295,7 +295,7 @@ final class ShardOracle {
         PartitionOracle of = of(partition);
         Long before = of.highWatermarks.put(broker.instance() << 32 | epoch, highWatermark);
         if (before != null && highWatermark < before) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "high watermarks never go back",
                     "shard %d %s: leader %d in epoch %d reports %d after %d",
                     shardId,
@@ -306,7 +306,7 @@ final class ShardOracle {
                     before);
         }
         if (highWatermark > of.nextOffset) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "consumers see committed records only",
                     "shard %d %s: leader %d reports high watermark %d, but the committed end is %d",
                     shardId,
@@ -322,7 +322,7 @@ final class ShardOracle {
         PartitionOracle of = of(partition);
         Long before = of.lastStableOffsets.put(broker.instance() << 32 | epoch, offset);
         if (!lost && before != null && offset < before) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "last stable offsets never go back",
                     "shard %d %s: leader %d in epoch %d reports %d after %d",
                     shardId,
@@ -341,7 +341,7 @@ final class ShardOracle {
         }
         int at = Lsns.index(committed, entry.lsn());
         if (at == committed.size() || !committed.get(at).sameAs(entry)) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "consumers see committed records only",
                     "shard %d: %s was read, but the committed entry is %s",
                     shardId,

@@ -13,14 +13,14 @@ final class SimBatches {
     private SimBatches() {}
 
     /** Builds a batch whose values are the sequences of its records. */
-    static ByteBuffer make(long producerId, int firstSequence, int count, long timestampMs) {
-        return make(producerId, (short) 0, firstSequence, count, timestampMs, (short) 0, firstSequence);
+    static ByteBuffer build(long producerId, int firstSequence, int count, long timestampMs) {
+        return build(producerId, (short) 0, firstSequence, count, timestampMs, (short) 0, firstSequence);
     }
 
     /** Builds a transactional batch whose values are the number of the transaction. */
-    static ByteBuffer make(
+    static ByteBuffer build(
             long producerId, short epoch, int firstSequence, int count, long timestampMs, int transaction) {
-        return make(
+        return build(
                 producerId,
                 epoch,
                 firstSequence,
@@ -32,7 +32,7 @@ final class SimBatches {
 
     /** Builds a producer's first batch, with one record. */
     static ByteBuffer single(long producerId, long timestampMs, int value) {
-        return make(producerId, (short) 0, 0, 1, timestampMs, (short) 0, value);
+        return build(producerId, (short) 0, 0, 1, timestampMs, (short) 0, value);
     }
 
     static int firstValue(ByteBuffer batch) {
@@ -47,7 +47,7 @@ final class SimBatches {
         return batch.get(BatchHeader.SIZE + record * RECORD_BYTES + KEY_AT);
     }
 
-    private static ByteBuffer make(
+    private static ByteBuffer build(
             long producerId, short epoch, int firstSequence, int count, long timestampMs, short attributes, int value) {
         int size = BatchHeader.SIZE + RECORD_BYTES * count;
         ByteBuffer batch = ByteBuffer.allocate(size);

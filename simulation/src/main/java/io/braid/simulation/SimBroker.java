@@ -179,37 +179,37 @@ final class SimBroker extends SimProcess {
 
     // ---- requests
 
-    void metadata(Consumer<ClusterImage> answer) {
+    void metadata(Consumer<ClusterImage> response) {
         ClusterImage image = cluster.bugs.is(Bug.METADATA_BEHIND_EPOCH) ? imageBefore : session.image();
         image.shards().forEach(shard -> cluster.oracle.onMetadata(this, shard));
-        answer.accept(image);
+        response.accept(image);
     }
 
-    void produce(Produce request, Consumer<Produced> answer) {
+    void produce(Produce request, Consumer<Produced> response) {
         Optional<SimShard> shard = shardOf(request.partition());
         if (session.image().topic(request.partition().topicId()).isEmpty()) {
-            answer.accept(new Produced(Errors.UNKNOWN_TOPIC_ID, -1, Route.UNKNOWN));
+            response.accept(new Produced(Errors.UNKNOWN_TOPIC_ID, -1, Route.UNKNOWN));
         } else if (shard.isEmpty()) {
-            answer.accept(new Produced(Errors.NOT_LEADER_OR_FOLLOWER, -1, Route.UNKNOWN));
+            response.accept(new Produced(Errors.NOT_LEADER_OR_FOLLOWER, -1, Route.UNKNOWN));
         } else {
-            shard.get().produce(request, answer);
+            shard.get().produce(request, response);
         }
     }
 
-    void fetch(Fetch request, Consumer<Fetched> answer) {
+    void fetch(Fetch request, Consumer<Fetched> response) {
         Optional<SimShard> shard = shardOf(request.partition());
         if (shard.isEmpty()) {
-            answer.accept(Fetched.failed(Errors.NOT_LEADER_OR_FOLLOWER, Route.UNKNOWN));
+            response.accept(Fetched.failed(Errors.NOT_LEADER_OR_FOLLOWER, Route.UNKNOWN));
         } else {
-            shard.get().fetch(request, answer);
+            shard.get().fetch(request, response);
         }
     }
 
     /** Sends a request to this broker's transaction coordinator. */
     <A> void coordinate(
-            Function<TransactionCoordinator, CompletableFuture<A>> question, Consumer<Coordinated<A>> answer) {
-        var unused = question.apply(transactions.coordinator()).whenComplete((value, thrown) -> {
-            answer.accept(new Coordinated<>(thrown == null ? Errors.NONE : errorOf(thrown), value));
+            Function<TransactionCoordinator, CompletableFuture<A>> request, Consumer<Coordinated<A>> response) {
+        var unused = request.apply(transactions.coordinator()).whenComplete((value, thrown) -> {
+            response.accept(new Coordinated<>(thrown == null ? Errors.NONE : errorOf(thrown), value));
         });
     }
 
@@ -222,11 +222,11 @@ final class SimBroker extends SimProcess {
             String id,
             TransactionCoordinator.Producer producer,
             List<Participant> participants,
-            Consumer<Errors> answer) {
+            Consumer<Errors> response) {
         var unused = transactions
                 .coordinator()
                 .add(id, producer, participants, false)
-                .thenAccept(answer);
+                .thenAccept(response);
     }
 
     private Optional<SimShard> shardOf(Partition partition) {
@@ -234,20 +234,20 @@ final class SimBroker extends SimProcess {
     }
 
     /** Serves a follower's fetch. */
-    void serve(ReplicaFetch fetch, Consumer<SimShard.Answer> answer) {
+    void serve(ReplicaFetch fetch, Consumer<SimShard.Response> response) {
         SimShard shard = shards.get(fetch.shardId());
         if (shard != null) {
-            shard.serve(fetch, answer);
+            shard.serve(fetch, response);
         }
     }
 
     /** Serves a follower's snapshot request. Only the leader responds. */
-    void snapshot(int shardId, Consumer<SimSnapshotCopy.Manifest> answer) {
+    void snapshot(int shardId, Consumer<SimSnapshotCopy.Manifest> response) {
         SimShard shard = shards.get(shardId);
         if (shard != null && shard.replica().leads()) {
             List<LogEntry> entries = shard.store().entries();
             int committed = Lsns.index(entries, shard.replica().commitLsn());
-            answer.accept(new SimSnapshotCopy.Manifest(
+            response.accept(new SimSnapshotCopy.Manifest(
                     id() + "/" + shardId + "/" + committed,
                     List.copyOf(entries.subList(0, committed)),
                     shard.store().startLsn()));
@@ -264,7 +264,7 @@ final class SimBroker extends SimProcess {
     }
 
     /** Called after an fsync, so that a follower reports its new durable LSN to the leader. */
-    void onForced(SimShard shard) {
+    void onFlushed(SimShard shard) {
         if (!shard.replica().leads()) {
             loops.get(shard.shardId()).fetch();
         }
@@ -294,7 +294,7 @@ final class SimBroker extends SimProcess {
             shards.values().forEach(shard -> shard.store().checkpoint());
             host.markClean(session.brokerEpoch());
             cluster.killBroker(id());
-            if (cluster.mended()) {
+            if (cluster.healed()) {
                 cluster.startBroker(id());
             }
         });

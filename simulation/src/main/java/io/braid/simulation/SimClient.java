@@ -105,9 +105,9 @@ final class SimClient extends SimProcess {
         routes.merge(
                 shardId,
                 route,
-                (known, told) -> told.leaderEpoch() > known.leaderEpoch()
-                                || (told.leaderEpoch() == known.leaderEpoch() && told.leader() >= 0)
-                        ? told
+                (known, reported) -> reported.leaderEpoch() > known.leaderEpoch()
+                                || (reported.leaderEpoch() == known.leaderEpoch() && reported.leader() >= 0)
+                        ? reported
                         : known);
     }
 
@@ -122,7 +122,7 @@ final class SimClient extends SimProcess {
                 this,
                 to,
                 () -> cluster.broker(to),
-                (broker, answer) -> broker.metadata(answer),
+                (broker, response) -> broker.metadata(response),
                 REQUEST_MS,
                 metadata -> {
                     learn(metadata);
@@ -131,14 +131,14 @@ final class SimClient extends SimProcess {
                 () -> after(REFRESH_MS, () -> refreshing = false));
     }
 
-    void produce(int leader, Produce request, Consumer<Produced> onAnswer, Runnable onFailure) {
+    void produce(int leader, Produce request, Consumer<Produced> onResponse, Runnable onFailure) {
         cluster.network.<SimBroker, Produced>call(
                 this,
                 leader,
                 () -> cluster.broker(leader),
-                (broker, answer) -> broker.produce(request, answer),
+                (broker, response) -> broker.produce(request, response),
                 REQUEST_MS,
-                onAnswer,
+                onResponse,
                 onFailure);
     }
 
@@ -146,8 +146,8 @@ final class SimClient extends SimProcess {
     <A> void coordinate(
             String topicName,
             String key,
-            BiConsumer<SimBroker, Consumer<A>> question,
-            Consumer<A> onAnswer,
+            BiConsumer<SimBroker, Consumer<A>> request,
+            Consumer<A> onResponse,
             Runnable onFailure) {
         int leader = image.topic(topicName)
                 .map(topic -> route(new Partition(topic.id(), CoordinatorTopic.partitionOf(key, topic)))
@@ -159,7 +159,7 @@ final class SimClient extends SimProcess {
             return;
         }
         cluster.network.<SimBroker, A>call(
-                this, leader, () -> cluster.broker(leader), question, REQUEST_MS, onAnswer, onFailure);
+                this, leader, () -> cluster.broker(leader), request, REQUEST_MS, onResponse, onFailure);
     }
 
     /** Returns the most batches that the next fetch response may contain. */
@@ -167,14 +167,14 @@ final class SimClient extends SimProcess {
         return cluster.chance.percent(30) ? (int) cluster.chance.between(1, 3) : MAX_BATCHES;
     }
 
-    void fetch(int leader, Fetch request, Consumer<Fetched> onAnswer, Runnable onFailure) {
+    void fetch(int leader, Fetch request, Consumer<Fetched> onResponse, Runnable onFailure) {
         cluster.network.<SimBroker, Fetched>call(
                 this,
                 leader,
                 () -> cluster.broker(leader),
-                (broker, answer) -> broker.fetch(request, answer),
+                (broker, response) -> broker.fetch(request, response),
                 REQUEST_MS,
-                onAnswer,
+                onResponse,
                 onFailure);
     }
 }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.internals.Topic;
 final class SimCluster {
     static final String TOPIC = "orders";
     /** The transaction state topic. */
-    static final String COORDINATORS = Topic.TRANSACTION_STATE_TOPIC_NAME;
+    static final String TRANSACTION_STATE_TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
 
     private static final long TOPIC_RETRY_MS = 300;
     private static final long MAX_UPGRADE_MS = 5_000;
@@ -31,7 +31,7 @@ final class SimCluster {
 
     final Settings settings;
     final Timeline timeline = new Timeline();
-    final Chance chance;
+    final SeededRandom chance;
     final Trace trace;
     final Tally tally = new Tally();
     final Network network;
@@ -44,7 +44,7 @@ final class SimCluster {
     private final Uuid topicId;
     private long instances;
     private long nextProducerId = FIRST_PRODUCER_ID;
-    private boolean mended;
+    private boolean healed;
     private boolean draining;
     private boolean quiet;
     private final List<SimClient> clients = new ArrayList<>();
@@ -52,7 +52,7 @@ final class SimCluster {
 
     /** @param trace receives a line for each event of interest; may be null */
     SimCluster(long seed, Settings settings, Bug bug, Consumer<String> trace) {
-        this.chance = new Chance(seed);
+        this.chance = new SeededRandom(seed);
         this.settings = settings;
         this.trace = new Trace(timeline, trace);
         int count = settings.machines();
@@ -72,7 +72,7 @@ final class SimCluster {
     }
 
     static Settings settings(long seed, Set<Feature> features) {
-        Chance chance = new Chance(~seed);
+        SeededRandom chance = new SeededRandom(~seed);
         return Settings.draw(chance, features, chance.percent(50) ? 0 : chance.between(1, MAX_UPGRADE_MS));
     }
 
@@ -175,12 +175,12 @@ final class SimCluster {
     // ---- process life cycle
 
     /** Marks the end of fault injection. */
-    void mend() {
-        mended = true;
+    void markHealed() {
+        healed = true;
     }
 
-    boolean mended() {
-        return mended;
+    boolean healed() {
+        return healed;
     }
 
     void startController(int id) {
@@ -231,7 +231,7 @@ final class SimCluster {
     }
 
     /** @param unforced chooses which unsynced writes survive; null drops all of them */
-    void losePower(int machine, Chance unforced) {
+    void losePower(int machine, SeededRandom unforced) {
         trace.log("machine %d loses power", machine);
         SimController controller = isController(machine) ? quorum.controller(machine) : null;
         if (controller != null) {
@@ -275,7 +275,7 @@ final class SimCluster {
             short version = settings.upgradeMs() == 0 ? MetadataVersion.LATEST : MetadataVersion.ACCESS;
             controller.propose(new Command.CreateCluster("simulated", version));
         }
-        makeTopic(controller);
+        createInitialTopics(controller);
         controller.after(settings.upgradeMs(), () -> upgrade(controller));
     }
 
@@ -291,7 +291,7 @@ final class SimCluster {
         controller.after(TOPIC_RETRY_MS, () -> upgrade(controller));
     }
 
-    private void makeTopic(SimController controller) {
+    private void createInitialTopics(SimController controller) {
         ClusterImage image = controller.image();
         if (quorum.leader() != controller || image.topic(TOPIC).isPresent()) {
             return;
@@ -303,7 +303,7 @@ final class SimCluster {
             workloads.forEach(workload -> topics.addAll(workload.topics()));
             controller.propose(create(topics));
         }
-        controller.after(TOPIC_RETRY_MS, () -> makeTopic(controller));
+        controller.after(TOPIC_RETRY_MS, () -> createInitialTopics(controller));
     }
 
     Command create(List<NewTopic> topics) {

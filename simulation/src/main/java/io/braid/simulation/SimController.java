@@ -12,7 +12,7 @@ import io.braid.image.ClusterImage;
 import io.braid.quorum.Liveness;
 import io.braid.quorum.MetadataFeed;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
-import io.braid.quorum.message.BrokerHeartbeatRequest.Wish;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
@@ -47,15 +47,15 @@ final class SimController extends SimProcess {
     private final MetadataFeed feed = new MetadataFeed();
     private final List<Poll> polls = new ArrayList<>();
     private final Set<Integer> fencing = new HashSet<>();
-    private final Map<Integer, Consumer<CommandResult>> answers = new HashMap<>();
-    private final List<Consumer<CommandResult>> unanswered = new ArrayList<>();
+    private final Map<Integer, Consumer<CommandResult>> callbacks = new HashMap<>();
+    private final List<Consumer<CommandResult>> inFlight = new ArrayList<>();
     private MetadataState state;
     private int applied;
     private boolean leading;
     private long sequence;
     private long lastTickNs;
 
-    private record Poll(FetchMetadataRequest request, long deadlineNs, Consumer<FetchMetadataResponse> answer) {}
+    private record Poll(FetchMetadataRequest request, long deadlineNs, Consumer<FetchMetadataResponse> onResponse) {}
 
     /** @param disk the state that this controller's previous process left */
     SimController(SimCluster cluster, int machine, ControllerDisk disk) {
@@ -96,8 +96,8 @@ final class SimController extends SimProcess {
 
     // ---- from the quorum
 
-    void answerAt(int index, Consumer<CommandResult> answer) {
-        answers.put(index, answer);
+    void completeAt(int index, Consumer<CommandResult> response) {
+        callbacks.put(index, response);
     }
 
     /** Applies the committed entries up to an index. */
@@ -111,13 +111,13 @@ final class SimController extends SimProcess {
             if (!result.records().isEmpty()) {
                 feed.add(before.image(), state.image(), result.records());
             }
-            Consumer<CommandResult> answer = answers.remove(applied);
-            if (answer != null) {
-                answer.accept(result.result());
+            Consumer<CommandResult> response = callbacks.remove(applied);
+            if (response != null) {
+                response.accept(result.result());
             }
         }
         cluster.controllerDisk(id).applied(applied, state);
-        answerPolls();
+        completePolls();
     }
 
     void lead() {
@@ -139,31 +139,31 @@ final class SimController extends SimProcess {
         }
         leading = false;
         CommandResult failed = CommandResult.failed(Errors.NOT_CONTROLLER, "this controller is no longer active");
-        List<Consumer<CommandResult>> lost = new ArrayList<>(unanswered);
-        unanswered.clear();
-        lost.forEach(answer -> answer.accept(failed));
+        List<Consumer<CommandResult>> lost = new ArrayList<>(inFlight);
+        inFlight.clear();
+        lost.forEach(response -> response.accept(failed));
     }
 
     // ---- from brokers
 
-    void register(byte[] bytes, long connection, Consumer<RegisterBrokerResponse> answer) {
+    void register(byte[] bytes, long connection, Consumer<RegisterBrokerResponse> response) {
         Proposal proposal = CommandCodec.decode(bytes);
         Command.RegisterBroker command = (Command.RegisterBroker) proposal.command();
         if (!leading) {
-            answer.accept(registerFailed(Errors.NOT_CONTROLLER));
+            response.accept(registerFailed(Errors.NOT_CONTROLLER));
             return;
         }
         Optional<BrokerImage> registered = image().broker(command.brokerId());
         boolean same = registered.isPresent() && registered.get().incarnation().equals(command.incarnation());
         if (!same && liveness.connectedElsewhere(command.brokerId(), connection, clock.nowNs())) {
-            answer.accept(registerFailed(Errors.DUPLICATE_BROKER_REGISTRATION));
+            response.accept(registerFailed(Errors.DUPLICATE_BROKER_REGISTRATION));
             return;
         }
         submit(proposal, result -> {
             if (result.ok()) {
-                liveness.heard(command.brokerId(), result.value(), connection, clock.nowNs());
+                liveness.onHeartbeat(command.brokerId(), result.value(), connection, clock.nowNs());
             }
-            answer.accept(new RegisterBrokerResponse(
+            response.accept(new RegisterBrokerResponse(
                     result.error(), result.message(), leader(), result.ok() ? result.value() : -1, result.version()));
         });
     }
@@ -172,43 +172,43 @@ final class SimController extends SimProcess {
         return new RegisterBrokerResponse(error, "", leader(), -1, 0);
     }
 
-    void heartbeat(BrokerHeartbeatRequest request, long connection, Consumer<BrokerHeartbeatResponse> answer) {
+    void heartbeat(BrokerHeartbeatRequest request, long connection, Consumer<BrokerHeartbeatResponse> response) {
         Optional<BrokerImage> found = image().broker(request.brokerId());
         boolean stale = found.isEmpty() || found.get().epoch() > request.brokerEpoch();
         if (!leading) {
             if (!stale) {
-                heard(request, connection);
+                recordHeartbeat(request, connection);
             }
-            answer.accept(heartbeatAnswer(Errors.NONE, request.brokerId()));
+            response.accept(heartbeatResponse(Errors.NONE, request.brokerId()));
             return;
         }
         if (stale || found.get().epoch() != request.brokerEpoch()) {
-            answer.accept(heartbeatAnswer(Errors.STALE_BROKER_EPOCH, request.brokerId()));
+            response.accept(heartbeatResponse(Errors.STALE_BROKER_EPOCH, request.brokerId()));
             return;
         }
-        heard(request, connection);
+        recordHeartbeat(request, connection);
         boolean fenced = found.get().fenced();
-        Command change = request.wish() == Wish.SERVE && fenced
+        Command change = request.desiredState() == DesiredState.SERVE && fenced
                 ? new Command.UnfenceBroker(request.brokerId(), request.brokerEpoch())
-                : request.wish() == Wish.LEAVE && Fencing.changes(image(), request.brokerId())
+                : request.desiredState() == DesiredState.LEAVE && Fencing.changes(image(), request.brokerId())
                         ? new Command.FenceBroker(request.brokerId(), request.brokerEpoch())
                         : null;
         if (change == null) {
-            answer.accept(heartbeatAnswer(Errors.NONE, request.brokerId()));
+            response.accept(heartbeatResponse(Errors.NONE, request.brokerId()));
         } else {
-            submit(own(change), result -> answer.accept(heartbeatAnswer(result.error(), request.brokerId())));
+            submit(own(change), result -> response.accept(heartbeatResponse(result.error(), request.brokerId())));
         }
     }
 
-    private void heard(BrokerHeartbeatRequest request, long connection) {
-        if (request.wish() == Wish.LEAVE) {
+    private void recordHeartbeat(BrokerHeartbeatRequest request, long connection) {
+        if (request.desiredState() == DesiredState.LEAVE) {
             liveness.forget(request.brokerId(), request.brokerEpoch());
         } else {
-            liveness.heard(request.brokerId(), request.brokerEpoch(), connection, clock.nowNs());
+            liveness.onHeartbeat(request.brokerId(), request.brokerEpoch(), connection, clock.nowNs());
         }
     }
 
-    private BrokerHeartbeatResponse heartbeatAnswer(Errors error, int brokerId) {
+    private BrokerHeartbeatResponse heartbeatResponse(Errors error, int brokerId) {
         boolean fenced = image().broker(brokerId).map(BrokerImage::fenced).orElse(true);
         return new BrokerHeartbeatResponse(error, "", leader(), fenced, image().version());
     }
@@ -218,40 +218,40 @@ final class SimController extends SimProcess {
         liveness.closed(brokerId, connection, clock.nowNs());
     }
 
-    void command(byte[] bytes, Consumer<SubmitCommandResponse> answer) {
+    void command(byte[] bytes, Consumer<SubmitCommandResponse> response) {
         submit(CommandCodec.decode(bytes), result -> {
             Errors way = result.error() == Errors.NOT_CONTROLLER ? Errors.NOT_CONTROLLER : Errors.NONE;
-            answer.accept(new SubmitCommandResponse(way, "", leader(), result));
+            response.accept(new SubmitCommandResponse(way, "", leader(), result));
         });
     }
 
-    void fetchMetadata(FetchMetadataRequest request, Consumer<FetchMetadataResponse> answer) {
-        Poll poll = new Poll(request, clock.nowNs() + request.maxWaitMs() * 1_000_000L, answer);
+    void fetchMetadata(FetchMetadataRequest request, Consumer<FetchMetadataResponse> response) {
+        Poll poll = new Poll(request, clock.nowNs() + request.maxWaitMs() * 1_000_000L, response);
         if (request.afterVersion() < feed.image().version()) {
-            answer(poll);
+            respond(poll);
         } else {
             polls.add(poll);
         }
     }
 
-    private void answer(Poll poll) {
+    private void respond(Poll poll) {
         ClusterImage image = feed.image();
         Optional<List<byte[]>> batches =
                 feed.after(poll.request().afterVersion(), poll.request().maxBytes());
-        poll.answer()
+        poll.onResponse()
                 .accept(
                         batches.isPresent()
                                 ? FetchMetadataResponse.of(batches.get(), leader())
                                 : FetchMetadataResponse.of(image, leader()));
     }
 
-    private void answerPolls() {
+    private void completePolls() {
         if (!polls.isEmpty()) {
             List<Poll> waiting = new ArrayList<>(polls);
             polls.clear();
             for (Poll poll : waiting) {
                 if (poll.request().afterVersion() < feed.image().version()) {
-                    answer(poll);
+                    respond(poll);
                 } else {
                     polls.add(poll);
                 }
@@ -271,21 +271,21 @@ final class SimController extends SimProcess {
         return new Proposal(new RequestId(client, next, next), command);
     }
 
-    private void submit(Proposal proposal, Consumer<CommandResult> answer) {
+    private void submit(Proposal proposal, Consumer<CommandResult> response) {
         if (!leading) {
-            answer.accept(CommandResult.failed(Errors.NOT_CONTROLLER, "this controller is not active"));
+            response.accept(CommandResult.failed(Errors.NOT_CONTROLLER, "this controller is not active"));
             return;
         }
         boolean[] over = new boolean[1];
         Consumer<CommandResult> once = result -> {
             if (!over[0]) {
                 over[0] = true;
-                answer.accept(result);
+                response.accept(result);
             }
         };
-        unanswered.add(once);
+        inFlight.add(once);
         quorum.submit(this, proposal, result -> {
-            unanswered.remove(once);
+            inFlight.remove(once);
             once.accept(result);
         });
     }
@@ -301,7 +301,7 @@ final class SimController extends SimProcess {
         polls.removeIf(poll -> {
             boolean over = now - poll.deadlineNs() >= 0;
             if (over) {
-                poll.answer().accept(FetchMetadataResponse.of(List.of(), leader()));
+                poll.onResponse().accept(FetchMetadataResponse.of(List.of(), leader()));
             }
             return over;
         });
@@ -311,21 +311,21 @@ final class SimController extends SimProcess {
     }
 
     private void expire() {
-        for (Liveness.Expired gone : liveness.expired(clock.nowNs())) {
-            Optional<BrokerImage> broker = image().broker(gone.brokerId());
+        for (Liveness.Expired expired : liveness.expired(clock.nowNs())) {
+            Optional<BrokerImage> broker = image().broker(expired.brokerId());
             boolean serves = broker.isPresent()
-                    && broker.get().epoch() == gone.brokerEpoch()
-                    && Fencing.changes(image(), gone.brokerId());
+                    && broker.get().epoch() == expired.brokerEpoch()
+                    && Fencing.changes(image(), expired.brokerId());
             if (!serves) {
-                liveness.forget(gone.brokerId(), gone.brokerEpoch());
-            } else if (fencing.add(gone.brokerId())) {
+                liveness.forget(expired.brokerId(), expired.brokerEpoch());
+            } else if (fencing.add(expired.brokerId())) {
                 cluster.tally.count("brokers fenced");
                 trace.log(
                         "controller %d expires the session of broker %d epoch=%d",
-                        id, gone.brokerId(), gone.brokerEpoch());
+                        id, expired.brokerId(), expired.brokerEpoch());
                 submit(
-                        own(new Command.FenceBroker(gone.brokerId(), gone.brokerEpoch())),
-                        result -> fencing.remove(gone.brokerId()));
+                        own(new Command.FenceBroker(expired.brokerId(), expired.brokerEpoch())),
+                        result -> fencing.remove(expired.brokerId()));
             }
         }
     }

@@ -31,17 +31,17 @@ final class SimCoordinatorLog implements CoordinatorLog {
         if (shard(partition) == null) {
             return false;
         }
-        runSurely(partition, task);
+        runUnconditionally(partition, task);
         return true;
     }
 
     @Override
-    public void runSurely(int partition, LongConsumer task) {
+    public void runUnconditionally(int partition, LongConsumer task) {
         broker.submit(() -> task.accept(broker.clock.wallMs()));
     }
 
     @Override
-    public void append(int partition, ByteBuffer batch, Done done) {
+    public void append(int partition, ByteBuffer batch, AppendCallback done) {
         int records = BatchHeader.count(batch, batch.position());
         PartitionAppend append = new PartitionAppend(topic.id(), partition, batch, cluster.settings.minInSync(), -1);
         AppendTask task = new AppendTask(List.of(append), true, () -> {
@@ -83,7 +83,7 @@ final class SimCoordinatorLog implements CoordinatorLog {
                 .map(LogEntry::payload)
                 .toList();
         List<ByteBuffer> batches =
-                topic.name().equals(SimCluster.COORDINATORS) ? cluster.bugs.decisions(stored) : stored;
+                topic.name().equals(SimCluster.TRANSACTION_STATE_TOPIC) ? cluster.bugs.decisions(stored) : stored;
         ByteBuffer all = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         batches.forEach(batch -> all.put(batch.duplicate()));
@@ -94,5 +94,5 @@ final class SimCoordinatorLog implements CoordinatorLog {
 
     /** Does nothing, because a run is too short to need it. */
     @Override
-    public void dropBefore(int partition, long offset) {}
+    public void deleteBefore(int partition, long offset) {}
 }

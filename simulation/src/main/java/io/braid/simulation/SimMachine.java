@@ -22,7 +22,7 @@ final class SimMachine {
     /** Broker epoch in the clean-shutdown marker, or -1. */
     private long cleanShutdownEpoch = -1;
 
-    SimMachine(int number, SimClock clock, Chance chance) {
+    SimMachine(int number, SimClock clock, SeededRandom chance) {
         this.number = number;
         this.clock = clock;
         this.bootId = chance.uuid().toString();
@@ -75,13 +75,13 @@ final class SimMachine {
     }
 
     /** Simulates a power failure, which may lose unsynced writes. */
-    void losePower(String newBootId, Chance unforced) {
+    void losePower(String newBootId, SeededRandom unforced) {
         bootId = newBootId;
         shards.values().forEach(disk -> disk.losePower(unforced));
     }
 
     /** Replaces the broker's disk with an empty one. */
-    void wipe(Chance chance) {
+    void wipe(SeededRandom chance) {
         directoryId = chance.uuid();
         cleanShutdownEpoch = -1;
         shards.clear();

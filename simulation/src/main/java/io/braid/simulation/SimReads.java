@@ -3,8 +3,8 @@ package io.braid.simulation;
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
-import io.braid.broker.shard.WholeLog;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.broker.shard.replica.ShardReplica;
@@ -53,11 +53,11 @@ final class SimReads implements Shards.Snapshots {
     }
 
     @Override
-    public PartitionSnapshot whole(
+    public PartitionSnapshot sharedLog(
             Uuid topicId,
             int clientLeaderEpoch,
             long fromOffset,
-            Function<WholeLog, ReadableRecords> reading,
+            Function<SharedLogSnapshot, ReadableRecords> reading,
             FetchInterest interest) {
         if (!replica.leads()) {
             return of(topicId, 0, clientLeaderEpoch, interest);
@@ -67,16 +67,20 @@ final class SimReads implements Shards.Snapshots {
         LogStarts starts = entries.offsets().lsn(fromOffset) >= replica.logStartsTakenBelow()
                 ? LogStarts.ZERO
                 : replica.logStarts();
-        WholeLog whole = new WholeLog(
+        SharedLogSnapshot sharedLog = new SharedLogSnapshot(
                 shard.shardId(),
                 entries,
                 store.epochs().copy(),
                 store.transactions().isEmpty(),
                 starts,
                 marks(entries));
-        long committed = whole.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
+        long committed = sharedLog.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
         return snapshot(
-                whole.startOffset(), committed, committed, AbortedRanges.NONE, Optional.of(reading.apply(whole)));
+                sharedLog.startOffset(),
+                committed,
+                committed,
+                AbortedRanges.NONE,
+                Optional.of(reading.apply(sharedLog)));
     }
 
     private ViewMarks marks(Entries entries) {

@@ -7,7 +7,7 @@ import io.braid.quorum.CommandSender;
 import io.braid.quorum.ImageHolder;
 import io.braid.quorum.MetadataPuller;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
-import io.braid.quorum.message.BrokerHeartbeatRequest.Wish;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
@@ -34,7 +34,7 @@ final class SimSession {
     private final ImageHolder images = new ImageHolder();
     private final CommandSender commands;
     private final MetadataPuller puller;
-    private Wish wish = Wish.STAY_FENCED;
+    private DesiredState wish = DesiredState.STAY_FENCED;
     private long brokerEpoch = -1;
     private long registeredVersion = -1;
     private boolean registering;
@@ -70,13 +70,13 @@ final class SimSession {
 
     /** Requests that the controllers unfence this broker. */
     void serve() {
-        wish = Wish.SERVE;
+        wish = DesiredState.SERVE;
         sendHeartbeats();
     }
 
     /** Requests a controlled shutdown. */
     void leave() {
-        wish = Wish.LEAVE;
+        wish = DesiredState.LEAVE;
         sendHeartbeats();
     }
 
@@ -112,16 +112,16 @@ final class SimSession {
                 broker,
                 to,
                 () -> cluster.quorum.controller(to),
-                (controller, answer) -> controller.command(bytes, answer),
+                (controller, response) -> controller.command(bytes, response),
                 REQUEST_MS,
-                answer -> {
-                    if (answer.error() != Errors.NONE) {
-                        leaderLost(to, answer.leader());
+                response -> {
+                    if (response.error() != Errors.NONE) {
+                        leaderLost(to, response.leader());
                         later(() -> send(pending));
                     } else {
-                        long version = answer.result().version();
+                        long version = response.result().version();
                         CompletableFuture<Void> shown = new CompletableFuture<>();
-                        then(shown, nothing -> finish(pending, answer.result()));
+                        then(shown, nothing -> finish(pending, response.result()));
                         images.await(image -> image.version() >= version, shown);
                     }
                 },
@@ -159,16 +159,16 @@ final class SimSession {
                 broker,
                 to,
                 () -> cluster.quorum.controller(to),
-                (controller, answer) -> controller.register(bytes, cluster.connection(broker, controller), answer),
+                (controller, response) -> controller.register(bytes, cluster.connection(broker, controller), response),
                 REQUEST_MS,
-                answer -> {
-                    if (answer.error() == Errors.NONE) {
-                        registered(pending, answer);
-                    } else if (answer.error() == Errors.INVALID_REQUEST) {
+                response -> {
+                    if (response.error() == Errors.NONE) {
+                        registered(pending, response);
+                    } else if (response.error() == Errors.INVALID_REQUEST) {
                         commands.finished(pending);
                         later(this::register);
                     } else {
-                        leaderLost(to, answer.leader());
+                        leaderLost(to, response.leader());
                         later(() -> sendRegistration(pending));
                     }
                 },
@@ -178,11 +178,11 @@ final class SimSession {
                 });
     }
 
-    private void registered(CommandSender.Pending pending, RegisterBrokerResponse answer) {
+    private void registered(CommandSender.Pending pending, RegisterBrokerResponse response) {
         commands.finished(pending);
         registering = false;
-        brokerEpoch = answer.brokerEpoch();
-        registeredVersion = answer.version();
+        brokerEpoch = response.brokerEpoch();
+        registeredVersion = response.version();
         broker.trace.log("broker %d registered epoch=%d", broker.id(), brokerEpoch);
         CompletableFuture<Void> shown = new CompletableFuture<>();
         then(shown, nothing -> whenReady());
@@ -221,11 +221,11 @@ final class SimSession {
                     broker,
                     to,
                     () -> cluster.quorum.controller(to),
-                    (controller, answer) ->
-                            controller.heartbeat(heartbeat, cluster.connection(broker, controller), answer),
+                    (controller, response) ->
+                            controller.heartbeat(heartbeat, cluster.connection(broker, controller), response),
                     REQUEST_MS,
-                    answer -> {
-                        if (answer.error() == Errors.STALE_BROKER_EPOCH
+                    response -> {
+                        if (response.error() == Errors.STALE_BROKER_EPOCH
                                 && heartbeat.brokerEpoch() == brokerEpoch
                                 && !registering) {
                             register();
@@ -244,10 +244,10 @@ final class SimSession {
                 broker,
                 from,
                 () -> cluster.quorum.controller(from),
-                (controller, answer) -> controller.fetchMetadata(request, answer),
+                (controller, response) -> controller.fetchMetadata(request, response),
                 REQUEST_MS,
-                answer -> {
-                    images.advance(puller.onAnswer(answer, images.image()));
+                response -> {
+                    images.advance(puller.onResponse(response, images.image()));
                     poll();
                 },
                 () -> {

@@ -2,13 +2,13 @@ package io.braid.simulation;
 
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.InSyncWithdrawal;
-import io.braid.broker.shard.Participation;
 import io.braid.broker.shard.SimulatedDeletions;
+import io.braid.broker.shard.TransactionParticipant;
 import io.braid.broker.shard.replica.CommitListener;
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
@@ -41,7 +41,7 @@ import org.apache.kafka.common.protocol.Errors;
  * One shard in a broker process: the shipped replica core on a {@link SimStore}, and a model of its shell, which
  * handles acknowledgments that wait for the commit, follower long polls, fsyncs and ISR proposals.
  */
-final class SimShard implements Participation.Host {
+final class SimShard implements TransactionParticipant.Host {
     private static final long LAG_MS = 1_500;
     private static final long POLL_MS = 700;
     private static final long REQUEST_MS = 2_500;
@@ -51,12 +51,12 @@ final class SimShard implements Participation.Host {
      * A leader's response to a follower: the shipped response, and the entries, which the simulation carries
      * separately.
      */
-    record Answer(ReplicaAnswer answer, List<LogEntry> entries) {}
+    record Response(FetchResult response, List<LogEntry> entries) {}
 
-    /** @param answer receives NONE when the entries below the LSN are committed */
-    private record Waiting(long lsn, Consumer<Errors> answer) {}
+    /** @param onResult receives NONE when the entries below the LSN are committed */
+    private record Waiting(long lsn, Consumer<Errors> onResult) {}
 
-    private record Poll(ReplicaFetch fetch, Consumer<Answer> answer) {}
+    private record Poll(ReplicaFetch fetch, Consumer<Response> onResponse) {}
 
     private final SimCluster cluster;
     private final SimBroker broker;
@@ -64,12 +64,12 @@ final class SimShard implements Participation.Host {
     private final SimStore store;
     private final ShardReplica replica;
     private final InSyncWithdrawal withdrawal;
-    private final Participation participation;
+    private final TransactionParticipant participation;
     private final SimulatedDeletions deletions;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Poll> polls = new ArrayList<>();
     /** The last commit LSN sent to each follower. */
-    private final Map<Integer, Long> told = new HashMap<>();
+    private final Map<Integer, Long> sentCommitLsns = new HashMap<>();
 
     private long seenCommit;
     private ShardAssignment newest;
@@ -85,9 +85,9 @@ final class SimShard implements Participation.Host {
         this.replica = new ShardReplica(
                 shardId, new ReplicaConfig(broker.id(), cluster.settings.flush(), LAG_MS), store, CommitListener.NONE);
         this.withdrawal =
-                new InSyncWithdrawal(broker.id(), disk.damaged() && !cluster.bugs.is(Bug.LEAD_WITHOUT_LOST_ENTRIES));
-        this.participation =
-                new Participation(this, store, replica, broker.transactions().joins());
+                new InSyncWithdrawal(broker.id(), disk.corrupted() && !cluster.bugs.is(Bug.LEAD_WITHOUT_LOST_ENTRIES));
+        this.participation = new TransactionParticipant(
+                this, store, replica, broker.transactions().joins());
         this.deletions = new SimulatedDeletions(
                 this,
                 store,
@@ -139,7 +139,7 @@ final class SimShard implements Participation.Host {
             failWaiting();
         }
         afterChange();
-        answerPolls(true);
+        completePolls(true);
     }
 
     private void assign(ShardAssignment assignment) {
@@ -159,7 +159,7 @@ final class SimShard implements Participation.Host {
     private void failWaiting() {
         List<Waiting> all = new ArrayList<>(waiting);
         waiting.clear();
-        all.forEach(each -> each.answer().accept(Errors.NOT_LEADER_OR_FOLLOWER));
+        all.forEach(each -> each.onResult().accept(Errors.NOT_LEADER_OR_FOLLOWER));
         participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
@@ -176,7 +176,7 @@ final class SimShard implements Participation.Host {
 
     // ---- clients
 
-    void produce(Produce request, Consumer<Produced> answer) {
+    void produce(Produce request, Consumer<Produced> response) {
 
         PartitionAppend append = new PartitionAppend(
                 request.partition().topicId(),
@@ -191,7 +191,7 @@ final class SimShard implements Participation.Host {
                 true,
                 broker.clock.wallMs() + REQUEST_MS,
                 request.writer(),
-                () -> answer.accept(
+                () -> response.accept(
                         append.error() == Errors.NONE
                                 ? new Produced(Errors.NONE, append.baseOffset(), Route.UNKNOWN)
                                 : new Produced(append.error(), append.end(), route())));
@@ -224,7 +224,7 @@ final class SimShard implements Participation.Host {
 
     // ---- transactions
 
-    Participation participation() {
+    TransactionParticipant participation() {
         return participation;
     }
 
@@ -257,11 +257,11 @@ final class SimShard implements Participation.Host {
     }
 
     @Override
-    public void whenCommitted(long lsn, Consumer<Errors> answer) {
+    public void whenCommitted(long lsn, Consumer<Errors> response) {
         if (lsn <= replica.commitLsn() || cluster.bugs.is(Bug.MARKER_LOST_AT_FAILOVER)) {
-            answer.accept(Errors.NONE);
+            response.accept(Errors.NONE);
         } else {
-            waiting.add(new Waiting(lsn, answer));
+            waiting.add(new Waiting(lsn, response));
         }
     }
 
@@ -272,10 +272,10 @@ final class SimShard implements Participation.Host {
 
     // ---- reads
 
-    void fetch(Fetch request, Consumer<Fetched> answer) {
-        Optional<Errors> misled = misled(request.leaderEpoch());
-        if (misled.isPresent()) {
-            answer.accept(Fetched.failed(misled.get(), route()));
+    void fetch(Fetch request, Consumer<Fetched> response) {
+        Optional<Errors> leadershipError = leadershipError(request.leaderEpoch());
+        if (leadershipError.isPresent()) {
+            response.accept(Fetched.failed(leadershipError.get(), route()));
             return;
         }
         int row = find(request.partition());
@@ -283,21 +283,21 @@ final class SimShard implements Participation.Host {
             Errors error = request.offset() == 0
                     ? Errors.NONE
                     : replica.settled() ? Errors.OFFSET_OUT_OF_RANGE : Errors.OFFSET_NOT_AVAILABLE;
-            answer.accept(new Fetched(error, 0, 0, List.of(), List.of(), Route.UNKNOWN));
+            response.accept(new Fetched(error, 0, 0, List.of(), List.of(), Route.UNKNOWN));
             return;
         }
         long logStart = replica.logStartOffset(row);
         long highWatermark = replica.highWatermark(row);
         ShardOracle oracle = cluster.oracle.shard(shardId);
         if (request.offset() < logStart && !replica.settled()) {
-            answer.accept(Fetched.failed(Errors.OFFSET_NOT_AVAILABLE, Route.UNKNOWN));
+            response.accept(Fetched.failed(Errors.OFFSET_NOT_AVAILABLE, Route.UNKNOWN));
             return;
         }
         if (replica.settled()) {
             oracle.onLogStart(broker, request.partition(), logStart);
         }
         if (request.offset() < logStart || request.offset() > store.partitions().nextOffset(row)) {
-            answer.accept(new Fetched(
+            response.accept(new Fetched(
                     Errors.OFFSET_OUT_OF_RANGE, logStart, highWatermark, List.of(), List.of(), Route.UNKNOWN));
             return;
         }
@@ -317,7 +317,7 @@ final class SimShard implements Participation.Host {
                             batches.get(batches.size() - 1).lastOffset() + 1,
                             (producerId, firstOffset) -> aborted.add(new Aborted(producerId, firstOffset)));
         }
-        answer.accept(new Fetched(Errors.NONE, logStart, highWatermark, batches, aborted, Route.UNKNOWN));
+        response.accept(new Fetched(Errors.NONE, logStart, highWatermark, batches, aborted, Route.UNKNOWN));
     }
 
     /** Simulates a DeleteRecords request for a partition. */
@@ -355,7 +355,7 @@ final class SimShard implements Participation.Host {
         return found.size() > maxBatches ? found.subList(0, maxBatches) : found;
     }
 
-    private Optional<Errors> misled(int clientEpoch) {
+    private Optional<Errors> leadershipError(int clientEpoch) {
         if (!replica.leads()) {
             return Optional.of(Errors.NOT_LEADER_OR_FOLLOWER);
         }
@@ -368,7 +368,7 @@ final class SimShard implements Participation.Host {
 
     // ---- leader side of replication
 
-    void serve(ReplicaFetch request, Consumer<Answer> answer) {
+    void serve(ReplicaFetch request, Consumer<Response> response) {
         ReplicaFetch fetch = cluster.bugs.fetch(request, this);
         long now = broker.clock.wallMs();
         replica.onFetch(fetch, now);
@@ -380,44 +380,44 @@ final class SimShard implements Participation.Host {
         }
         cluster.bugs.forge(fetch, this, now);
         afterChange();
-        if (!answered(fetch, answer, false)) {
-            Poll poll = new Poll(fetch, answer);
+        if (!tryRespond(fetch, response, false)) {
+            Poll poll = new Poll(fetch, response);
             polls.add(poll);
             broker.afterUnless(POLL_MS, () -> !polls.contains(poll), () -> {
                 if (polls.remove(poll)) {
-                    answered(fetch, answer, true);
+                    tryRespond(fetch, response, true);
                 }
             });
         }
     }
 
     /** Responds to a fetch if there is an update or {@code now} is true. Returns whether it responded. */
-    private boolean answered(ReplicaFetch fetch, Consumer<Answer> consumer, boolean now) {
-        ReplicaAnswer answer = replica.answer(fetch);
+    private boolean tryRespond(ReplicaFetch fetch, Consumer<Response> consumer, boolean now) {
+        FetchResult response = replica.respond(fetch);
         List<LogEntry> entries = List.of();
-        if (replica.hasEntriesFor(fetch, answer)) {
+        if (replica.hasEntriesFor(fetch, response)) {
             List<LogEntry> log = store.entries();
             int from = Lsns.index(log, fetch.fetchLsn());
             entries = List.copyOf(log.subList(from, Math.min(log.size(), from + MAX_ENTRIES)));
-            answer = answer.with(new EntryRun(fetch.fetchLsn(), Lsns.end(entries), FetchedRecords.EMPTY));
+            response = response.with(new EntryRun(fetch.fetchLsn(), Lsns.end(entries), FetchedRecords.EMPTY));
         }
-        boolean news = !answer.matches()
+        boolean hasUpdate = !response.matches()
                 || !entries.isEmpty()
-                || answer.commitLsn() > told.getOrDefault(fetch.brokerId(), -1L);
-        if (news || now) {
-            told.put(fetch.brokerId(), answer.commitLsn());
-            consumer.accept(new Answer(answer, entries));
+                || response.commitLsn() > sentCommitLsns.getOrDefault(fetch.brokerId(), -1L);
+        if (hasUpdate || now) {
+            sentCommitLsns.put(fetch.brokerId(), response.commitLsn());
+            consumer.accept(new Response(response, entries));
             return true;
         }
         return false;
     }
 
-    private void answerPolls(boolean all) {
+    private void completePolls(boolean all) {
         if (!polls.isEmpty()) {
             List<Poll> now = new ArrayList<>(polls);
             polls.clear();
             for (Poll poll : now) {
-                if (!answered(poll.fetch(), poll.answer(), all)) {
+                if (!tryRespond(poll.fetch(), poll.onResponse(), all)) {
                     polls.add(poll);
                 }
             }
@@ -430,12 +430,12 @@ final class SimShard implements Participation.Host {
         return replica.position();
     }
 
-    void apply(Answer answer) {
+    void apply(Response response) {
         if (closed) {
             return;
         }
-        store.arriving(answer.entries());
-        storage(() -> replica.apply(answer.answer(), broker.clock.wallMs()));
+        store.arriving(response.entries());
+        storage(() -> replica.apply(response.response(), broker.clock.wallMs()));
         afterChange();
     }
 
@@ -488,12 +488,12 @@ final class SimShard implements Participation.Host {
             seenCommit = commit;
         }
         while (!waiting.isEmpty() && waiting.get(0).lsn() <= commit) {
-            waiting.remove(0).answer().accept(Errors.NONE);
+            waiting.remove(0).onResult().accept(Errors.NONE);
         }
         if (cluster.settings.flush() == FlushMode.GROUP && store.durableLsn() < store.nextLsn()) {
             force();
         }
-        answerPolls(false);
+        completePolls(false);
     }
 
     private void force() {
@@ -506,7 +506,7 @@ final class SimShard implements Participation.Host {
             forcing = false;
             if (!closed) {
                 done.run();
-                broker.onForced(this);
+                broker.onFlushed(this);
                 afterChange();
             }
         });

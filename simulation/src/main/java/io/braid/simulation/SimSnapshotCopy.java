@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * restart, and none is used until the copy is complete.
  */
 final class SimSnapshotCopy {
-    private static final int ENTRIES_A_FILE = 12;
+    private static final int ENTRIES_PER_FILE = 12;
     private static final long TIMEOUT_MS = 1_000;
     private static final long BACKOFF_MS = 150;
 
@@ -21,12 +21,12 @@ final class SimSnapshotCopy {
      */
     record Manifest(String id, List<LogEntry> entries, long startLsn) {
         int files() {
-            return entries.size() / ENTRIES_A_FILE + 1;
+            return entries.size() / ENTRIES_PER_FILE + 1;
         }
 
         List<LogEntry> file(int i) {
-            int from = i * ENTRIES_A_FILE;
-            return entries.subList(from, Math.min(entries.size(), from + ENTRIES_A_FILE));
+            int from = i * ENTRIES_PER_FILE;
+            return entries.subList(from, Math.min(entries.size(), from + ENTRIES_PER_FILE));
         }
     }
 
@@ -72,7 +72,7 @@ final class SimSnapshotCopy {
                 broker,
                 leader,
                 () -> cluster.broker(leader),
-                (target, answer) -> target.snapshot(shardId, answer),
+                (target, response) -> target.snapshot(shardId, response),
                 TIMEOUT_MS,
                 manifest -> {
                     SimMachine host = cluster.machine(broker.id());
@@ -102,7 +102,7 @@ final class SimSnapshotCopy {
                 broker,
                 leader,
                 () -> cluster.broker(leader),
-                (target, answer) -> answer.accept(manifest.file(file)),
+                (target, response) -> response.accept(manifest.file(file)),
                 TIMEOUT_MS,
                 entries -> {
                     if (partial.files.size() > file) {

@@ -49,7 +49,7 @@ final class SimTables {
                     partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row));
             copy.partitions.setLogStartOffset(to, partitions.logStartOffset(row));
             copy.partitions.setNextOffset(to, partitions.nextOffset(row));
-            transactions.aside(row).ifPresent(any -> copy.transactions.restore(to, any));
+            transactions.save(row).ifPresent(any -> copy.transactions.restore(to, any));
             producers.forEach(
                     row,
                     p -> copy.producers.put(

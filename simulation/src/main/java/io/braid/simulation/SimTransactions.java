@@ -76,9 +76,9 @@ final class SimTransactions {
                 PoolPolicy.DEFAULT,
                 metadata,
                 topic -> new SimCoordinatorLog(cluster, broker, topic),
-                new Held(),
+                new LocalShards(),
                 groups,
-                this::ask,
+                this::sendToPeer,
                 new ProducerIds(broker.id(), metadata),
                 timer,
                 Runnable::run,
@@ -95,7 +95,7 @@ final class SimTransactions {
     }
 
     TransactionJoins joins() {
-        return join -> service.join(join).thenApply(answer -> cluster.bugs.joined(answer));
+        return join -> service.join(join).thenApply(response -> cluster.bugs.joined(response));
     }
 
     TransactionCoordinator coordinator() {
@@ -125,23 +125,23 @@ final class SimTransactions {
     // ---- other brokers
 
     /** Handles another broker's request. Unsupported requests get no response. */
-    void answer(short apiKey, ApiMessage request, Consumer<ApiMessage> answer) {
-        service.peerHandler().answer(apiKey, request).ifPresent(coming -> {
-            var unused = coming.thenAccept(answer);
+    void handlePeerRequest(short apiKey, ApiMessage request, Consumer<ApiMessage> response) {
+        service.peerHandler().respond(apiKey, request).ifPresent(pending -> {
+            var unused = pending.thenAccept(response);
         });
     }
 
-    private CompletableFuture<ApiMessage> ask(int to, short apiKey, ApiMessage request, Duration timeout) {
-        CompletableFuture<ApiMessage> answered = new CompletableFuture<>();
+    private CompletableFuture<ApiMessage> sendToPeer(int to, short apiKey, ApiMessage request, Duration timeout) {
+        CompletableFuture<ApiMessage> future = new CompletableFuture<>();
         cluster.network.<SimBroker, ApiMessage>call(
                 broker,
                 to,
                 () -> cluster.broker(to),
-                (target, answer) -> target.transactions().answer(apiKey, request, answer),
+                (target, response) -> target.transactions().handlePeerRequest(apiKey, request, response),
                 timeout.toMillis(),
-                answered::complete,
-                () -> answered.completeExceptionally(new TimeoutException()));
-        return answered;
+                future::complete,
+                () -> future.completeExceptionally(new TimeoutException()));
+        return future;
     }
 
     // ---- broker services for the coordinators
@@ -161,13 +161,13 @@ final class SimTransactions {
     }
 
     /** This broker's shards, modeled on ShardTransactions. */
-    private final class Held implements TransactionalShards {
+    private final class LocalShards implements TransactionalShards {
         @Override
-        public void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> answer) {
+        public void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> response) {
             broker.submit(() -> {
                 SimShard shard = broker.shard(shardId);
                 if (shard == null) {
-                    answer.accept(Errors.NOT_LEADER_OR_FOLLOWER);
+                    response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
                 } else {
                     cluster.tally.count("transaction ends sent to shards");
                     shard.participation()
@@ -176,19 +176,19 @@ final class SimTransactions {
                                     end,
                                     topic -> cluster.settings.minInSync(),
                                     broker.clock.wallMs(),
-                                    answer);
+                                    response);
                     shard.afterChange();
                 }
             });
         }
 
         @Override
-        public void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> answer) {
+        public void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> response) {
             throw new UnsupportedOperationException("operator requests are not simulated");
         }
 
         @Override
-        public void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> answer) {
+        public void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> response) {
             throw new UnsupportedOperationException("operator requests are not simulated");
         }
     }
@@ -230,8 +230,8 @@ final class SimTransactions {
         public void loaded(long records, long millis) {}
 
         @Override
-        public void failed(RuntimeException why) {
-            new Events().failed(why);
+        public void failed(RuntimeException reason) {
+            new Events().failed(reason);
         }
     }
 
@@ -242,9 +242,9 @@ final class SimTransactions {
         }
 
         @Override
-        public void failed(RuntimeException why) {
+        public void failed(RuntimeException reason) {
             cluster.timeline.guarded(() -> {
-                throw why;
+                throw reason;
             });
         }
     }

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 final class Tally {
     private final Map<String, Long> counts = new TreeMap<>();
 
-    void count(String what) {
-        counts.merge(what, 1L, Long::sum);
+    void count(String description) {
+        counts.merge(description, 1L, Long::sum);
     }
 
     Map<String, Long> counts() {

@@ -28,7 +28,7 @@ final class TransactionOracle {
     /** The global state of one transaction. */
     private static final class Transaction {
         private final String transactionalId;
-        private boolean commitAsked;
+        private boolean commitRequested;
         /** Empty until the outcome is observed anywhere. */
         private Optional<Boolean> committed = Optional.empty();
 
@@ -55,19 +55,21 @@ final class TransactionOracle {
      * coordinator's log, because the coordinator may have lost the transaction or its outcome. Losses in a data shard
      * affect only that shard.
      */
-    boolean promised(String transactionalId) {
-        TopicImage coordinators =
-                cluster.oracle.newestImage().topic(SimCluster.COORDINATORS).orElseThrow();
+    boolean guaranteed(String transactionalId) {
+        TopicImage coordinators = cluster.oracle
+                .newestImage()
+                .topic(SimCluster.TRANSACTION_STATE_TOPIC)
+                .orElseThrow();
         int partition = CoordinatorTopic.partitionOf(transactionalId, coordinators);
         return !cluster.oracle.shard(coordinators.shardOf(partition)).lost();
     }
 
-    private boolean promised(int number) {
-        return promised(all.get(number).transactionalId);
+    private boolean guaranteed(int number) {
+        return guaranteed(all.get(number).transactionalId);
     }
 
-    private boolean promised(LogEntry batch) {
-        return promised(SimBatches.firstValue(batch.payload()));
+    private boolean guaranteed(LogEntry batch) {
+        return guaranteed(SimBatches.firstValue(batch.payload()));
     }
 
     /** Registers a new transaction and returns its number. */
@@ -78,8 +80,8 @@ final class TransactionOracle {
     }
 
     /** Called when the producer first requests the commit. */
-    void onCommitAsked(int number) {
-        all.get(number).commitAsked = true;
+    void onCommitRequested(int number) {
+        all.get(number).commitRequested = true;
     }
 
     /** Called when the producer learns the outcome. */
@@ -97,8 +99,8 @@ final class TransactionOracle {
     void decided(int number, boolean committed, Object where) {
         Transaction transaction = all.get(number);
         boolean before = transaction.committed.orElse(committed);
-        if (promised(number) && (before != committed || (committed && !transaction.commitAsked))) {
-            throw Oracle.broken(
+        if (guaranteed(number) && (before != committed || (committed && !transaction.commitRequested))) {
+            throw Oracle.violation(
                     ATOMIC,
                     "transaction %d is %s for %s, but %s",
                     number,
@@ -131,8 +133,8 @@ final class TransactionOracle {
             return;
         }
         int number = SimBatches.firstValue(entry.payload());
-        if (all.get(number).endedIn.contains(shardId) && promised(number)) {
-            throw Oracle.broken(
+        if (all.get(number).endedIn.contains(shardId) && guaranteed(number)) {
+            throw Oracle.violation(
                     "an ended transaction gets no more records",
                     "shard %d: %s belongs to transaction %d",
                     shardId,
@@ -150,9 +152,9 @@ final class TransactionOracle {
     void onRead(Partition partition, LogEntry batch, boolean taken) {
         PartitionTransactions of = partitions.get(partition);
         Boolean committed = of == null ? null : of.ended.get(batch.offset());
-        boolean promised = !cluster.oracle.shardOf(partition).lost() && promised(batch);
-        if (promised && (committed == null || committed != taken)) {
-            throw Oracle.broken(
+        boolean guaranteed = !cluster.oracle.shardOf(partition).lost() && guaranteed(batch);
+        if (guaranteed && (committed == null || committed != taken)) {
+            throw Oracle.violation(
                     "consumers see committed transactions only",
                     "%s: %s was %s, but its transaction %d %s",
                     partition,
@@ -193,7 +195,7 @@ final class TransactionOracle {
         partitions.forEach((partition, of) -> of.open.forEach((producer, batches) -> {
             if (!cluster.oracle.shardOf(partition).lost()
                     && !cluster.oracle.deleted(partition.topicId())
-                    && promised(batches.get(0))) {
+                    && guaranteed(batches.get(0))) {
                 open.add("the end of producer " + producer + "'s transaction in " + partition + ": " + batches);
             }
         }));
@@ -203,6 +205,6 @@ final class TransactionOracle {
     /** Whether read_committed consumers may block permanently, because a coordinator lost an open transaction. */
     boolean mayHang(Partition partition) {
         PartitionTransactions of = partitions.get(partition);
-        return of != null && of.open.values().stream().anyMatch(batches -> !promised(batches.get(0)));
+        return of != null && of.open.values().stream().anyMatch(batches -> !guaranteed(batches.get(0)));
     }
 }

@@ -23,7 +23,7 @@ final class TransactionWorkload implements Workload {
 
     @Override
     public List<NewTopic> topics() {
-        return List.of(cluster.internalTopic(SimCluster.COORDINATORS));
+        return List.of(cluster.internalTopic(SimCluster.TRANSACTION_STATE_TOPIC));
     }
 
     @Override

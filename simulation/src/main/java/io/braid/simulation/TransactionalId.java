@@ -32,7 +32,7 @@ final class TransactionalId {
     }
 
     /** Called when a producer has stopped. */
-    void onGone(ModelTransactions producer) {
+    void onStopped(ModelTransactions producer) {
         if (producer == newest) {
             client.after(cluster.chance.between(1, 3_000), () -> {
                 if (producer == newest) {

@@ -70,7 +70,7 @@ final class ViewConsumer {
 
     private void poll() {
         Optional<TopicImage> view = client.image().topic(ViewWorkload.VIEW);
-        boolean seeks = !cluster.mended() && cluster.chance.percent(skipped ? SEEK_AFTER_SKIP_PERCENT : SEEK_PERCENT);
+        boolean seeks = !cluster.healed() && cluster.chance.percent(skipped ? SEEK_AFTER_SKIP_PERCENT : SEEK_PERCENT);
         skipped = false;
         if (seeks) {
             seekBack();
@@ -122,7 +122,7 @@ final class ViewConsumer {
     }
 
     private int limit(int smallPercent) {
-        return !cluster.mended() && cluster.chance.percent(smallPercent)
+        return !cluster.healed() && cluster.chance.percent(smallPercent)
                 ? (int) cluster.chance.between(1, 200)
                 : LARGE_BYTES;
     }

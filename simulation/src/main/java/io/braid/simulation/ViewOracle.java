@@ -44,7 +44,7 @@ final class ViewOracle {
             return;
         }
         if (error == Errors.OFFSET_OUT_OF_RANGE || error == Errors.KAFKA_STORAGE_ERROR) {
-            throw Oracle.broken(COMPLETE, "shard %d: %s at view offset %d", shardId, error, from);
+            throw Oracle.violation(COMPLETE, "shard %d: %s at view offset %d", shardId, error, from);
         }
         Deque<Record> returned = new ArrayDeque<>();
         long to = from;
@@ -58,7 +58,7 @@ final class ViewOracle {
         }
         LogOffsets offsets = Lsns.offsets(shard.committed());
         if (to > offsets.of(Lsns.end(shard.committed()))) {
-            throw Oracle.broken(COMPLETE, "shard %d: view offset %d is not committed", shardId, to);
+            throw Oracle.violation(COMPLETE, "shard %d: view offset %d is not committed", shardId, to);
         }
         for (LogEntry batch : Lsns.batches(shard.committed(), offsets, from, to)) {
             long first = offsets.of(batch.lsn());
@@ -70,7 +70,7 @@ final class ViewOracle {
             }
         }
         if (!returned.isEmpty()) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     COMPLETE,
                     "shard %d: unexpected view offset %d in a fetch from %d",
                     shardId,
@@ -84,12 +84,12 @@ final class ViewOracle {
         Expected expected = expected(batch, offset);
         if (returned == null) {
             if (expected == Expected.RETURN || expected == Expected.STOP) {
-                throw Oracle.broken(COMPLETE, "offset %d of %s was skipped", offset, batch);
+                throw Oracle.violation(COMPLETE, "offset %d of %s was skipped", offset, batch);
             }
             return;
         }
         if (expected == Expected.SKIP || expected == Expected.STOP) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     "a view returns no aborted, open or foreign record", "offset %d of %s was returned", offset, batch);
         }
         List<String> source = List.of(name(batch), Integer.toString(batch.partition()), Long.toString(offset));
@@ -98,7 +98,7 @@ final class ViewOracle {
                 .toList();
         if (!headers.equals(source)
                 || returned.value().getInt() != SimBatches.value(batch.payload(), (int) (offset - batch.offset()))) {
-            throw Oracle.broken(
+            throw Oracle.violation(
                     COMPLETE, "offset %d of %s has another value or the headers %s", offset, batch, headers);
         }
     }

@@ -1,7 +1,7 @@
 package io.braid.simulation;
 
 import io.braid.broker.fetch.SimulatedFetchSession;
-import io.braid.broker.shard.ShardLooks;
+import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.view.TopicNames;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
@@ -36,10 +36,10 @@ final class ViewWorkload implements Workload {
     }
 
     private SimulatedFetchSession newSession(SimBroker broker) {
-        ShardLooks shards = (shardId, look, onDone) -> {
+        ShardAccess shards = (shardId, look, onDone) -> {
             SimShard shard = broker.shard(shardId);
             if (shard != null) {
-                look.at(reads.computeIfAbsent(shard, SimReads::new), (topic, partition, interest) -> {});
+                look.run(reads.computeIfAbsent(shard, SimReads::new), (topic, partition, interest) -> {});
             }
             onDone.run();
         };

@@ -59,7 +59,7 @@ final class Scenario {
 
     /** The broker that coordinates a transactional id. */
     int coordinator(String transactionalId) {
-        TopicImage topic = image().topic(SimCluster.COORDINATORS).orElseThrow();
+        TopicImage topic = image().topic(SimCluster.TRANSACTION_STATE_TOPIC).orElseThrow();
         return image().shardOf(topic, CoordinatorTopic.partitionOf(transactionalId, topic))
                 .leader();
     }
@@ -87,8 +87,8 @@ final class Scenario {
         return cluster.machine(broker).disk(shard).live().size();
     }
 
-    long counted(String what) {
-        return cluster.tally.counts().getOrDefault(what, 0L);
+    long counted(String description) {
+        return cluster.tally.counts().getOrDefault(description, 0L);
     }
 
     void run(long ms) {
@@ -99,11 +99,11 @@ final class Scenario {
     }
 
     /** Runs until the condition holds and returns the elapsed milliseconds. */
-    long until(String what, BooleanSupplier met) {
+    long until(String description, BooleanSupplier met) {
         long since = cluster.timeline.nowUs();
         while (!met.getAsBoolean()) {
             cluster.timeline.step();
-            assertThat(cluster.timeline.nowUs() - since).as(what).isLessThan(LIMIT_MS * 1000);
+            assertThat(cluster.timeline.nowUs() - since).as(description).isLessThan(LIMIT_MS * 1000);
         }
         return (cluster.timeline.nowUs() - since) / 1000;
     }
@@ -126,7 +126,7 @@ final class Scenario {
     /** Heals all faults and waits until every acknowledged record is replicated and consumed. */
     void converge() {
         cluster.network.heal();
-        cluster.mend();
+        cluster.markHealed();
         for (int id = 0; id < cluster.settings.firstClient(); id++) {
             if (cluster.isController(id)) {
                 cluster.startController(id);

@@ -76,7 +76,7 @@ class ScenarioTest {
     @Test
     void delayedFetchOfADeadIncarnationIsIgnored() {
         Scenario scenario = Scenario.apart(FlushMode.REPLICATED, Bug.NONE);
-        fetchFromTheDead(scenario);
+        fetchAsDeadIncarnation(scenario);
         assertThat(scenario.counted("fetches of dead incarnations")).isPositive();
         assertThat(scenario.shard(SHARD).isr()).hasSize(2);
         scenario.converge();
@@ -84,12 +84,13 @@ class ScenarioTest {
 
     @Test
     void acceptingADelayedFetchOfADeadIncarnationIsDetected() {
-        assertThatThrownBy(() -> fetchFromTheDead(Scenario.apart(FlushMode.REPLICATED, Bug.DEAD_INCARNATION_FETCH)))
+        assertThatThrownBy(
+                        () -> fetchAsDeadIncarnation(Scenario.apart(FlushMode.REPLICATED, Bug.DEAD_INCARNATION_FETCH)))
                 .isInstanceOf(Violation.class)
                 .hasMessageContaining("in-sync replicas have all committed entries");
     }
 
-    private static void fetchFromTheDead(Scenario scenario) {
+    private static void fetchAsDeadIncarnation(Scenario scenario) {
         int follower = scenario.follower(SHARD);
         scenario.cluster.quiet(true);
         scenario.run(500);
@@ -188,18 +189,19 @@ class ScenarioTest {
     @Test
     void replicaWhoseDiskLostEntriesLeavesTheIsrAndDeclinesLeadership() {
         Scenario scenario = Scenario.apart(FlushMode.GROUP, Bug.NONE);
-        int damaged = comeBackAloneWithADamagedLog(scenario);
-        assertThat(scenario.shard(SHARD).isr()).isNotEmpty().doesNotContain(damaged);
-        assertThat(scenario.leader(SHARD)).isNotEqualTo(damaged);
+        int corrupted = restartAloneWithACorruptLog(scenario);
+        assertThat(scenario.shard(SHARD).isr()).isNotEmpty().doesNotContain(corrupted);
+        assertThat(scenario.leader(SHARD)).isNotEqualTo(corrupted);
         for (int other : scenario.cluster.brokerIds()) {
             scenario.cluster.startBroker(other);
         }
         scenario.until(
-                "another broker is the leader", () -> scenario.leader(SHARD) >= 0 && scenario.leader(SHARD) != damaged);
+                "another broker is the leader",
+                () -> scenario.leader(SHARD) >= 0 && scenario.leader(SHARD) != corrupted);
         scenario.until(
-                "the replica rejoins the ISR", () -> scenario.shard(SHARD).isr().contains(damaged));
+                "the replica rejoins the ISR", () -> scenario.shard(SHARD).isr().contains(corrupted));
         scenario.cluster.quorum.leader().propose(new Command.ElectLeaders(Command.Election.PREFERRED, List.of(SHARD)));
-        scenario.until("the replica is the leader again", () -> scenario.leader(SHARD) == damaged);
+        scenario.until("the replica is the leader again", () -> scenario.leader(SHARD) == corrupted);
         scenario.converge();
     }
 
@@ -207,7 +209,7 @@ class ScenarioTest {
     void leaderWhoseDiskLostEntriesIsDetected() {
         assertThatThrownBy(() -> {
                     Scenario scenario = Scenario.apart(FlushMode.GROUP, Bug.LEAD_WITHOUT_LOST_ENTRIES);
-                    comeBackAloneWithADamagedLog(scenario);
+                    restartAloneWithACorruptLog(scenario);
                     scenario.converge();
                 })
                 .isInstanceOf(Violation.class);
@@ -216,7 +218,7 @@ class ScenarioTest {
     /**
      * Kills all brokers simultaneously, then restarts the shard's preferred leader first, without its newest entries.
      */
-    private static int comeBackAloneWithADamagedLog(Scenario scenario) {
+    private static int restartAloneWithACorruptLog(Scenario scenario) {
         int preferred = scenario.shard(SHARD).replicas().get(0);
         scenario.cluster.quiet(true);
         scenario.run(1_000);
@@ -226,7 +228,7 @@ class ScenarioTest {
         for (int broker : scenario.cluster.brokerIds()) {
             scenario.cluster.killBroker(broker);
         }
-        scenario.cluster.machine(preferred).disk(SHARD).damage(4);
+        scenario.cluster.machine(preferred).disk(SHARD).corrupt(4);
         assertThat(scenario.written(preferred, SHARD)).isLessThan(scenario.committed(SHARD));
         for (int controller = 0; controller < 3; controller++) {
             scenario.cluster.startController(controller);

@@ -119,16 +119,16 @@ public final class BraidNode implements AutoCloseable {
                         .collect(Collectors.joining(",")));
         if (broker != null) {
             line.append(" kafka=")
-                    .append(broker.addresses().stream().map(BraidNode::text).collect(Collectors.joining(",")));
+                    .append(broker.addresses().stream().map(BraidNode::format).collect(Collectors.joining(",")));
         }
         if (controller != null) {
-            line.append(" controller=").append(text(controller.address()));
+            line.append(" controller=").append(format(controller.address()));
         }
         if (broker != null) {
-            line.append(" inter-broker=").append(text(broker.replicationAddress()));
+            line.append(" inter-broker=").append(format(broker.replicationAddress()));
         }
         return line.append(" admin=")
-                .append(text(admin.localAddress()))
+                .append(format(admin.localAddress()))
                 .append(" data=")
                 .append(config.log().directories().stream()
                         .map(p -> p.toAbsolutePath().normalize().toString())
@@ -358,7 +358,7 @@ public final class BraidNode implements AutoCloseable {
         for (EventExecutor loop : group) {
             if (loop instanceof SingleThreadEventExecutor single) {
                 metrics.gauges()
-                        .bind(NodeGauges.Depth.EVENT_LOOP_QUEUE, Integer.toString(index++), single::pendingTasks);
+                        .bind(NodeGauges.Labeled.EVENT_LOOP_QUEUE, Integer.toString(index++), single::pendingTasks);
             }
         }
         return group;
@@ -405,7 +405,7 @@ public final class BraidNode implements AutoCloseable {
         return part;
     }
 
-    private static String text(InetSocketAddress address) {
+    private static String format(InetSocketAddress address) {
         String host = address.getAddress() == null
                 ? address.getHostString()
                 : address.getAddress().getHostAddress();

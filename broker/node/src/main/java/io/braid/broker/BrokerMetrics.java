@@ -29,11 +29,11 @@ final class BrokerMetrics {
         NodeGauges gauges = metrics.gauges();
         for (int i = 0; i < shards.threadCount(); i++) {
             int thread = i;
-            gauges.bind(NodeGauges.Depth.SHARD_THREAD_QUEUE, Integer.toString(i), () -> shards.queueDepth(thread));
+            gauges.bind(NodeGauges.Labeled.SHARD_THREAD_QUEUE, Integer.toString(i), () -> shards.queueDepth(thread));
         }
-        gauges.bind(NodeGauges.Depth.PURGATORY, "fetch", handlers::waitingFetches);
-        gauges.bind(NodeGauges.Depth.PURGATORY, "produce", handlers::waitingProduces);
-        gauges.bind(NodeGauges.Depth.PURGATORY, "watch", handlers::waitingWatches);
+        gauges.bind(NodeGauges.Labeled.PURGATORY, "fetch", handlers::waitingFetches);
+        gauges.bind(NodeGauges.Labeled.PURGATORY, "produce", handlers::waitingProduces);
+        gauges.bind(NodeGauges.Labeled.PURGATORY, "watch", handlers::waitingWatches);
         gauges.bind(NodeGauges.Level.FETCH_BYTES_HELD, handlers::fetchBytesHeld);
         gauges.bind(NodeGauges.Level.READER_QUEUE, handlers::readerQueue);
         gauges.bind(NodeGauges.Level.FETCH_SESSIONS, handlers::fetchSessions);
@@ -42,8 +42,8 @@ final class BrokerMetrics {
         gauges.bind(NodeGauges.Level.TOPICS, () -> metadata.image().topicCount());
         new ClusterGauges(config.node().nodeId(), metadata::image).bind(gauges);
         for (Path directory : config.log().directories()) {
-            gauges.bind(NodeGauges.Depth.DISK_FREE, directory.toString(), directory.toFile()::getUsableSpace);
-            gauges.bind(NodeGauges.Depth.DISK_SIZE, directory.toString(), directory.toFile()::getTotalSpace);
+            gauges.bind(NodeGauges.Labeled.DISK_FREE, directory.toString(), directory.toFile()::getUsableSpace);
+            gauges.bind(NodeGauges.Labeled.DISK_SIZE, directory.toString(), directory.toFile()::getTotalSpace);
         }
     }
 
@@ -51,7 +51,7 @@ final class BrokerMetrics {
         scheduler.every(TRAFFIC_INTERVAL_MS, this::publishTraffic);
         scheduler.every(RecentTraffic.STEP_MS, () -> metrics.history().sample(System.currentTimeMillis()));
         scheduler.every(CENSUS_INTERVAL_MS, () -> {
-            var unused = handlers.groups().census().thenAccept(metrics.groups()::onCensus);
+            var unused = handlers.groups().stats().thenAccept(metrics.groups()::onCensus);
         });
     }
 

@@ -71,7 +71,7 @@ final class BrokerRole implements AutoCloseable {
      * How long to keep serving after a handover. A client that receives the new leader in a response goes there
      * directly, whereas a disconnected client must request metadata first.
      */
-    private static final long FAREWELL_MS = 150;
+    private static final long HANDOVER_GRACE_MS = 150;
 
     /** How long a stopping broker waits for followers to acknowledge outstanding entries. */
     private static final long QUIESCE_MS = 200;
@@ -106,7 +106,7 @@ final class BrokerRole implements AutoCloseable {
     private final LogCleaner cleaner;
     private final ClientListeners listeners;
     private Optional<HttpApi> http = Optional.empty();
-    private CompletableFuture<Void> rehearsed = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> warmedUp = CompletableFuture.completedFuture(null);
     private BrokerSession session;
 
     /**
@@ -171,7 +171,7 @@ final class BrokerRole implements AutoCloseable {
         handlers.transactions().addTo(peerHandlers);
         this.replication = new ReplicationRole(
                 config, security.cluster(), shards, membership, peerHandlers, group, metrics.requests(), memory);
-        handlers.groups().measureBy(highWatermarks());
+        handlers.groups().useHighWatermarks(highWatermarks());
         shards.onFollowing(replication.followed());
         LiveSettings settings = new LiveSettings(config, logs, cleaner, handlers, listeners.connections());
         this.follower = new ImageFollower(
@@ -200,7 +200,7 @@ final class BrokerRole implements AutoCloseable {
         totals.schedule(timers);
         new StateMemoryShares(state, metadata, shards, totals, handlers).schedule(timers);
         handlers.transactions().schedule(timers);
-        handlers.refusals().schedule(timers);
+        handlers.auditedAuthorizer().schedule(timers);
         replication.schedule(timers);
         timers.every(SPACE_INTERVAL_MS, this::pollDirectories);
     }
@@ -242,9 +242,9 @@ final class BrokerRole implements AutoCloseable {
         membership.bind(session);
         await(recovered, "recover");
         session.onImage(follower::follow);
-        follower.begin(session.image());
+        follower.applyFull(session.image());
         replication.open();
-        makeFirstUsers();
+        createInitialUsers();
         storeDecoySecret();
         // Bind before others can name this broker as a leader, so that an early client waits briefly instead of failing
         // to connect.
@@ -252,11 +252,11 @@ final class BrokerRole implements AutoCloseable {
         await(session.unfence(), "accept leadership");
         follower.drain();
         // Apply the newest image, so that every shard that it assigns to this broker is ready to lead.
-        follower.begin(session.image());
+        follower.applyFull(session.image());
         startServingTasks();
         listeners.open();
         // Warm up the append path while the first client is still fetching metadata.
-        rehearsed = CompletableFuture.runAsync(
+        warmedUp = CompletableFuture.runAsync(
                 directories::rehearseAppend, runnable -> new Thread(runnable, "braid-rehearsal").start());
     }
 
@@ -299,7 +299,7 @@ final class BrokerRole implements AutoCloseable {
                 shards.quiesce(led, QUIESCE_MS).get();
                 session.leave().get(LEAVE_TIMEOUT_S, TimeUnit.SECONDS);
                 if (!led.isEmpty() && ledWithOthers().isEmpty()) {
-                    Thread.sleep(FAREWELL_MS);
+                    Thread.sleep(HANDOVER_GRACE_MS);
                 }
             } catch (ExecutionException | TimeoutException e) {
                 LOG.warn("event=left_without_handover reason=\"{}\"", e.toString());
@@ -318,7 +318,7 @@ final class BrokerRole implements AutoCloseable {
         handlers.transactions().close();
         peers.close();
         cleaner.close();
-        rehearsed.join();
+        warmedUp.join();
         awaitRecovered();
         shards.close();
         handlers.close();
@@ -358,7 +358,7 @@ final class BrokerRole implements AutoCloseable {
         }
         Duration sessionTimeout = Duration.ofMillis(config.quorum().sessionTimeoutMs());
         timers.every(CUT_OFF_INTERVAL_MS, () -> {
-            if (!session.isHeardWithin(sessionTimeout)) {
+            if (!session.isAcknowledgedWithin(sessionTimeout)) {
                 shards.onCutOff();
             }
         });
@@ -374,15 +374,15 @@ final class BrokerRole implements AutoCloseable {
     }
 
     /** Creates the initial users before clients connect, because a client may not retry a failed authentication. */
-    private void makeFirstUsers() throws IOException, InterruptedException {
+    private void createInitialUsers() throws IOException, InterruptedException {
         Optional<Command> command = security.users().missing(metadata.image());
         if (command.isPresent()) {
             await(
-                    metadata.submit(command.get()).thenAccept(made -> {
-                        if (made.ok()) {
+                    metadata.submit(command.get()).thenAccept(result -> {
+                        if (result.ok()) {
                             LOG.info("event=first_users_made");
                         } else { // for example, metadata.version must be raised first, which needs a running node
-                            LOG.warn("event=first_users_not_made reason=\"{}\"", made.message());
+                            LOG.warn("event=first_users_not_made reason=\"{}\"", result.message());
                         }
                     }),
                     "create the users in " + SaslKeys.INITIAL_USERS);
@@ -407,11 +407,11 @@ final class BrokerRole implements AutoCloseable {
     private HighWatermarks highWatermarks() {
         HighWatermarks here = new LedHighWatermarks(metadata::image, shards);
         int self = config.node().nodeId();
-        return (broker, partitions) -> (broker == self ? here : replication.peers()).ask(broker, partitions);
+        return (broker, partitions) -> (broker == self ? here : replication.peers()).fetch(broker, partitions);
     }
 
     private int recoveryThreads() {
-        return config.values().isGiven(NodeKeys.RECOVERY_THREADS.name())
+        return config.values().isSet(NodeKeys.RECOVERY_THREADS.name())
                 ? config.log().recoveryThreadsPerDirectory()
                         * config.log().directories().size()
                 : Runtime.getRuntime().availableProcessors();
@@ -428,9 +428,9 @@ final class BrokerRole implements AutoCloseable {
         List<Endpoint> endpoints = new ArrayList<>();
         List<Listener> advertised = config.listeners().advertised();
         for (int i = 0; i < advertised.size(); i++) {
-            HostPort told = advertised.get(i).address();
-            int port = told.port() == 0 ? ports.get(i).port() : told.port();
-            endpoints.add(new Endpoint(advertised.get(i).name(), told.host(), port));
+            HostPort address = advertised.get(i).address();
+            int port = address.port() == 0 ? ports.get(i).port() : address.port();
+            endpoints.add(new Endpoint(advertised.get(i).name(), address.host(), port));
         }
         endpoints.add(replication.endpoint());
         return new Command.RegisterBroker(
@@ -455,14 +455,14 @@ final class BrokerRole implements AutoCloseable {
         }
     }
 
-    private static void await(CompletableFuture<Void> step, String what) throws IOException, InterruptedException {
+    private static void await(CompletableFuture<Void> step, String action) throws IOException, InterruptedException {
         try {
             step.get(REGISTER_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() instanceof java.io.UncheckedIOException u ? u.getCause() : e.getCause();
-            throw new IOException("the broker could not " + what + ": " + cause.getMessage(), cause);
+            throw new IOException("the broker could not " + action + ": " + cause.getMessage(), cause);
         } catch (TimeoutException e) {
-            throw new IOException("the broker could not " + what + " within " + REGISTER_TIMEOUT_S + " s", e);
+            throw new IOException("the broker could not " + action + " within " + REGISTER_TIMEOUT_S + " s", e);
         }
     }
 }

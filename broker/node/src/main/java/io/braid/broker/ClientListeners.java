@@ -99,7 +99,7 @@ final class ClientListeners implements AutoCloseable {
                     metrics.requests()));
             servers.add(bound);
             if (server.security().tls().isPresent()) {
-                metrics.gauges().bind(NodeGauges.Depth.HANDSHAKES_WAITING, listener.name(), bound::handshakesWaiting);
+                metrics.gauges().bind(NodeGauges.Labeled.HANDSHAKES_WAITING, listener.name(), bound::handshakesWaiting);
             }
         }
         metrics.gauges().bind(NodeGauges.Level.REQUEST_BYTES_HELD, inFlight::usedBytes);
@@ -117,13 +117,13 @@ final class ClientListeners implements AutoCloseable {
                         config.values().get(GatewayKeys.HOLD_MS),
                         config.values().get(GatewayKeys.HOLD_MAX_BYTES),
                         handlers.clients().sessionHeap()));
-        metrics.gauges().bind(NodeGauges.Depth.PURGATORY, "gateway", created::heldRequests);
+        metrics.gauges().bind(NodeGauges.Labeled.PURGATORY, "gateway", created::heldRequests);
         metrics.gauges().bind(NodeGauges.Level.GATEWAY_BYTES_HELD, created::heldBytes);
         return created;
     }
 
     void open() {
-        gate.open(handlers.entrance());
+        gate.open(handlers.clientHandler());
     }
 
     ClientConnections connections() {

@@ -142,10 +142,10 @@ final class ControllerRole implements AutoCloseable {
 
     private static NewTopicDefaults newTopics(NodeConfig config) {
         return new NewTopicDefaults(
-                config.values().isGiven(TopicDefaultKeys.NUM_PARTITIONS.name())
+                config.values().isSet(TopicDefaultKeys.NUM_PARTITIONS.name())
                         ? config.topics().numPartitions()
                         : NewTopic.DEFAULT_COUNT,
-                config.values().isGiven(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
+                config.values().isSet(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
                         ? config.topics().defaultReplicationFactor()
                         : NewTopic.DEFAULT_COUNT);
     }

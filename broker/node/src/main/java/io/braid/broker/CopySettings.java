@@ -22,7 +22,7 @@ final class CopySettings {
         long rate = configs.effective(ReplicationKeys.CATCH_UP_BYTES_PER_SECOND, dynamic);
         long throttledRate = configs.effective(ReplicationKeys.FOLLOWER_THROTTLED_RATE, dynamic);
         return new CopyLimits(
-                Math.min(rate, Math.max(ReplicationKeys.LEAST_BYTES_PER_SECOND, throttledRate)),
+                Math.min(rate, Math.max(ReplicationKeys.MIN_BYTES_PER_SECOND, throttledRate)),
                 configs.effective(ReplicationKeys.MOVE_MAX_CONCURRENT, dynamic));
     }
 }

@@ -25,7 +25,7 @@ record DirectMemory(long totalBytes, long requestBytes, long fetchBytes, long fo
     private static final int FETCHES = 8;
     private static final int FOLLOWED = 8;
     private static final int REPLICATION = 16;
-    private static final long MOST_REPLICATION_BYTES = 64L << 20;
+    private static final long MAX_REPLICATION_BYTES = 64L << 20;
 
     /** Returns the budgets for this process. A configured value applies if it is below the default share. */
     static DirectMemory of(NodeConfig config) {
@@ -41,15 +41,15 @@ record DirectMemory(long totalBytes, long requestBytes, long fetchBytes, long fo
                 Math.min(queuedMaxRequestBytes, totalBytes / REQUESTS),
                 Math.min(fetchInflightMaxBytes, totalBytes / FETCHES),
                 totalBytes / FOLLOWED,
-                Math.min(MOST_REPLICATION_BYTES, totalBytes / REPLICATION));
+                Math.min(MAX_REPLICATION_BYTES, totalBytes / REPLICATION));
     }
 
     /** Returns the most memory that all budgets can hold together. */
-    long mostBytes() {
-        return InFlightBytes.mostBytes(requestBytes)
+    long maxBytes() {
+        return InFlightBytes.maxBytes(requestBytes)
                 + fetchBytes
                 + followedBytes
-                + InFlightBytes.mostBytes(replicationBytes);
+                + InFlightBytes.maxBytes(replicationBytes);
     }
 
     /** Logs the budgets, and warns about configured values that exceed them. */
@@ -66,7 +66,7 @@ record DirectMemory(long totalBytes, long requestBytes, long fetchBytes, long fo
     }
 
     private void warnIfLowered(ConfigValues config, ConfigKey<Long> key, long bytes) {
-        if (config.isGiven(key.name()) && config.get(key) > bytes) {
+        if (config.isSet(key.name()) && config.get(key) > bytes) {
             LOG.warn(
                     "event=setting_lowered key={} value={} used={} reason=\"the JVM allows {} bytes of direct memory:"
                             + " raise BRAID_HEAP or -XX:MaxDirectMemorySize\"",

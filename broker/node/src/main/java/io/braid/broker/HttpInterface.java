@@ -12,9 +12,9 @@ import io.braid.broker.gateway.Gateway;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.Description;
 import io.braid.broker.http.api.HttpApi;
-import io.braid.broker.http.api.HttpLogin;
+import io.braid.broker.http.api.HttpAuthenticator;
+import io.braid.broker.http.api.OpenApiFile;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Router;
 import io.braid.broker.http.cluster.ClusterRoutes;
@@ -46,7 +46,7 @@ final class HttpInterface {
             NodeHandlers handlers,
             TrafficHistory history,
             Gateway gateway) {
-        Cluster cluster = new Cluster(config.node().nodeId(), metadata, handlers.refusals(), handlers.names());
+        Cluster cluster = new Cluster(config.node().nodeId(), metadata, handlers.auditedAuthorizer(), handlers.names());
         return new HttpApi(
                 new Router(routes(cluster, history, handlers.coordinatorMemory())),
                 gateway,
@@ -63,7 +63,7 @@ final class HttpInterface {
 
     static List<Route> routes(Cluster cluster, TrafficHistory history, CoordinatorMemory coordinators) {
         List<Route> routes = new ArrayList<>();
-        routes.add(Description.route());
+        routes.add(OpenApiFile.route());
         routes.addAll(new ClusterRoutes(cluster, history, coordinators, version()).routes());
         routes.addAll(new GroupRoutes(cluster).routes());
         routes.addAll(new TopicRoutes(cluster).routes());
@@ -88,7 +88,7 @@ final class HttpInterface {
     }
 
     /** Requires authentication for HTTP if the Kafka protocol requires it. */
-    private static HttpLogin login(NodeConfig config, NodeHandlers handlers) {
+    private static HttpAuthenticator login(NodeConfig config, NodeHandlers handlers) {
         boolean secured = AccessConfig.of(config.values()).enabled();
         boolean openToOthers = false;
         for (Listener listener : config.listeners().clients()) {
@@ -97,7 +97,7 @@ final class HttpInterface {
                     || (settings.hasTls() && settings.get(SslKeys.CLIENT_AUTH).equals("required"));
             openToOthers |= !isLoopback(listener.address().host());
         }
-        return new HttpLogin(secured, openToOthers, handlers.passwords()::check);
+        return new HttpAuthenticator(secured, openToOthers, handlers.passwords()::check);
     }
 
     private static boolean isLoopback(String host) {
@@ -107,10 +107,10 @@ final class HttpInterface {
     /** Returns the host names that the configuration gives this node. */
     private static List<String> names(NodeConfig config) {
         NodeConfig.Listeners listeners = config.listeners();
-        Stream<HostPort> told = Stream.concat(listeners.clients().stream(), listeners.advertised().stream())
+        Stream<HostPort> addresses = Stream.concat(listeners.clients().stream(), listeners.advertised().stream())
                 .map(Listener::address);
         return Stream.concat(
-                        Stream.concat(Stream.of(listeners.admin()), told).map(HostPort::host),
+                        Stream.concat(Stream.of(listeners.admin()), addresses).map(HostPort::host),
                         config.values().get(NodeKeys.HTTP_HOST_NAMES).stream())
                 .filter(host -> !host.isEmpty())
                 .distinct()

@@ -48,7 +48,7 @@ final class ImageFollower implements AutoCloseable {
     }
 
     /** Applies a complete image after the shards have recovered, and waits until it has taken effect. */
-    void begin(ClusterImage image) throws InterruptedException {
+    void applyFull(ClusterImage image) throws InterruptedException {
         thread.execute(() -> {
             first.accept(image);
             shards.apply(image);

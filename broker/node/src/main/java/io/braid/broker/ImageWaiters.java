@@ -34,14 +34,14 @@ final class ImageWaiters {
         Waiter waiter = new Waiter(condition, new CompletableFuture<>());
         count.incrementAndGet();
         waiting.add(waiter);
-        CompletableFuture<Boolean> answer = waiter.met()
+        CompletableFuture<Boolean> result = waiter.met()
                 .completeOnTimeout(false, maxMs, TimeUnit.MILLISECONDS)
                 .whenComplete((met, failure) -> {
                     waiting.remove(waiter);
                     count.decrementAndGet();
                 });
         onImage(newest.get()); // an image may have arrived since the first check
-        return answer;
+        return result;
     }
 
     void onImage(ClusterImage image) {

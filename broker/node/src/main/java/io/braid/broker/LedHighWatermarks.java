@@ -68,7 +68,7 @@ final class LedHighWatermarks implements HighWatermarks {
 
     /** Returns this broker's high watermarks, regardless of {@code brokerId}. */
     @Override
-    public CompletableFuture<List<PartitionEnd>> ask(int brokerId, List<Partition> partitions) {
+    public CompletableFuture<List<PartitionEnd>> fetch(int brokerId, List<Partition> partitions) {
         ClusterImage now = image.get();
         AtomicReferenceArray<PartitionEnd> found = new AtomicReferenceArray<>(partitions.size());
         Map<Integer, List<Integer>> byShard = new HashMap<>();
@@ -83,23 +83,23 @@ final class LedHighWatermarks implements HighWatermarks {
             }
         }
         Queue<View> views = new ConcurrentLinkedQueue<>();
-        List<CompletableFuture<Void>> looks = new ArrayList<>();
-        byShard.forEach((shardId, indices) -> looks.add(look(shardId, indices, partitions, found, views)));
-        return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
+        List<CompletableFuture<Void>> reads = new ArrayList<>();
+        byShard.forEach((shardId, indices) -> reads.add(readShard(shardId, indices, partitions, found, views)));
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .thenCompose(done -> measure(views, partitions, found))
                 .thenApply(done -> IntStream.range(0, partitions.size())
                         .mapToObj(found::get)
                         .toList());
     }
 
-    private CompletableFuture<Void> look(
+    private CompletableFuture<Void> readShard(
             int shardId,
             List<Integer> indices,
             List<Partition> partitions,
             AtomicReferenceArray<PartitionEnd> found,
             Queue<View> views) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        shards.look(
+        shards.read(
                 shardId,
                 (snapshots, removal) -> {
                     for (int i : indices) {
@@ -108,7 +108,8 @@ final class LedHighWatermarks implements HighWatermarks {
                         if (topic == null) {
                             continue;
                         }
-                        PartitionSnapshot now = ViewReader.look(shards, image, snapshots, topic, of.partition(), -1);
+                        PartitionSnapshot now =
+                                ViewReader.snapshot(shards, image, snapshots, topic, of.partition(), -1);
                         if (now.error() != Errors.NONE || !now.settled()) {
                             continue;
                         }

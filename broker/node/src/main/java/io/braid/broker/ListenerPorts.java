@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 final class ListenerPorts implements AutoCloseable {
     private final List<ReservedPort> clients = new ArrayList<>();
     private final List<ReservedPort> others = new ArrayList<>();
-    private final List<String> refused = new ArrayList<>();
+    private final List<String> unavailable = new ArrayList<>();
     private boolean inUse;
 
     private ListenerPorts() {}
@@ -33,10 +33,10 @@ final class ListenerPorts implements AutoCloseable {
     static ListenerPorts reserve(NodeConfig config) throws NodeStartException, IOException {
         ListenerPorts ports = new ListenerPorts();
         try {
-            ports.takeAll(config);
-            if (!ports.refused.isEmpty()) {
+            ports.reserveAll(config);
+            if (!ports.unavailable.isEmpty()) {
                 throw new NodeStartException(
-                        "cannot listen on " + String.join(", ", ports.refused) + "; " + ports.remedy(config));
+                        "cannot listen on " + String.join(", ", ports.unavailable) + "; " + ports.remedy(config));
             }
         } catch (NodeStartException | RuntimeException e) {
             ports.close();
@@ -51,35 +51,37 @@ final class ListenerPorts implements AutoCloseable {
         return clients;
     }
 
-    private void takeAll(NodeConfig config) {
+    private void reserveAll(NodeConfig config) {
         NodeConfig.Listeners listeners = config.listeners();
         if (config.node().isBroker()) {
             for (Listener listener : listeners.clients()) {
-                take(NodeKeys.LISTENERS, listener, listener.address(), clients);
+                reserveOne(NodeKeys.LISTENERS, listener, listener.address(), clients);
             }
-            take(NodeKeys.INTER_BROKER_LISTENER, listeners.interBroker());
+            reserveOne(NodeKeys.INTER_BROKER_LISTENER, listeners.interBroker());
         }
         if (config.node().isController()) {
-            take(NodeKeys.CONTROLLER_LISTENER, listeners.controller());
+            reserveOne(NodeKeys.CONTROLLER_LISTENER, listeners.controller());
             for (QuorumVoter voter : config.quorum().voters()) {
                 if (voter.id() == config.node().nodeId()) {
-                    take(NodeKeys.RAFT_LISTENER, new HostPort(listeners.raft().host(), voter.raftPort()));
+                    reserveOne(
+                            NodeKeys.RAFT_LISTENER,
+                            new HostPort(listeners.raft().host(), voter.raftPort()));
                 }
             }
         }
-        take(NodeKeys.ADMIN_LISTENER, listeners.admin());
+        reserveOne(NodeKeys.ADMIN_LISTENER, listeners.admin());
     }
 
-    private void take(ConfigKey<?> key, HostPort address) {
-        take(key, address, address, others);
+    private void reserveOne(ConfigKey<?> key, HostPort address) {
+        reserveOne(key, address, address, others);
     }
 
     /** @param value the key's value, for the error message */
-    private void take(ConfigKey<?> key, Object value, HostPort address, List<ReservedPort> into) {
+    private void reserveOne(ConfigKey<?> key, Object value, HostPort address, List<ReservedPort> into) {
         try {
             into.add(ReservedPort.of(address.toBind()));
         } catch (IOException | RuntimeException e) {
-            refused.add(key.name() + "=" + value + " (" + reason(address, e) + ")");
+            unavailable.add(key.name() + "=" + value + " (" + reason(address, e) + ")");
         }
     }
 

@@ -35,7 +35,7 @@ final class LogEvents implements LogListener {
     }
 
     @Override
-    public void onDamage(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {
+    public void onCorruption(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {
         LOG.error(
                 "event=log_damaged shard={} from_lsn={} to_lsn={} file={} position={} reason=\"{}\"",
                 shard,
@@ -44,7 +44,7 @@ final class LogEvents implements LogListener {
                 file,
                 position,
                 reason);
-        metrics.onDamage(shard, fromLsn, toLsn, file, position, reason);
+        metrics.onCorruption(shard, fromLsn, toLsn, file, position, reason);
     }
 
     @Override
@@ -74,8 +74,8 @@ final class LogEvents implements LogListener {
     }
 
     @Override
-    public void onSegmentsLookedAt(int shard, long bytes, long deadBytes) {
-        metrics.onSegmentsLookedAt(shard, bytes, deadBytes);
+    public void onSegmentsScanned(int shard, long bytes, long deadBytes) {
+        metrics.onSegmentsScanned(shard, bytes, deadBytes);
     }
 
     @Override

@@ -48,7 +48,7 @@ import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.ShardTransactions;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
-import io.braid.broker.topic.LedBytes;
+import io.braid.broker.topic.LeaderBytes;
 import io.braid.broker.topic.LogDirs;
 import io.braid.broker.topic.SortedTopicNames;
 import io.braid.broker.transaction.Join;
@@ -77,7 +77,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Creates the handlers of all client requests and their shared thread pools. Thread-safe after construction. */
 final class NodeHandlers implements AutoCloseable {
-    private static final int LONGEST_FETCH_WAIT_MS = 5 * 60_000;
+    private static final int MAX_FETCH_WAIT_MS = 5 * 60_000;
 
     /** Requests the state of the quorum from a controller. */
     @FunctionalInterface
@@ -94,14 +94,14 @@ final class NodeHandlers implements AutoCloseable {
     private final GroupService groups;
     private final TransactionService transactions;
     private final WatchHandler watch;
-    private final SaslHandlers logins;
+    private final SaslHandlers sasl;
     private final HandlerTable table;
     private final ClientMemory clients;
     private final ResponseLimits responses;
     private final QuotaAccounts quotas;
     private final ClientThrottle throttle;
     private final StoredLimits stored;
-    private final AuditedAuthorizer refusals;
+    private final AuditedAuthorizer auditedAuthorizer;
     private final SortedTopicNames names = new SortedTopicNames();
 
     NodeHandlers(
@@ -123,9 +123,9 @@ final class NodeHandlers implements AutoCloseable {
         };
         checkers = pool("braid-check", Math.max(2, Runtime.getRuntime().availableProcessors()));
         background = pool("braid-admin", 2);
-        refusals = new AuditedAuthorizer(AccessConfig.of(config.values())
+        auditedAuthorizer = new AuditedAuthorizer(AccessConfig.of(config.values())
                 .authorizer(() -> metadata.image().acls()));
-        Authorizer authorizer = refusals;
+        Authorizer authorizer = auditedAuthorizer;
         PartitionLookup lookup = new PartitionLookup(shards, metadata, authorizer, coldReads);
         quotas = new QuotaAccounts(System::nanoTime, metrics.quotas());
         fetch = new FetchHandler(
@@ -138,7 +138,7 @@ final class NodeHandlers implements AutoCloseable {
                         config.requests().fetchMaxBytes(),
                         clients.sessionSlots(),
                         clients.sessionHeap(),
-                        LONGEST_FETCH_WAIT_MS,
+                        MAX_FETCH_WAIT_MS,
                         memory.fetchBytes()),
                 metrics.traffic(),
                 authorizer,
@@ -147,14 +147,14 @@ final class NodeHandlers implements AutoCloseable {
         stored = new StoredLimits(
                 config.node().nodeId(),
                 metadata,
-                new LedBytes(config.node().nodeId(), metadata, logDirs, names, background),
+                new LeaderBytes(config.node().nodeId(), metadata, logDirs, names, background),
                 peers,
                 background,
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         produce = new ProduceHandler(
                 shards,
                 metadata::image,
-                new ConfiguredTopicRules(topicSettings, stored::refusal),
+                new ConfiguredTopicRules(topicSettings, stored::writeBlock),
                 authorizer,
                 checkers,
                 System::currentTimeMillis,
@@ -272,8 +272,8 @@ final class NodeHandlers implements AutoCloseable {
         builder.kafka(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(metadata, authorizer))
                 .vendor(PageApis.api(PageApis.QUOTAS), new QuotasPageHandler(metadata, authorizer, background))
                 .kafka(ApiKeys.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(metadata, authorizer));
-        logins = SaslHandlers.of(config, metadata, authorizer);
-        logins.addTo(builder);
+        sasl = SaslHandlers.of(config, metadata, authorizer);
+        sasl.addTo(builder);
         table = builder.build();
         responses = new ResponseLimits(clients.responses(), table);
         throttle = new ClientThrottle(table, metadata::image, authorizer, quotas, memory.requestBytes());
@@ -287,7 +287,7 @@ final class NodeHandlers implements AutoCloseable {
      * Returns the handler for client requests: response limits, listing queue, audit and quotas, followed by the
      * handler table.
      */
-    RequestHandler entrance() {
+    RequestHandler clientHandler() {
         return responses.before(new ListingQueue(new ChangeAudit(throttle)));
     }
 
@@ -307,12 +307,12 @@ final class NodeHandlers implements AutoCloseable {
         return stored;
     }
 
-    AuditedAuthorizer refusals() {
-        return refusals;
+    AuditedAuthorizer auditedAuthorizer() {
+        return auditedAuthorizer;
     }
 
     Passwords passwords() {
-        return logins.passwords();
+        return sasl.passwords();
     }
 
     SortedTopicNames names() {
@@ -391,7 +391,7 @@ final class NodeHandlers implements AutoCloseable {
         readers.shutdown();
         checkers.shutdown();
         background.shutdown();
-        logins.close();
+        sasl.close();
     }
 
     /** Creates a fixed pool. The limit on in-flight requests per connection bounds its queue. */

@@ -30,18 +30,18 @@ final class PreferredLeaderHandover implements Runnable {
     private static final long COMMIT_WAIT_MS = 200;
 
     private final int self;
-    private final long patienceNs;
+    private final long delayNs;
     private final MetadataSource metadata;
     private final Shards shards;
     private final LongSupplier nanoTime;
     private volatile boolean busy;
-    private int atOnce;
-    private long beginNs;
+    private int batchSize;
+    private long startNs;
 
-    /** @param patienceMs how long a handover must have been due before it starts */
-    PreferredLeaderHandover(int self, long patienceMs, MetadataSource metadata, Shards shards, LongSupplier nanoTime) {
+    /** @param delayMs how long a handover must have been due before it starts */
+    PreferredLeaderHandover(int self, long delayMs, MetadataSource metadata, Shards shards, LongSupplier nanoTime) {
         this.self = self;
-        this.patienceNs = TimeUnit.MILLISECONDS.toNanos(patienceMs);
+        this.delayNs = TimeUnit.MILLISECONDS.toNanos(delayMs);
         this.metadata = metadata;
         this.shards = shards;
         this.nanoTime = nanoTime;
@@ -55,20 +55,20 @@ final class PreferredLeaderHandover implements Runnable {
     public void run() {
         Set<Integer> due = LeaderBalance.dueFrom(metadata.image(), self);
         if (due.isEmpty()) {
-            atOnce = 0;
-        } else if (atOnce == 0) {
-            atOnce = 1;
-            beginNs = nanoTime.getAsLong() + patienceNs;
-        } else if (!busy && nanoTime.getAsLong() - beginNs >= 0) {
-            giveBack(due, atOnce);
-            atOnce = Math.min(2 * atOnce, 1 << 20);
+            batchSize = 0;
+        } else if (batchSize == 0) {
+            batchSize = 1;
+            startNs = nanoTime.getAsLong() + delayNs;
+        } else if (!busy && nanoTime.getAsLong() - startNs >= 0) {
+            handOver(due, batchSize);
+            batchSize = Math.min(2 * batchSize, 1 << 20);
         }
     }
 
-    private void giveBack(Set<Integer> due, int most) {
+    private void handOver(Set<Integer> due, int most) {
         busy = true;
         var unused = shards.statuses()
-                .thenCompose(statuses -> giveBack(leastWritten(due, statuses, most)))
+                .thenCompose(statuses -> handOver(leastWritten(due, statuses, most)))
                 .whenComplete((done, failure) -> busy = false);
     }
 
@@ -82,7 +82,7 @@ final class PreferredLeaderHandover implements Runnable {
                 .toList();
     }
 
-    private CompletableFuture<Void> giveBack(List<Integer> some) {
+    private CompletableFuture<Void> handOver(List<Integer> some) {
         return shards.quiesce(some, COMMIT_WAIT_MS)
                 .thenCompose(quiet -> elect(quiet).thenAccept(elected -> shards.resume(without(elected, some))))
                 .whenComplete((done, failure) -> {

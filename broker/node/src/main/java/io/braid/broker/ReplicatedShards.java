@@ -7,8 +7,8 @@ import io.braid.broker.replication.SnapshotTarget;
 import io.braid.broker.shard.ReplicaInterest;
 import io.braid.broker.shard.ShardReplication;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.log.SharedLog;
 import io.braid.log.copy.SnapshotInstall;
@@ -29,8 +29,8 @@ final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSo
     }
 
     @Override
-    public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer) {
-        replication.serve(fetch, interest, reads, answer);
+    public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {
+        replication.serve(fetch, interest, reads, response);
     }
 
     @Override
@@ -49,18 +49,18 @@ final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSo
     }
 
     @Override
-    public void apply(ReplicaAnswer answer, Consumer<FollowerPosition> position) {
-        replication.apply(answer, position);
+    public void apply(FetchResult response, Consumer<FollowerPosition> position) {
+        replication.apply(response, position);
     }
 
     @Override
-    public void snapshot(int shardId, SnapshotSource.Found found) {
+    public void snapshot(int shardId, SnapshotSource.SnapshotCallback found) {
         if (!shards.inspect(shardId, log -> snapshot(log, found))) {
             found.failed(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not host the shard");
         }
     }
 
-    private static void snapshot(SharedLog log, SnapshotSource.Found found) {
+    private static void snapshot(SharedLog log, SnapshotSource.SnapshotCallback found) {
         try {
             found.found(log.snapshot());
         } catch (RuntimeException e) {

@@ -126,11 +126,11 @@ final class ReplicationRole implements AutoCloseable {
 
     /** Returns the endpoint that this broker advertises to other brokers. */
     Endpoint endpoint() {
-        HostPort told = config.listeners().interBrokerAdvertised();
+        HostPort advertised = config.listeners().interBrokerAdvertised();
         return new Endpoint(
                 ReplicationApis.LISTENER,
-                told.host(),
-                told.port() == 0 ? address().getPort() : told.port());
+                advertised.host(),
+                advertised.port() == 0 ? address().getPort() : advertised.port());
     }
 
     /** Returns the source of other brokers' high watermarks. */
@@ -155,7 +155,7 @@ final class ReplicationRole implements AutoCloseable {
         CopyLimits limits = copying.of(image);
         if (!limits.equals(copyLimits)) {
             copyLimits = limits;
-            links.copy(limits);
+            links.setCopyLimits(limits);
         }
     }
 

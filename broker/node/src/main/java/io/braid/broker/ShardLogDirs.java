@@ -50,13 +50,13 @@ final class ShardLogDirs implements LogDirs {
 
     @Override
     public CompletableFuture<List<Stored>> stored(int shardId, List<Partition> wanted) {
-        CompletableFuture<List<Stored>> answer = new CompletableFuture<>();
-        boolean asked =
-                shards.inspect(shardId, log -> answer.complete(wanted.isEmpty() ? all(log) : some(log, wanted)));
-        if (!asked) {
-            answer.complete(List.of());
+        CompletableFuture<List<Stored>> result = new CompletableFuture<>();
+        boolean submitted =
+                shards.inspect(shardId, log -> result.complete(wanted.isEmpty() ? all(log) : some(log, wanted)));
+        if (!submitted) {
+            result.complete(List.of());
         }
-        return answer;
+        return result;
     }
 
     private static List<Stored> some(SharedLog log, List<Partition> wanted) {

@@ -81,7 +81,7 @@ class ArchitectureTest {
             "ThreadTimer",
             "GroupCoordinator",
             "GroupService",
-            "GroupCensusTaker");
+            "GroupStatsCollector");
 
     private static final Set<String> IMPURE_CLASSES =
             Set.of("java.util.concurrent.ThreadLocalRandom", "java.security.SecureRandom");
@@ -248,10 +248,8 @@ class ArchitectureTest {
                     resideInAPackage(BROKER).and(resideOutsideOfPackage("io.braid.broker.shard.replica..")));
 
     @ArchTest
-    static final ArchRule brokerPackagesHaveNoCycles = SlicesRuleDefinition.slices()
-            .matching("io.braid.broker.(**)")
-            .should()
-            .beFreeOfCycles();
+    static final ArchRule packagesHaveNoCycles =
+            SlicesRuleDefinition.slices().matching("io.braid.(**)").should().beFreeOfCycles();
 
     // ---- purity
 

@@ -14,7 +14,7 @@ class DirectMemoryTest {
     void budgetsLeaveAFifthRegardlessOfConfiguration(long mib) {
         long total = mib * MIB;
         DirectMemory most = DirectMemory.of(total, Long.MAX_VALUE, Long.MAX_VALUE);
-        assertThat(most.mostBytes()).isLessThanOrEqualTo(total / 5 * 4);
+        assertThat(most.maxBytes()).isLessThanOrEqualTo(total / 5 * 4);
         assertThat(most.requestBytes()).isPositive();
     }
 

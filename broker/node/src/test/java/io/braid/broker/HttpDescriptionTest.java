@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.Description;
+import io.braid.broker.http.api.OpenApiFile;
 import io.braid.broker.http.api.Route;
 import java.io.IOException;
 import java.util.Locale;
@@ -27,7 +27,7 @@ class HttpDescriptionTest {
                     route.method().toLowerCase(Locale.ROOT) + " " + route.template(),
                     new TreeSet<>(route.parameters()));
         }
-        JsonNode description = new ObjectMapper().readTree(Description.read());
+        JsonNode description = new ObjectMapper().readTree(OpenApiFile.read());
         Map<String, Set<String>> described = new TreeMap<>();
         description.get("paths").properties().forEach(path -> path.getValue()
                 .properties()
@@ -42,7 +42,7 @@ class HttpDescriptionTest {
 
     @Test
     void pathVariablesAreDescribedAndReferencesResolve() throws IOException {
-        JsonNode description = new ObjectMapper().readTree(Description.read());
+        JsonNode description = new ObjectMapper().readTree(OpenApiFile.read());
         description.get("paths").properties().forEach(path -> {
             Set<String> variables = new TreeSet<>();
             for (String segment : path.getKey().split("/", -1)) {

@@ -115,7 +115,7 @@ public final class Checker implements OpVisitor {
             commits++;
             group.acknowledged(commit.atMs(), commit.offset());
         } else {
-            group.perhaps(commit.offset());
+            group.indeterminate(commit.offset());
         }
     }
 
@@ -165,12 +165,12 @@ public final class Checker implements OpVisitor {
 
     /** Call once, after the last line. */
     public CheckReport finish() {
-        gaps.forEach(this::judge);
-        starts.forEach(this::judge);
-        logs.forEach(this::judgeOrder);
-        producers.forEach(this::judgeSends);
-        transactions.judge(anomalies);
-        Map<String, Long> mixCounts = mix.judge(anomalies);
+        gaps.forEach(this::check);
+        starts.forEach(this::check);
+        logs.forEach(this::checkOrder);
+        producers.forEach(this::checkSends);
+        transactions.check(anomalies);
+        Map<String, Long> mixCounts = mix.check(anomalies);
         Map<Integer, WritePauses.Pause> longest = pauses.longest();
         return new CheckReport(
                 sends.values().stream().mapToLong(n -> n).sum(),
@@ -263,7 +263,7 @@ public final class Checker implements OpVisitor {
 
     // ---- checks on the complete history
 
-    private void judge(Gap gap) {
+    private void check(Gap gap) {
         PartitionLog log = logs.get(gap.partition());
         long known = log == null ? 0 : log.knownBetween(gap.after(), gap.before());
         if (known > 0) {
@@ -274,8 +274,8 @@ public final class Checker implements OpVisitor {
         }
     }
 
-    private void judge(Start start) {
-        long forgotten = groups.get(start.group()).forgotten(start.assignedMs(), start.offset());
+    private void check(Start start) {
+        long forgotten = groups.get(start.group()).lostCommit(start.assignedMs(), start.offset());
         if (forgotten >= 0) {
             anomalies.add(
                     Anomaly.LOST_COMMIT,
@@ -285,7 +285,7 @@ public final class Checker implements OpVisitor {
         }
     }
 
-    private void judgeOrder(int partition, PartitionLog log) {
+    private void checkOrder(int partition, PartitionLog log) {
         Map<Integer, Long> highest = new HashMap<>();
         log.forEachOffset(offset -> {
             long value = log.at(offset);
@@ -318,7 +318,7 @@ public final class Checker implements OpVisitor {
         });
     }
 
-    private void judgeSends(int number, ProducerSends producer) {
+    private void checkSends(int number, ProducerSends producer) {
         for (int sequence = 0; sequence < producer.size(); sequence++) {
             byte outcome = producer.outcome(sequence);
             boolean acked = outcome == ProducerSends.OK;
@@ -327,7 +327,7 @@ public final class Checker implements OpVisitor {
             }
             int partition = producer.partition(sequence);
             long offset = producer.offset(sequence);
-            String what = name(Value.of(number, sequence)) + " at offset " + (offset < 0 ? "unknown" : offset)
+            String description = name(Value.of(number, sequence)) + " at offset " + (offset < 0 ? "unknown" : offset)
                     + " of partition " + partition + " was " + (acked ? "acknowledged" : "sent")
                     + (producer.wasRead(sequence) ? " and read" : "");
             if (ends.containsKey(partition)) {
@@ -337,13 +337,14 @@ public final class Checker implements OpVisitor {
                     boolean reached = upTo >= end - 1 || (offset >= 0 && offset <= upTo) || offset >= end;
                     anomalies.add(
                             reached ? Anomaly.LOST_WRITE : Anomaly.UNSEEN,
-                            what + "; the final read reached offset " + upTo + " and the log end offset was " + end);
+                            description + "; the final read reached offset " + upTo + " and the log end offset was "
+                                    + end);
                 }
             } else if (acked && !producer.wasRead(sequence)) {
                 long upTo = highestRead.getOrDefault(partition, -1L);
                 anomalies.add(
                         offset >= 0 && offset <= upTo ? Anomaly.LOST_WRITE : Anomaly.UNSEEN,
-                        what + "; the highest offset read was " + upTo);
+                        description + "; the highest offset read was " + upTo);
             }
         }
     }

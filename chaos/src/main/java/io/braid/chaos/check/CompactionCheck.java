@@ -14,7 +14,7 @@ import java.util.TreeMap;
 final class CompactionCheck implements MixCheck {
 
     @Override
-    public void judge(MixHistory history, Anomalies anomalies) {
+    public void check(MixHistory history, Anomalies anomalies) {
         Map<String, MixWrite> newest = new TreeMap<>();
         for (MixWrite write : history.writes()) {
             if (!write.key().isEmpty() && write.outcome() == Outcome.OK && history.isCommitted(write)) {
@@ -39,7 +39,7 @@ final class CompactionCheck implements MixCheck {
 
     /** Returns the last record of each key, for each final reading of the topic. */
     private static List<Map<String, MixWrite>> tables(MixHistory history, String topic) {
-        return history.finalReadings().stream()
+        return history.finalReads().stream()
                 .filter(reading -> reading.source().equals(topic))
                 .map(reading -> {
                     Map<String, MixWrite> table = new HashMap<>();

@@ -9,7 +9,7 @@ import java.util.Map;
 final class ConditionCheck implements MixCheck {
 
     @Override
-    public void judge(MixHistory history, Anomalies anomalies) {
+    public void check(MixHistory history, Anomalies anomalies) {
         Map<List<Object>, MixWrite> winners = new HashMap<>();
         for (MixWrite write : history.writes()) {
             if (write.ifEnd() < 0) {

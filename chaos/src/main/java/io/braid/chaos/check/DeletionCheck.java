@@ -6,12 +6,12 @@ import io.braid.chaos.history.Outcome;
 final class DeletionCheck implements MixCheck {
 
     @Override
-    public void judge(MixHistory history, Anomalies anomalies) {
+    public void check(MixHistory history, Anomalies anomalies) {
         for (MixWrite write : history.writes()) {
             history.deletion(write)
                     .filter(deletion -> Outcome.parse(deletion.string("r")) == Outcome.OK)
                     .filter(deletion -> write.outcome() == Outcome.OK && write.endMs() <= deletion.number("s"))
-                    .filter(deletion -> history.finalReadings().stream()
+                    .filter(deletion -> history.finalReads().stream()
                             .anyMatch(reading -> reading.values().containsKey(write.value())))
                     .ifPresent(deletion -> anomalies.add(
                             Anomaly.DELETED_READ,

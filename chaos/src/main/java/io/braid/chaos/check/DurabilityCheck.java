@@ -14,13 +14,13 @@ import java.util.stream.IntStream;
 final class DurabilityCheck implements MixCheck {
 
     @Override
-    public void judge(MixHistory history, Anomalies anomalies) {
-        Map<String, MixHistory.FinalReading> lastBySource = new TreeMap<>();
-        history.finalReadings().forEach(reading -> lastBySource.put(reading.source(), reading));
-        lastBySource.values().forEach(reading -> judge(history, reading, anomalies));
+    public void check(MixHistory history, Anomalies anomalies) {
+        Map<String, MixHistory.FinalRead> lastBySource = new TreeMap<>();
+        history.finalReads().forEach(reading -> lastBySource.put(reading.source(), reading));
+        lastBySource.values().forEach(reading -> check(history, reading, anomalies));
     }
 
-    private static void judge(MixHistory history, MixHistory.FinalReading reading, Anomalies anomalies) {
+    private static void check(MixHistory history, MixHistory.FinalRead reading, Anomalies anomalies) {
         Map<String, Progress> readers = progress(history, reading);
         for (MixWrite write : history.writes()) {
             boolean seen = history.sightings().containsKey(write.value());
@@ -40,7 +40,7 @@ final class DurabilityCheck implements MixCheck {
         }
     }
 
-    private static Map<String, Progress> progress(MixHistory history, MixHistory.FinalReading reading) {
+    private static Map<String, Progress> progress(MixHistory history, MixHistory.FinalRead reading) {
         Map<String, Progress> readers = new HashMap<>();
         for (MixHistory.Read read : history.reads()) {
             if (read.source().name().equals(reading.source())) {

@@ -10,7 +10,7 @@ final class GroupHistory {
     /** The highest acknowledged commit so far, by acknowledgment time. */
     private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
 
-    private final Set<Long> perhaps = new HashSet<>();
+    private final Set<Long> indeterminate = new HashSet<>();
     private long highestRead = -1;
 
     void acknowledged(long atMs, long offset) {
@@ -22,8 +22,8 @@ final class GroupHistory {
     }
 
     /** Records a commit whose outcome and time are unknown. */
-    void perhaps(long offset) {
-        perhaps.add(offset);
+    void indeterminate(long offset) {
+        indeterminate.add(offset);
     }
 
     void read(long offset) {
@@ -38,8 +38,8 @@ final class GroupHistory {
      * Returns the commit that was lost if a member assigned at {@code atMs} started at {@code offset}, or -1 if that
      * start is valid.
      */
-    long forgotten(long atMs, long offset) {
+    long lostCommit(long atMs, long offset) {
         Map.Entry<Long, Long> known = acknowledged.lowerEntry(atMs);
-        return known == null || offset >= known.getValue() || perhaps.contains(offset) ? -1 : known.getValue();
+        return known == null || offset >= known.getValue() || indeterminate.contains(offset) ? -1 : known.getValue();
     }
 }

@@ -4,5 +4,5 @@ package io.braid.chaos.check;
 interface MixCheck {
 
     /** Called once, with the complete history. */
-    void judge(MixHistory history, Anomalies anomalies);
+    void check(MixHistory history, Anomalies anomalies);
 }

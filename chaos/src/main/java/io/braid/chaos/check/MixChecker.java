@@ -25,9 +25,9 @@ final class MixChecker {
     }
 
     /** Returns the number of events by kind, and of the records that retention and compaction removed. */
-    Map<String, Long> judge(Anomalies anomalies) {
+    Map<String, Long> check(Anomalies anomalies) {
         history.complete();
-        CHECKS.forEach(check -> check.judge(history, anomalies));
+        CHECKS.forEach(check -> check.check(history, anomalies));
         Map<String, Long> counts = new TreeMap<>(history.counts());
         for (MixWrite write : history.writes()) {
             if (isRemoved(write) && (write.keptMs() >= 0 || !write.key().isEmpty())) {
@@ -40,8 +40,8 @@ final class MixChecker {
     private boolean isRemoved(MixWrite write) {
         return write.outcome() == Outcome.OK
                 && history.isCommitted(write)
-                && !history.finalReadings().isEmpty()
-                && history.finalReadings().stream()
+                && !history.finalReads().isEmpty()
+                && history.finalReads().stream()
                         .noneMatch(reading -> reading.values().containsKey(write.value()));
     }
 }

@@ -54,7 +54,7 @@ final class MixHistory {
      * @param prefix the prefix of the topics whose records the source returns
      * @param values the values in read order, each with its partition of the source
      */
-    record FinalReading(String source, String prefix, int partitions, long atMs, Map<Long, Integer> values) {}
+    record FinalRead(String source, String prefix, int partitions, long atMs, Map<Long, Integer> values) {}
 
     private final Map<Long, MixWrite> writes = new TreeMap<>();
     private final List<Read> reads = new ArrayList<>();
@@ -69,7 +69,7 @@ final class MixHistory {
     private final Map<String, Op.Event> deletions = new HashMap<>();
     private final Set<String> visibleTransactions = new LinkedHashSet<>();
     private final Map<Long, Long> supersededMs = new HashMap<>();
-    private final List<FinalReading> finalReadings = new ArrayList<>();
+    private final List<FinalRead> finalReads = new ArrayList<>();
 
     void add(Op.Event event) {
         counts.merge(event.kind(), 1L, Long::sum);
@@ -126,10 +126,10 @@ final class MixHistory {
                 }
             }
         }
-        events("read-all").forEach(end -> finalReadings.add(finalReading(end)));
+        events("read-all").forEach(end -> finalReads.add(finalRead(end)));
     }
 
-    private FinalReading finalReading(Op.Event end) {
+    private FinalRead finalRead(Op.Event end) {
         Map<Long, Integer> values = new LinkedHashMap<>();
         for (Read read : reads) {
             if (read.process().equals(end.process())) {
@@ -138,7 +138,7 @@ final class MixHistory {
                 }
             }
         }
-        return new FinalReading(
+        return new FinalRead(
                 end.string("source"), end.string("prefix"), (int) end.number("partitions"), end.atMs(), values);
     }
 
@@ -173,8 +173,8 @@ final class MixHistory {
         return Optional.ofNullable(firstCommittedReads.get(write.value()));
     }
 
-    List<FinalReading> finalReadings() {
-        return finalReadings;
+    List<FinalRead> finalReads() {
+        return finalReads;
     }
 
     /** The event that ended the write's transaction. */

@@ -15,11 +15,11 @@ import java.util.TreeMap;
 final class OffsetCheck implements MixCheck {
 
     @Override
-    public void judge(MixHistory history, Anomalies anomalies) {
-        history.events("group-offsets").forEach(found -> judge(history, found, anomalies));
+    public void check(MixHistory history, Anomalies anomalies) {
+        history.events("group-offsets").forEach(found -> check(history, found, anomalies));
     }
 
-    private static void judge(MixHistory history, Op.Event found, Anomalies anomalies) {
+    private static void check(MixHistory history, Op.Event found, Anomalies anomalies) {
         String group = found.string("group");
         Map<Long, Long> committed = new TreeMap<>();
         Set<Long> aborted = new HashSet<>();

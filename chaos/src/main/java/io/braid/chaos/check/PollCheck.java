@@ -11,7 +11,7 @@ import java.util.TreeMap;
 final class PollCheck implements MixCheck {
 
     @Override
-    public void judge(MixHistory history, Anomalies anomalies) {
+    public void check(MixHistory history, Anomalies anomalies) {
         Map<MixHistory.Source, SortedMap<Long, Long>> logs = logs(history, anomalies);
         for (MixHistory.Read read : history.reads()) {
             if (!ascends(read)) {

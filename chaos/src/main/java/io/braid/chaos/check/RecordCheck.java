@@ -9,18 +9,18 @@ import java.util.Map;
 final class RecordCheck implements MixCheck {
 
     @Override
-    public void judge(MixHistory history, Anomalies anomalies) {
+    public void check(MixHistory history, Anomalies anomalies) {
         history.sightings().forEach((value, sightings) -> history.write(value)
                 .ifPresentOrElse(
                         write -> {
-                            judgeOrigin(history, write, sightings, anomalies);
-                            judgeIsolation(history, write, anomalies);
+                            checkOrigin(history, write, sightings, anomalies);
+                            checkIsolation(history, write, anomalies);
                         },
                         () -> anomalies.add(
                                 Anomaly.FABRICATED, "value " + Value.text(value) + " was read and never sent")));
     }
 
-    private static void judgeOrigin(
+    private static void checkOrigin(
             MixHistory history, MixWrite write, Map<MixHistory.Sighting, Long> sightings, Anomalies anomalies) {
         // After a topic is deleted with the record, a retry may store the record again in the re-created topic.
         long keptUntilMs = history.keptUntilMs(write);
@@ -44,7 +44,7 @@ final class RecordCheck implements MixCheck {
         });
     }
 
-    private static void judgeIsolation(MixHistory history, MixWrite write, Anomalies anomalies) {
+    private static void checkIsolation(MixHistory history, MixWrite write, Anomalies anomalies) {
         history.firstCommittedRead(write).ifPresent(read -> {
             String seen = read.process() + " read " + write + " from " + read.source() + " at " + read.atMs()
                     + " ms with read_committed";

@@ -9,12 +9,12 @@ import java.util.Map;
 final class SendOrderCheck implements MixCheck {
 
     @Override
-    public void judge(MixHistory history, Anomalies anomalies) {
-        history.finalReadings().forEach(reading -> judgeOrder(history, reading, anomalies));
-        judgeGaps(history, anomalies);
+    public void check(MixHistory history, Anomalies anomalies) {
+        history.finalReads().forEach(reading -> checkOrder(history, reading, anomalies));
+        checkGaps(history, anomalies);
     }
 
-    private static void judgeOrder(MixHistory history, MixHistory.FinalReading reading, Anomalies anomalies) {
+    private static void checkOrder(MixHistory history, MixHistory.FinalRead reading, Anomalies anomalies) {
         Map<List<Object>, MixWrite> previous = new HashMap<>();
         // A re-created topic can move to another partition of the view, and partitions have no common order.
         reading.values().forEach((value, sourcePartition) -> history.write(value)
@@ -29,7 +29,7 @@ final class SendOrderCheck implements MixCheck {
     }
 
     /** Finds a record that was acknowledged while its predecessor, which is not stored, was still in flight. */
-    private static void judgeGaps(MixHistory history, Anomalies anomalies) {
+    private static void checkGaps(MixHistory history, Anomalies anomalies) {
         Map<List<String>, MixWrite> missing = new HashMap<>();
         for (MixWrite write : history.writes()) {
             if (write.ifEnd() >= 0 || !write.transaction().isEmpty()) {
@@ -49,7 +49,7 @@ final class SendOrderCheck implements MixCheck {
 
     private static boolean isAbsent(MixHistory history, MixWrite write) {
         return !history.sightings().containsKey(write.value())
-                && history.finalReadings().stream()
+                && history.finalReads().stream()
                         .anyMatch(reading -> write.topic().startsWith(reading.prefix())
                                 && reading.atMs() < history.keptUntilMs(write));
     }

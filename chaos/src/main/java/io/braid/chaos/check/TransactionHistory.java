@@ -31,8 +31,8 @@ final class TransactionHistory {
     }
 
     /** Call once, after the last line of the history. */
-    void judge(Anomalies anomalies) {
-        transactions.forEach((value, transaction) -> judge(transaction, anomalies));
+    void check(Anomalies anomalies) {
+        transactions.forEach((value, transaction) -> check(transaction, anomalies));
         found.forEach((value, partitions) -> {
             if (!transactions.containsKey(value)) {
                 anomalies.add(Anomaly.FABRICATED, name(value) + " was read and never sent");
@@ -47,27 +47,27 @@ final class TransactionHistory {
         });
     }
 
-    private void judge(Op.Transaction transaction, Anomalies anomalies) {
-        String what = name(transaction.value()) + " over partitions " + transaction.partitions() + " at "
+    private void check(Op.Transaction transaction, Anomalies anomalies) {
+        String description = name(transaction.value()) + " over partitions " + transaction.partitions() + " at "
                 + transaction.atMs() + " ms";
         List<Integer> there = found.getOrDefault(transaction.value(), List.of());
         long different = there.stream().distinct().count();
         if (there.size() > different) {
-            anomalies.add(Anomaly.DUPLICATE, what + " appears in " + there);
+            anomalies.add(Anomaly.DUPLICATE, description + " appears in " + there);
         }
         if (transaction.outcome() == Outcome.FAIL && !there.isEmpty()) {
-            anomalies.add(Anomaly.ABORTED_READ, what + " was aborted but was read in " + there);
+            anomalies.add(Anomaly.ABORTED_READ, description + " was aborted but was read in " + there);
         } else if (there.isEmpty() && transaction.outcome() == Outcome.OK) {
-            anomalies.add(Anomaly.LOST_WRITE, what + " was committed but is missing");
+            anomalies.add(Anomaly.LOST_WRITE, description + " was committed but is missing");
         } else if (!there.isEmpty() && different < transaction.partitions().size()) {
-            anomalies.add(Anomaly.TORN_TRANSACTION, what + " appears only in " + there);
+            anomalies.add(Anomaly.TORN_TRANSACTION, description + " appears only in " + there);
         }
     }
 
-    private static void compare(long value, List<Integer> inputs, List<Integer> made, Anomalies anomalies) {
+    private static void compare(long value, List<Integer> inputs, List<Integer> created, Anomalies anomalies) {
         Map<Integer, Integer> left = new HashMap<>();
         inputs.forEach(partition -> left.merge(partition, 1, Integer::sum));
-        made.forEach(partition -> left.merge(partition, -1, Integer::sum));
+        created.forEach(partition -> left.merge(partition, -1, Integer::sum));
         left.forEach((partition, missing) -> {
             if (missing != 0) {
                 anomalies.add(

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Balances brokers through the command line and reports the cost. Used by one thread. */
 public final class Balance {
-    private static final Duration LONGEST = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Pattern NUMBER = Pattern.compile("\"([a-z-]+)\":\\s*(-?\\d+)");
 
     private final BraidMachines cluster;
@@ -51,7 +51,7 @@ public final class Balance {
     private String run(List<String> arguments) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--bootstrap", cluster.bootstrap()));
-        Commands.Outcome outcome = cluster.braid(all, LONGEST);
+        Commands.Outcome outcome = cluster.braid(all, TIMEOUT);
         if (!outcome.ok()) {
             throw new IOException("braid " + String.join(" ", arguments) + ": " + outcome.output());
         }

@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 
 /** Braid nodes, each started by {@code bin/braid start}. The first three are also controllers. */
 public final class BraidMachines extends LocalCluster implements Machines {
-    private static final Duration COMMAND = Duration.ofSeconds(60);
-    private static final Duration ADMITTED = Duration.ofMinutes(3);
-    private static final Duration COPIED = Duration.ofMinutes(3);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration QUORUM_CHANGE_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(3);
 
     private final Setup setup;
     private final Ports ports;
@@ -144,28 +144,28 @@ public final class BraidMachines extends LocalCluster implements Machines {
     public void startEmpty(int node) throws IOException, InterruptedException {
         wipe(node);
         if (controllers.contains(node)) {
-            insist("quorum", "replace", Integer.toString(node));
+            retryQuorumChange("quorum", "replace", Integer.toString(node));
         }
-        launch(node, later(node));
+        launch(node, addedControllerArguments(node));
     }
 
     /** Uses {@code quorum remove}, {@code quorum add}, {@code shards drain} and {@code brokers remove}. */
     @Override
-    public void replace(int gone, int successor) throws IOException, InterruptedException {
-        insist("quorum", "remove", Integer.toString(gone));
-        controllers.remove(gone);
-        insist("quorum", "add", BraidNodes.voters(ports, List.of(successor)));
+    public void replace(int removed, int successor) throws IOException, InterruptedException {
+        retryQuorumChange("quorum", "remove", Integer.toString(removed));
+        controllers.remove(removed);
+        retryQuorumChange("quorum", "add", BraidNodes.voters(ports, List.of(successor)));
         controllers.add(successor);
-        launch(successor, later(successor));
-        if (!awaitReady(successor, COPIED)) {
+        launch(successor, addedControllerArguments(successor));
+        if (!awaitReady(successor, COPY_TIMEOUT)) {
             throw new IOException("node " + successor + " did not become ready; see " + log(successor));
         }
-        operateOrFail("shards", "drain", Integer.toString(gone), "--wait");
-        operateOrFail("brokers", "remove", Integer.toString(gone));
+        operateOrFail("shards", "drain", Integer.toString(removed), "--wait");
+        operateOrFail("brokers", "remove", Integer.toString(removed));
     }
 
     /** Returns the extra arguments for a node that was added as a controller later. */
-    private List<String> later(int node) {
+    private List<String> addedControllerArguments(int node) {
         return node <= BraidNodes.controllers(setup.nodes())
                 ? List.of()
                 : List.of(
@@ -176,21 +176,21 @@ public final class BraidMachines extends LocalCluster implements Machines {
     }
 
     private void operateOrFail(String... command) throws IOException, InterruptedException {
-        must(operate(List.of(command), COPIED), command);
+        requireSuccess(operate(List.of(command), COPY_TIMEOUT), command);
     }
 
     /** Retries a quorum change until it succeeds, because the quorum may temporarily have no leader. */
-    private void insist(String... command) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + ADMITTED.toNanos();
+    private void retryQuorumChange(String... command) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + QUORUM_CHANGE_TIMEOUT.toNanos();
         Commands.Outcome outcome = quorum(List.of(command));
         while (!outcome.ok() && System.nanoTime() < deadlineNs) {
             Thread.sleep(200);
             outcome = quorum(List.of(command));
         }
-        must(outcome, command);
+        requireSuccess(outcome, command);
     }
 
-    private static void must(Commands.Outcome outcome, String... command) throws IOException {
+    private static void requireSuccess(Commands.Outcome outcome, String... command) throws IOException {
         if (!outcome.ok()) {
             throw new IOException("braid " + String.join(" ", command) + " exited with " + outcome.status() + ": "
                     + outcome.output());
@@ -238,7 +238,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
 
     /** Runs {@code bin/braid} against the running brokers. */
     Commands.Outcome operate(List<String> arguments) throws IOException, InterruptedException {
-        return operate(arguments, COMMAND);
+        return operate(arguments, COMMAND_TIMEOUT);
     }
 
     private Commands.Outcome operate(List<String> arguments, Duration timeout)
@@ -258,7 +258,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
     }
 
     Commands.Outcome braid(List<String> arguments) throws IOException, InterruptedException {
-        return braid(arguments, COMMAND);
+        return braid(arguments, COMMAND_TIMEOUT);
     }
 
     Commands.Outcome braid(List<String> arguments, Duration timeout) throws IOException, InterruptedException {

@@ -29,7 +29,7 @@ public final class ClusterAdmin implements AutoCloseable {
     private static final long CALL_SECONDS = 15;
     private static final Duration CREATION = Duration.ofMinutes(2);
     /** A controller that has not fetched from the leader for this long is considered unreachable. */
-    private static final long HEARD_MS = 3_000;
+    private static final long FETCH_TIMEOUT_MS = 3_000;
 
     private final Admin admin;
     private final List<String> ignoredPrefixes = new ArrayList<>();
@@ -52,7 +52,7 @@ public final class ClusterAdmin implements AutoCloseable {
         NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.of((short) replicas))
                 .configs(Map.of("min.insync.replicas", Integer.toString(minInSync)));
         long deadlineNs = System.nanoTime() + CREATION.toNanos();
-        while (!ask(admin.createTopics(List.of(wanted)).all()).done()) {
+        while (!await(admin.createTopics(List.of(wanted)).all()).done()) {
             if (partitions(Set.of(topic)).size() == partitions) {
                 return; // The topic was created, but the response was late.
             }
@@ -74,7 +74,7 @@ public final class ClusterAdmin implements AutoCloseable {
                 .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() < deadlineNs) {
-            if (ask(admin.listOffsets(latest).all())
+            if (await(admin.listOffsets(latest).all())
                     .value()
                     .filter(ends -> ends.values().stream().allMatch(end -> end.offset() > 0))
                     .isPresent()) {
@@ -87,7 +87,7 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Returns the node of the active controller, if known. */
     public Optional<Integer> controllerLeader() throws InterruptedException {
-        return ask(admin.describeMetadataQuorum().quorumInfo())
+        return await(admin.describeMetadataQuorum().quorumInfo())
                 .value()
                 .map(quorum -> quorum.leaderId())
                 .filter(id -> id > 0);
@@ -112,7 +112,7 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Triggers a preferred or unclean leader election for all partitions. */
     public void elect(ElectionType type) throws InterruptedException {
-        ask(admin.electLeaders(type, null).all());
+        await(admin.electLeaders(type, null).all());
     }
 
     /**
@@ -140,7 +140,7 @@ public final class ClusterAdmin implements AutoCloseable {
         long goal = Long.MAX_VALUE;
         while (true) {
             Optional<QuorumInfo> quorum =
-                    ask(admin.describeMetadataQuorum().quorumInfo()).value();
+                    await(admin.describeMetadataQuorum().quorumInfo()).value();
             if (quorum.isPresent()) {
                 goal = Math.min(goal, quorum.get().highWatermark());
             }
@@ -156,7 +156,7 @@ public final class ClusterAdmin implements AutoCloseable {
         if (quorum.isEmpty() || quorum.get().leaderId() <= 0) {
             return Optional.of("no active controller");
         }
-        long recentMs = System.currentTimeMillis() - HEARD_MS;
+        long recentMs = System.currentTimeMillis() - FETCH_TIMEOUT_MS;
         List<Integer> there = quorum.get().voters().stream()
                 .filter(voter -> voter.replicaId() == quorum.get().leaderId()
                         || (voter.logEndOffset() >= goal
@@ -177,9 +177,9 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     private Optional<String> missing() throws InterruptedException {
-        Optional<Set<String>> topics = ask(admin.listTopics(
-                                new org.apache.kafka.clients.admin.ListTopicsOptions().listInternal(true))
-                        .names())
+        Optional<Set<String>> topics = await(
+                        admin.listTopics(new org.apache.kafka.clients.admin.ListTopicsOptions().listInternal(true))
+                                .names())
                 .value();
         if (topics.isEmpty() || topics.get().isEmpty()) {
             return Optional.of("cannot list topics");
@@ -188,7 +188,7 @@ public final class ClusterAdmin implements AutoCloseable {
                 .filter(topic -> ignoredPrefixes.stream().noneMatch(topic::startsWith))
                 .toList();
         Optional<Map<String, TopicDescription>> described =
-                ask(admin.describeTopics(names).allTopicNames()).value();
+                await(admin.describeTopics(names).allTopicNames()).value();
         if (described.isEmpty()) {
             return Optional.of("cannot describe topics");
         }
@@ -205,20 +205,20 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     private List<TopicPartitionInfo> partitions(Collection<String> topics) throws InterruptedException {
-        return ask(admin.describeTopics(topics).allTopicNames()).value().stream()
+        return await(admin.describeTopics(topics).allTopicNames()).value().stream()
                 .flatMap(described -> described.values().stream())
                 .flatMap(description -> description.partitions().stream())
                 .collect(Collectors.toList());
     }
 
     /** @param value empty if the call failed or returned null */
-    private record Answer<T>(boolean done, Optional<T> value) {}
+    private record CallResult<T>(boolean done, Optional<T> value) {}
 
-    private static <T> Answer<T> ask(KafkaFuture<T> future) throws InterruptedException {
+    private static <T> CallResult<T> await(KafkaFuture<T> future) throws InterruptedException {
         try {
-            return new Answer<>(true, Optional.ofNullable(future.get(CALL_SECONDS, TimeUnit.SECONDS)));
+            return new CallResult<>(true, Optional.ofNullable(future.get(CALL_SECONDS, TimeUnit.SECONDS)));
         } catch (ExecutionException | TimeoutException e) {
-            return new Answer<>(false, Optional.empty());
+            return new CallResult<>(false, Optional.empty());
         }
     }
 }

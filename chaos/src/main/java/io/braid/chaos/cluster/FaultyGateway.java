@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class FaultyGateway implements AutoCloseable {
     /** A healthy leader responds within this time. */
-    private static final long PATIENCE_MS = 500;
+    private static final long RESEND_AFTER_MS = 500;
 
-    private static final long LOOK_MS = 100;
+    private static final long SCAN_INTERVAL_MS = 100;
     private static final int TIMEOUT_MS = 10_000;
     private static final short PRODUCE = 0;
 
@@ -33,15 +33,15 @@ final class FaultyGateway implements AutoCloseable {
     private final int nodes;
     private final List<ServerSocket> listeners = new ArrayList<>();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private final Set<Held> held = ConcurrentHashMap.newKeySet();
+    private final Set<PendingBatch> held = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** A forwarded batch that awaits its response. */
-    private static final class Held {
+    private static final class PendingBatch {
         final byte[] frame;
         final long sinceNs = System.nanoTime();
 
-        Held(byte[] frame) {
+        PendingBatch(byte[] frame) {
             this.frame = frame;
         }
     }
@@ -79,22 +79,22 @@ final class FaultyGateway implements AutoCloseable {
     }
 
     private void serve(Socket client, InetSocketAddress gateway) {
-        Map<Integer, Held> unanswered = new ConcurrentHashMap<>();
+        Map<Integer, PendingBatch> inFlight = new ConcurrentHashMap<>();
         try (client;
                 Socket server = new Socket()) {
             server.connect(gateway, TIMEOUT_MS);
             server.setTcpNoDelay(true);
             client.setTcpNoDelay(true);
             open.add(server);
-            start(() -> passAnswers(server, client, unanswered));
+            start(() -> forwardResponses(server, client, inFlight));
             DataInputStream in = new DataInputStream(client.getInputStream());
             DataOutputStream out = new DataOutputStream(server.getOutputStream());
             while (!closed) {
                 byte[] frame = read(in);
                 ByteBuffer header = ByteBuffer.wrap(frame);
                 if (header.getShort(0) == PRODUCE) {
-                    Held batch = new Held(frame);
-                    unanswered.put(header.getInt(2 * Short.BYTES), batch);
+                    PendingBatch batch = new PendingBatch(frame);
+                    inFlight.put(header.getInt(2 * Short.BYTES), batch);
                     held.add(batch);
                 }
                 write(out, frame);
@@ -106,16 +106,16 @@ final class FaultyGateway implements AutoCloseable {
         }
     }
 
-    private void passAnswers(Socket server, Socket client, Map<Integer, Held> unanswered) {
+    private void forwardResponses(Socket server, Socket client, Map<Integer, PendingBatch> inFlight) {
         try (server;
                 client) {
             DataInputStream in = new DataInputStream(server.getInputStream());
             DataOutputStream out = new DataOutputStream(client.getOutputStream());
             while (!closed) {
                 byte[] frame = read(in);
-                Held answered = unanswered.remove(ByteBuffer.wrap(frame).getInt(0));
-                if (answered != null) {
-                    held.remove(answered);
+                PendingBatch completed = inFlight.remove(ByteBuffer.wrap(frame).getInt(0));
+                if (completed != null) {
+                    held.remove(completed);
                 }
                 write(out, frame);
             }
@@ -144,8 +144,8 @@ final class FaultyGateway implements AutoCloseable {
 
     private void sendAgain() {
         while (!closed) {
-            for (Held batch : List.copyOf(held)) {
-                if (System.nanoTime() - batch.sinceNs > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS)
+            for (PendingBatch batch : List.copyOf(held)) {
+                if (System.nanoTime() - batch.sinceNs > TimeUnit.MILLISECONDS.toNanos(RESEND_AFTER_MS)
                         && held.remove(batch)) {
                     for (int node = 1; node <= nodes; node++) {
                         InetSocketAddress broker =
@@ -155,7 +155,7 @@ final class FaultyGateway implements AutoCloseable {
                 }
             }
             try {
-                TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+                TimeUnit.MILLISECONDS.sleep(SCAN_INTERVAL_MS);
             } catch (InterruptedException e) {
                 return;
             }

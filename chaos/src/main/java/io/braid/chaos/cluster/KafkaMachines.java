@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
 
 /** Apache Kafka nodes behind proxies, with a dynamic quorum (KIP-853). New and wiped nodes join automatically. */
 public final class KafkaMachines extends LocalCluster implements Machines {
-    private static final Duration COPIED = Duration.ofMinutes(3);
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(3);
     private static final List<String> JOINS = List.of("--no-initial-controllers");
 
     private final KafkaNodes.Setup setup;
@@ -31,7 +31,7 @@ public final class KafkaMachines extends LocalCluster implements Machines {
 
     private KafkaMachines(KafkaNodes.Setup setup, int first, int smallDiskMib, Ports ports)
             throws IOException, InterruptedException {
-        super(KafkaNodes.changing(setup, ports, Proxies::host));
+        super(KafkaNodes.withDynamicQuorum(setup, ports, Proxies::host));
         this.setup = setup;
         this.smallDisk = new SmallDisk(data(setup.nodes()), smallDiskMib);
         String quorum = IntStream.rangeClosed(1, first)
@@ -77,15 +77,15 @@ public final class KafkaMachines extends LocalCluster implements Machines {
     }
 
     @Override
-    public void replace(int gone, int successor) throws IOException, InterruptedException {
+    public void replace(int removed, int successor) throws IOException, InterruptedException {
         try (KafkaReplacement replacement = new KafkaReplacement(bootstrap())) {
-            replacement.removeController(gone, COPIED);
+            replacement.removeController(removed, COPY_TIMEOUT);
             launch(successor);
-            if (!awaitReady(successor, COPIED)) {
+            if (!awaitReady(successor, COPY_TIMEOUT)) {
                 throw new IOException("node " + successor + " did not become ready; see " + log(successor));
             }
-            replacement.moveReplicas(gone, successor, COPIED);
-            replacement.forget(gone);
+            replacement.moveReplicas(removed, successor, COPY_TIMEOUT);
+            replacement.unregister(removed);
         }
     }
 

@@ -34,13 +34,13 @@ final class KafkaReplacement implements AutoCloseable {
         while (true) {
             try {
                 Optional<QuorumInfo.ReplicaState> voter =
-                        ask(admin.describeMetadataQuorum().quorumInfo()).voters().stream()
+                        await(admin.describeMetadataQuorum().quorumInfo()).voters().stream()
                                 .filter(each -> each.replicaId() == node)
                                 .findFirst();
                 if (voter.isEmpty()) {
                     return;
                 }
-                ask(admin.removeRaftVoter(node, voter.get().replicaDirectoryId())
+                await(admin.removeRaftVoter(node, voter.get().replicaDirectoryId())
                         .all());
             } catch (IOException e) {
                 if (System.nanoTime() > deadlineNs) {
@@ -54,10 +54,10 @@ final class KafkaReplacement implements AutoCloseable {
     /** Reassigns all replicas of a node and waits for completion. */
     void moveReplicas(int from, int to, Duration timeout) throws IOException, InterruptedException {
         Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
-        var topics =
-                ask(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        var topics = await(
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         for (TopicDescription topic :
-                ask(admin.describeTopics(topics).allTopicNames()).values()) {
+                await(admin.describeTopics(topics).allTopicNames()).values()) {
             topic.partitions().forEach(partition -> {
                 List<Integer> replicas =
                         partition.replicas().stream().map(n -> n.id()).collect(Collectors.toList());
@@ -69,9 +69,9 @@ final class KafkaReplacement implements AutoCloseable {
                 }
             });
         }
-        ask(admin.alterPartitionReassignments(moves).all());
+        await(admin.alterPartitionReassignments(moves).all());
         long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (!ask(admin.listPartitionReassignments().reassignments()).isEmpty()) {
+        while (!await(admin.listPartitionReassignments().reassignments()).isEmpty()) {
             if (System.nanoTime() > deadlineNs) {
                 throw new IOException("timed out moving replicas from " + from + " to " + to);
             }
@@ -79,8 +79,8 @@ final class KafkaReplacement implements AutoCloseable {
         }
     }
 
-    void forget(int node) throws IOException, InterruptedException {
-        ask(admin.unregisterBroker(node).all());
+    void unregister(int node) throws IOException, InterruptedException {
+        await(admin.unregisterBroker(node).all());
     }
 
     @Override
@@ -88,7 +88,7 @@ final class KafkaReplacement implements AutoCloseable {
         admin.close(Duration.ofSeconds(5));
     }
 
-    private static <T> T ask(KafkaFuture<T> future) throws IOException, InterruptedException {
+    private static <T> T await(KafkaFuture<T> future) throws IOException, InterruptedException {
         try {
             return future.get(CALL_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {

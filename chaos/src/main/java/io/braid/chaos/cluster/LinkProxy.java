@@ -32,8 +32,8 @@ final class LinkProxy implements AutoCloseable {
     /** @param oneLeft whether the connection is half-open: one end has closed without the other noticing */
     private record Pair(int from, Socket client, Socket server, AtomicBoolean oneLeft) {
         void close() {
-            quietly(client);
-            quietly(server);
+            closeQuietly(client);
+            closeQuietly(server);
         }
     }
 
@@ -131,7 +131,7 @@ final class LinkProxy implements AutoCloseable {
                 links.awaitBothWays(from, to, lane);
                 in.setSoLinger(true, 0);
             } else if (!arrives && pair.oneLeft().compareAndSet(false, true)) {
-                quietly(in);
+                closeQuietly(in);
                 return;
             }
         } catch (IOException e) {
@@ -152,7 +152,7 @@ final class LinkProxy implements AutoCloseable {
         }
     }
 
-    private static void quietly(Socket socket) {
+    private static void closeQuietly(Socket socket) {
         try {
             socket.close();
         } catch (IOException e) {

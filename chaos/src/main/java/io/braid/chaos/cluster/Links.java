@@ -54,7 +54,7 @@ public final class Links {
     }
 
     /** Restores all links. */
-    public synchronized void mendAll() {
+    public synchronized void healAll() {
         cut.clear();
         delayMs.clear();
         silent.clear();
@@ -62,7 +62,7 @@ public final class Links {
     }
 
     /** Restores this direction. */
-    public synchronized void mend(int from, int to) {
+    public synchronized void heal(int from, int to) {
         for (Lane lane : Lane.values()) {
             cut.remove(new Direction(from, to, lane));
             delayMs.remove(new Direction(from, to, lane));

@@ -35,7 +35,7 @@ public interface Machines extends NodeCluster {
     Path log(int node);
 
     /** Describes the unexpected exits since the previous call. */
-    List<String> diedUnasked();
+    List<String> unexpectedExits();
 
     /**
      * Exhausts the last node's disk space.
@@ -59,5 +59,5 @@ public interface Machines extends NodeCluster {
      *
      * @throws IOException if the cluster rejects a step
      */
-    void replace(int gone, int successor) throws IOException, InterruptedException;
+    void replace(int removed, int successor) throws IOException, InterruptedException;
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * Injects the faults that require a Braid cluster: network, disk and clock faults, and shard moves. Used by one thread.
  */
 public final class BraidFaults {
-    private static final Duration WHOLE = Duration.ofSeconds(90);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
 
     private final BraidMachines cluster;
     private final ClusterAdmin admin;
@@ -33,8 +33,8 @@ public final class BraidFaults {
     }
 
     /** Restores all links and synchronizes the clocks. */
-    void mendAll() {
-        cluster.links().mendAll();
+    void healAll() {
+        cluster.links().healAll();
         clocks.ifPresent(NodeClocks::synchronize);
     }
 
@@ -57,13 +57,13 @@ public final class BraidFaults {
         return 0;
     }
 
-    /** @param struck the result of {@link #begin} */
-    void mend(Step step, int struck) throws IOException, InterruptedException {
+    /** @param affectedNode the result of {@link #begin} */
+    void heal(Step step, int affectedNode) throws IOException, InterruptedException {
         switch (step.fault()) {
-            case CUT, ISOLATE, ONE_WAY, DELAY -> mendNetwork(step);
+            case CUT, ISOLATE, ONE_WAY, DELAY -> healNetwork(step);
             case DISK -> {
-                if (struck != 0) {
-                    log.note("freeing the disk of node " + struck);
+                if (affectedNode != 0) {
+                    log.note("freeing the disk of node " + affectedNode);
                     cluster.emptyDisk();
                 }
             }
@@ -105,7 +105,7 @@ public final class BraidFaults {
     }
 
     /** Closes the cut connections half of the time; otherwise the held bytes arrive late. */
-    private void mendNetwork(Step step) {
+    private void healNetwork(Step step) {
         boolean drop = step.chance() % 2 == 0 && step.fault() != Fault.DELAY;
         List<Integer> others = step.fault() == Fault.ISOLATE ? others(step.node()) : List.of(step.other());
         log.note("healing " + step.fault().text() + " of node " + step.node()
@@ -114,8 +114,8 @@ public final class BraidFaults {
             if (drop) {
                 cluster.drop(step.node(), other);
             }
-            cluster.links().mend(step.node(), other);
-            cluster.links().mend(other, step.node());
+            cluster.links().heal(step.node(), other);
+            cluster.links().heal(other, step.node());
         }
     }
 
@@ -128,7 +128,7 @@ public final class BraidFaults {
     }
 
     private int fillDisk(Step step) throws IOException, InterruptedException {
-        if (!whole()) {
+        if (!awaitInSync()) {
             log.note("skipping disk: some replicas are out of sync");
             return 0;
         }
@@ -137,7 +137,7 @@ public final class BraidFaults {
     }
 
     private void wipe(Step step) throws IOException, InterruptedException {
-        if (!whole()) {
+        if (!awaitInSync()) {
             log.note("skipping wipe: some replicas are out of sync");
             return;
         }
@@ -151,7 +151,7 @@ public final class BraidFaults {
         } catch (IOException e) {
             log.stuck("node " + node + " cannot restart without data: " + e.getMessage());
         }
-        if (!whole()) {
+        if (!awaitInSync()) {
             log.stuck("the cluster did not recover after node " + node + " was wiped");
         }
     }
@@ -159,9 +159,9 @@ public final class BraidFaults {
     /**
      * Waits until all replicas are in sync. Before that, losing another disk could destroy the last copy of a record.
      */
-    private boolean whole() throws InterruptedException {
-        Optional<String> missing = admin.awaitInSync(WHOLE);
-        missing.ifPresent(what -> log.note("not recovered: " + what));
+    private boolean awaitInSync() throws InterruptedException {
+        Optional<String> missing = admin.awaitInSync(RECOVERY_TIMEOUT);
+        missing.ifPresent(description -> log.note("not recovered: " + description));
         return missing.isEmpty();
     }
 

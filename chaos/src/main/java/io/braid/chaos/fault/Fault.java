@@ -25,14 +25,14 @@ public enum Fault {
     CLOCK(0, 0, 0, "the wall clock of a node jumps forward or back, every few seconds and alongside the other faults");
 
     private final int weight;
-    private final int leastMs;
-    private final int mostMs;
+    private final int minDurationMs;
+    private final int maxDurationMs;
     private final String description;
 
-    Fault(int weight, int leastMs, int mostMs, String description) {
+    Fault(int weight, int minDurationMs, int maxDurationMs, String description) {
         this.weight = weight;
-        this.leastMs = leastMs;
-        this.mostMs = mostMs;
+        this.minDurationMs = minDurationMs;
+        this.maxDurationMs = maxDurationMs;
         this.description = description;
     }
 
@@ -40,12 +40,12 @@ public enum Fault {
         return weight;
     }
 
-    int leastMs() {
-        return leastMs;
+    int minDurationMs() {
+        return minDurationMs;
     }
 
-    int mostMs() {
-        return mostMs;
+    int maxDurationMs() {
+        return maxDurationMs;
     }
 
     /** Returns a one-line description. */
@@ -59,12 +59,12 @@ public enum Fault {
     }
 
     /** Whether the fault requires a network that can be cut. */
-    public boolean ofTheNetwork() {
+    public boolean isNetworkFault() {
         return this == CUT || this == ISOLATE || this == ONE_WAY || this == DELAY || this == DROP;
     }
 
     /** Whether the fault applies to any cluster of Kafka-compatible processes. */
-    public boolean ofProcesses() {
+    public boolean isProcessFault() {
         return this == KILL
                 || this == KILL_CONTROLLER
                 || this == KILL_ALL
@@ -74,7 +74,7 @@ public enum Fault {
     }
 
     /** Whether the fault must not overlap with others, because no system could avoid data loss then. */
-    boolean alone() {
+    boolean isExclusive() {
         return this == WIPE || this == DISK;
     }
 

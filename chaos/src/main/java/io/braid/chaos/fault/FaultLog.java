@@ -24,18 +24,18 @@ public final class FaultLog {
     }
 
     /** Records the start of a fault. */
-    void note(Step step, String what) {
+    void note(Step step, String description) {
         done.merge(step.fault(), 1, Integer::sum);
-        note(what);
+        note(description);
     }
 
-    void note(String what) {
-        history.note(Op.Note.Kind.FAULT, "nemesis", what);
-        log.accept(String.format("%7.1f s  %s", history.nowMs() / 1000.0, what));
+    void note(String description) {
+        history.note(Op.Note.Kind.FAULT, "nemesis", description);
+        log.accept(String.format("%7.1f s  %s", history.nowMs() / 1000.0, description));
     }
 
     /** Records that the cluster did not recover, which is an anomaly. */
-    void stuck(String what) {
-        history.note(Op.Note.Kind.STUCK, "nemesis", what);
+    void stuck(String description) {
+        history.note(Op.Note.Kind.STUCK, "nemesis", description);
     }
 }

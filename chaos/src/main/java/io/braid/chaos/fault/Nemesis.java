@@ -15,18 +15,18 @@ import org.apache.kafka.common.ElectionType;
 public final class Nemesis {
     private final LocalCluster cluster;
     private final ClusterAdmin admin;
-    private final Optional<BraidFaults> beyond;
+    private final Optional<BraidFaults> braidFaults;
     private final FaultLog log;
     /** The node that each step actually affected, which healing needs. */
-    private final Map<Step, Integer> struck = new HashMap<>();
+    private final Map<Step, Integer> affectedNodes = new HashMap<>();
 
     private record Event(long atMs, boolean begins, Step step) {}
 
-    /** @param beyond injects the Braid-specific faults; empty for other clusters */
-    public Nemesis(LocalCluster cluster, ClusterAdmin admin, Optional<BraidFaults> beyond, FaultLog log) {
+    /** @param braidFaults injects the Braid-specific faults; empty for other clusters */
+    public Nemesis(LocalCluster cluster, ClusterAdmin admin, Optional<BraidFaults> braidFaults, FaultLog log) {
         this.cluster = cluster;
         this.admin = admin;
-        this.beyond = beyond;
+        this.braidFaults = braidFaults;
         this.log = log;
     }
 
@@ -48,11 +48,11 @@ public final class Nemesis {
             if (event.begins()) {
                 begin(event.step());
             } else {
-                mend(event.step());
+                heal(event.step());
             }
         }
         await(startedNs, schedule.lengthMs(), betweenSteps);
-        mendAll();
+        healAll();
     }
 
     private static void await(long startedNs, long atMs, Runnable betweenSteps) throws InterruptedException {
@@ -63,8 +63,8 @@ public final class Nemesis {
     }
 
     /** Restores the network, and resumes or restarts all nodes. */
-    public void mendAll() throws IOException, InterruptedException {
-        beyond.ifPresent(BraidFaults::mendAll);
+    public void healAll() throws IOException, InterruptedException {
+        braidFaults.ifPresent(BraidFaults::healAll);
         for (int node = 1; node <= cluster.size(); node++) {
             cluster.resume(node);
             cluster.launch(node);
@@ -89,14 +89,14 @@ public final class Nemesis {
             case RESTART -> {
                 if (cluster.runs(step.node())) {
                     log.note(step, "SIGTERM to node " + step.node());
-                    struck.put(step, step.node());
+                    affectedNodes.put(step, step.node());
                     cluster.stop(step.node());
                 }
             }
             case PAUSE -> {
                 if (cluster.runs(step.node())) {
                     log.note(step, "SIGSTOP to node " + step.node());
-                    struck.put(step, step.node());
+                    affectedNodes.put(step, step.node());
                     cluster.pause(step.node());
                 }
             }
@@ -104,12 +104,12 @@ public final class Nemesis {
                 log.note(step, "electing preferred leaders");
                 admin.elect(ElectionType.PREFERRED);
             }
-            default -> struck.put(step, others().begin(step));
+            default -> affectedNodes.put(step, requireBraidFaults().begin(step));
         }
     }
 
-    private void mend(Step step) throws IOException, InterruptedException {
-        int node = struck.getOrDefault(step, 0);
+    private void heal(Step step) throws IOException, InterruptedException {
+        int node = affectedNodes.getOrDefault(step, 0);
         switch (step.fault()) {
             case KILL, KILL_CONTROLLER, RESTART -> {
                 if (node != 0) {
@@ -130,18 +130,18 @@ public final class Nemesis {
                 }
             }
             case ELECT -> {}
-            default -> others().mend(step, node);
+            default -> requireBraidFaults().heal(step, node);
         }
     }
 
-    private BraidFaults others() {
-        return beyond.orElseThrow(() -> new IllegalStateException("this fault requires a Braid cluster"));
+    private BraidFaults requireBraidFaults() {
+        return braidFaults.orElseThrow(() -> new IllegalStateException("this fault requires a Braid cluster"));
     }
 
     private void kill(Step step, int node) throws InterruptedException {
         if (cluster.runs(node)) {
             log.note(step, "kill -9 of node " + node);
-            struck.put(step, node);
+            affectedNodes.put(step, node);
             cluster.kill(node);
         }
     }

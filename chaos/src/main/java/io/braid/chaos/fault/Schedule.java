@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
  */
 public record Schedule(List<Step> steps, long lengthMs) {
     private static final int FIRST_MS = 4_000;
-    private static final int LEAST_GAP_MS = 1_000;
-    private static final int MOST_GAP_MS = 7_000;
-    private static final double TWO_AT_ONCE = 0.35;
+    private static final int MIN_GAP_MS = 1_000;
+    private static final int MAX_GAP_MS = 7_000;
+    private static final double OVERLAP_PROBABILITY = 0.35;
 
     public Schedule {
         steps = List.copyOf(steps);
@@ -43,7 +43,7 @@ public record Schedule(List<Step> steps, long lengthMs) {
     private static List<Step> clockJumps(long seed, int nodes, long lengthMs) {
         Random random = new Random(~seed);
         List<Step> steps = new ArrayList<>();
-        for (long atMs = FIRST_MS; atMs < lengthMs; atMs += LEAST_GAP_MS + random.nextInt(MOST_GAP_MS - LEAST_GAP_MS)) {
+        for (long atMs = FIRST_MS; atMs < lengthMs; atMs += MIN_GAP_MS + random.nextInt(MAX_GAP_MS - MIN_GAP_MS)) {
             steps.add(step(random, Fault.CLOCK, nodes, atMs));
         }
         return steps;
@@ -52,7 +52,7 @@ public record Schedule(List<Step> steps, long lengthMs) {
     private static List<Step> bouts(long seed, int nodes, long lengthMs, Set<Fault> faults) {
         List<Fault> chosen = faults.stream()
                 .filter(f -> f != Fault.CLOCK)
-                .filter(f -> nodes > 1 || !f.ofTheNetwork())
+                .filter(f -> nodes > 1 || !f.isNetworkFault())
                 .sorted()
                 .collect(Collectors.toList());
         List<Step> steps = new ArrayList<>();
@@ -65,9 +65,9 @@ public record Schedule(List<Step> steps, long lengthMs) {
             Step first = step(random, chosen, nodes, atMs);
             long endMs = first.endMs();
             List<Step> bout = new ArrayList<>(List.of(first));
-            if (random.nextDouble() < TWO_AT_ONCE && !first.fault().alone()) {
+            if (random.nextDouble() < OVERLAP_PROBABILITY && !first.fault().isExclusive()) {
                 Step second = step(random, chosen, nodes, atMs + random.nextInt((int) Math.max(1, first.durationMs())));
-                if (!second.fault().alone()) {
+                if (!second.fault().isExclusive()) {
                     bout.add(second);
                     endMs = Math.max(endMs, second.endMs());
                 }
@@ -76,7 +76,7 @@ public record Schedule(List<Step> steps, long lengthMs) {
                 return steps;
             }
             steps.addAll(bout);
-            atMs = endMs + LEAST_GAP_MS + random.nextInt(MOST_GAP_MS - LEAST_GAP_MS);
+            atMs = endMs + MIN_GAP_MS + random.nextInt(MAX_GAP_MS - MIN_GAP_MS);
         }
     }
 
@@ -89,7 +89,8 @@ public record Schedule(List<Step> steps, long lengthMs) {
         int other = nodes == 1 ? node : 1 + (node + random.nextInt(nodes - 1)) % nodes;
         // Favor short faults, which end just before a session or election timeout and are as revealing as long ones.
         double share = random.nextDouble();
-        long durationMs = fault.leastMs() + (long) (share * share * (fault.mostMs() - fault.leastMs()));
+        long durationMs =
+                fault.minDurationMs() + (long) (share * share * (fault.maxDurationMs() - fault.minDurationMs()));
         return new Step(atMs, durationMs, fault, node, other, random.nextInt(Integer.MAX_VALUE));
     }
 

@@ -21,7 +21,7 @@ public record Step(long atMs, long durationMs, Fault fault, int node, int other,
                 atMs / 1000.0,
                 fault.text(),
                 node,
-                fault.ofTheNetwork() && fault != Fault.ISOLATE ? " and " + other : "",
+                fault.isNetworkFault() && fault != Fault.ISOLATE ? " and " + other : "",
                 durationMs / 1000.0);
     }
 }

@@ -202,8 +202,8 @@ public final class HistoryFormat {
             text("p", note.process()).text("e", note.text());
         }
 
-        private Line begin(String what, long atMs) {
-            out.append("{\"f\":\"").append(what).append("\",\"t\":").append(atMs);
+        private Line begin(String description, long atMs) {
+            out.append("{\"f\":\"").append(description).append("\",\"t\":").append(atMs);
             return this;
         }
 

@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 final class AssignedReader implements TailReader {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int POLLS_BETWEEN_SEEKS = 100;
-    private static final int LONGEST_WAY_BACK = 2000;
+    private static final int MAX_SEEK_BACK = 2000;
 
     private final LoadPlan plan;
     private final HistoryFile history;
@@ -68,7 +68,7 @@ final class AssignedReader implements TailReader {
                     TopicPartition partition = all.get(random.nextInt(all.size()));
                     long next = mine.nextOffset(partition.partition());
                     if (next > 0) {
-                        seek(partition, Math.max(0, next - random.nextInt(LONGEST_WAY_BACK)));
+                        seek(partition, Math.max(0, next - random.nextInt(MAX_SEEK_BACK)));
                     }
                 }
             }

@@ -31,8 +31,8 @@ public final class Load implements AutoCloseable {
     private final Map<Writer, Thread> writers = new HashMap<>();
     private final Map<TailReader, Thread> tails = new HashMap<>();
     private final Map<String, Map<Integer, Long>> progress = new HashMap<>();
-    private int writersMade;
-    private int tailsMade;
+    private int writersCreated;
+    private int tailsCreated;
 
     public Load(LoadPlan plan, HistoryFile history) {
         this.plan = plan;
@@ -79,7 +79,7 @@ public final class Load implements AutoCloseable {
     /** Replaces each producer that has failed permanently. */
     public void replaceBroken() {
         List<Writer> broken =
-                writers.keySet().stream().filter(Writer::brokenForGood).collect(Collectors.toList());
+                writers.keySet().stream().filter(Writer::failedPermanently).collect(Collectors.toList());
         for (Writer writer : broken) {
             end(writer, Duration.ZERO);
             addWriter();
@@ -135,7 +135,7 @@ public final class Load implements AutoCloseable {
     // ---- clients
 
     private void addWriter() {
-        int number = ++writersMade;
+        int number = ++writersCreated;
         Writer writer = new Writer(plan, history, number, clients.producer(plan, "w" + number), plan.seed() + number);
         writers.put(writer, start("w" + number, writer));
     }
@@ -150,14 +150,14 @@ public final class Load implements AutoCloseable {
     }
 
     private void addReader() {
-        String name = "r" + ++tailsMade;
+        String name = "r" + ++tailsCreated;
         AssignedReader reader =
-                new AssignedReader(plan, history, name, clients.reader(plan, name), plan.seed() + 1000 + tailsMade);
+                new AssignedReader(plan, history, name, clients.reader(plan, name), plan.seed() + 1000 + tailsCreated);
         tails.put(reader, start(name, reader));
     }
 
     private void addMember(String protocol) {
-        String name = protocol.charAt(0) + "m" + ++tailsMade;
+        String name = protocol.charAt(0) + "m" + ++tailsCreated;
         String group = "group-" + protocol;
         GroupReader member = new GroupReader(
                 plan,

@@ -43,9 +43,9 @@ public final class TransactionWriter implements Runnable {
         while (!stopping) {
             try (KafkaProducer<byte[], byte[]> producer = load.producer(name())) {
                 producer.initTransactions();
-                boolean goesOn = true;
-                while (goesOn && !stopping) {
-                    goesOn = write(producer, Value.of(number, sequence++));
+                boolean usable = true;
+                while (usable && !stopping) {
+                    usable = write(producer, Value.of(number, sequence++));
                     TransactionalLoad.pause(PAUSE_MS);
                 }
             } catch (KafkaException e) {
@@ -70,16 +70,16 @@ public final class TransactionWriter implements Runnable {
         }
         boolean commits = random.nextInt(4) > 0;
         long sentMs = history.nowMs();
-        boolean asked = false;
+        boolean commitRequested = false;
         try {
             producer.beginTransaction();
             for (int partition : partitions) {
-                var unused =
-                        producer.send(new ProducerRecord<>(load.written(), partition, null, Payload.of(value, BYTES)));
+                var unused = producer.send(
+                        new ProducerRecord<>(load.inputTopic(), partition, null, Payload.of(value, BYTES)));
             }
             if (commits) {
                 producer.flush();
-                asked = true;
+                commitRequested = true;
                 commit(producer);
             } else {
                 producer.abortTransaction();
@@ -88,7 +88,7 @@ public final class TransactionWriter implements Runnable {
             return true;
         } catch (KafkaException e) {
             // Only this producer could have committed the transaction.
-            ended(value, sentMs, partitions, asked ? Outcome.INFO : Outcome.FAIL, Errors.text(e));
+            ended(value, sentMs, partitions, commitRequested ? Outcome.INFO : Outcome.FAIL, Errors.text(e));
             return false;
         }
     }

@@ -55,18 +55,18 @@ public final class TransactionalLoad implements AutoCloseable {
 
     /** The topics to create before {@link #start}, each with {@link #PARTITIONS} partitions. */
     public List<String> topics() {
-        return List.of(written(), made());
+        return List.of(inputTopic(), outputTopic());
     }
 
     public int partitions() {
         return PARTITIONS;
     }
 
-    String written() {
+    String inputTopic() {
         return topic + "-transactions";
     }
 
-    String made() {
+    String outputTopic() {
         return topic + "-results";
     }
 
@@ -99,24 +99,24 @@ public final class TransactionalLoad implements AutoCloseable {
         writers.forEach(TransactionWriter::stop);
         writing.forEach(TransactionalLoad::join);
         try (KafkaConsumer<byte[], byte[]> reader = consumer(Op.FINAL_READER, GROUP)) {
-            read(reader, written(), false, deadlineNs);
+            read(reader, inputTopic(), false, deadlineNs);
             while (!isTransformed(reader)) {
                 if (System.nanoTime() > deadlineNs) {
-                    history.note(Op.Note.Kind.STUCK, GROUP, "did not reach the end of " + written());
+                    history.note(Op.Note.Kind.STUCK, GROUP, "did not reach the end of " + inputTopic());
                     break;
                 }
                 pause(200);
             }
             transformers.forEach(Transformer::stop);
             transforming.forEach(TransactionalLoad::join);
-            read(reader, made(), true, System.nanoTime() + timeout.toNanos());
+            read(reader, outputTopic(), true, System.nanoTime() + timeout.toNanos());
         }
     }
 
     /** Whether the group's committed offsets cover every record that the reader has read. */
     private boolean isTransformed(KafkaConsumer<byte[], byte[]> reader) {
         try {
-            Map<TopicPartition, OffsetAndMetadata> committed = reader.committed(Set.copyOf(partitions(written())));
+            Map<TopicPartition, OffsetAndMetadata> committed = reader.committed(Set.copyOf(partitions(inputTopic())));
             // A transaction marker also occupies an offset, which the group reads past but does not commit.
             return reader.assignment().stream()
                     .allMatch(partition -> lastRecord.getOrDefault(partition, -1L)

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class Transformer implements Runnable {
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final int POLLS_A_LIFE = 60;
+    private static final int MEAN_POLLS_BEFORE_CRASH = 60;
 
     private final TransactionalLoad load;
     private final HistoryFile history;
@@ -47,7 +47,7 @@ final class Transformer implements Runnable {
             KafkaProducer<byte[], byte[]> producer = load.producer(name);
             try (KafkaConsumer<byte[], byte[]> consumer = load.consumer(name, TransactionalLoad.GROUP)) {
                 producer.initTransactions();
-                consumer.subscribe(List.of(load.written()));
+                consumer.subscribe(List.of(load.inputTopic()));
                 boolean lives = true;
                 while (lives && !stopping) {
                     ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
@@ -70,11 +70,12 @@ final class Transformer implements Runnable {
         producer.beginTransaction();
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            var unused = producer.send(new ProducerRecord<>(load.made(), record.partition(), null, record.value()));
+            var unused =
+                    producer.send(new ProducerRecord<>(load.outputTopic(), record.partition(), null, record.value()));
             next.put(
                     new TopicPartition(record.topic(), record.partition()), new OffsetAndMetadata(record.offset() + 1));
         }
-        if (random.nextInt(POLLS_A_LIFE) == 0) {
+        if (random.nextInt(MEAN_POLLS_BEFORE_CRASH) == 0) {
             producer.flush();
             return false;
         }

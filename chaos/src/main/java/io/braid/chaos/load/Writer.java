@@ -40,7 +40,7 @@ final class Writer implements Runnable {
     }
 
     /** Whether the producer has failed permanently and must be replaced. */
-    boolean brokenForGood() {
+    boolean failedPermanently() {
         return fatal >= GIVE_UP_AFTER;
     }
 

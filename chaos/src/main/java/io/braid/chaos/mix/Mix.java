@@ -102,7 +102,7 @@ public final class Mix implements AutoCloseable {
                 clients.history().note(Op.Note.Kind.STUCK, thread.getName(), "the workload did not finish");
             }
         }
-        new FinalReading(clients, timeout).run(running);
+        new FinalRead(clients, timeout).run(running);
     }
 
     @Override

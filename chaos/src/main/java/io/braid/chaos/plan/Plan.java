@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A machine failure that a run repeats. {@link Course} implements each one. */
+/** A machine failure that a run repeats. {@link PlanExecutor} implements each one. */
 public enum Plan {
     KILL("kill -9 of a node, restarted after 5 s"),
     STOP("SIGTERM to a node, restarted immediately"),

@@ -237,11 +237,11 @@ class CheckerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("changes")
-    void reportsTheAnomalyOfEachChange(String what, List<String> history, Set<Anomaly> expected) {
+    void reportsTheAnomalyOfEachChange(String description, List<String> history, Set<Anomaly> expected) {
         CheckReport report = check(history);
 
         assertThat(report.anomalies().keySet())
-                .as("%s: %s", what, report.examples())
+                .as("%s: %s", description, report.examples())
                 .isEqualTo(expected);
         assertThat(report.valid()).isEqualTo(expected.isEmpty());
     }
@@ -295,8 +295,8 @@ class CheckerTest {
 
     // ---- history changes
 
-    private static Change change(String what) {
-        return new Change(what, String.join("\n", GOOD) + "\n");
+    private static Change change(String description) {
+        return new Change(description, String.join("\n", GOOD) + "\n");
     }
 
     private static Change note(String kind) {

@@ -53,7 +53,7 @@ class LinkProxyTest {
         one.close();
         two.close();
         listener.close();
-        links.mendAll();
+        links.healAll();
     }
 
     @Test
@@ -69,7 +69,7 @@ class LinkProxyTest {
         assertThat(heldBack(one, two)).isTrue();
         assertThat(passes(two, one)).isTrue();
 
-        links.mend(1, 2);
+        links.heal(1, 2);
         assertThat(arrives(two)).isTrue();
     }
 
@@ -88,7 +88,7 @@ class LinkProxyTest {
 
         assertThat(silent(one)).isTrue();
 
-        links.mendAll();
+        links.healAll();
         assertThat(ends(one)).isTrue();
     }
 
@@ -99,7 +99,7 @@ class LinkProxyTest {
         assertThat(heldBack(one, two)).isTrue();
         assertThat(passes(two, one)).isTrue();
 
-        links.mendAll();
+        links.healAll();
         assertThat(heldBack(one, two)).isTrue();
         assertThat(passes(two, one)).isTrue();
     }
@@ -108,8 +108,8 @@ class LinkProxyTest {
     void idleConnectionSurvivesPacketLoss() throws IOException {
         links.silence(1, 2);
         links.silence(2, 1);
-        links.mend(1, 2);
-        links.mend(2, 1);
+        links.heal(1, 2);
+        links.heal(2, 1);
 
         assertThat(passes(one, two)).isTrue();
         assertThat(passes(two, one)).isTrue();
@@ -125,7 +125,7 @@ class LinkProxyTest {
                 .until(() -> proxy.halfOpen() > 0);
         assertThat(silent(one)).isTrue();
 
-        links.mendAll();
+        links.healAll();
         assertThat(silent(one)).isTrue();
 
         write(one);
@@ -140,7 +140,7 @@ class LinkProxyTest {
             write(late);
             assertThatThrownBy(listener::accept).isInstanceOf(SocketTimeoutException.class);
 
-            links.mendAll();
+            links.healAll();
             listener.setSoTimeout(COMES_MS);
             try (Socket accepted = listener.accept()) {
                 assertThat(arrives(accepted)).isTrue();

@@ -70,7 +70,7 @@ class ScheduleTest {
         for (long seed = 0; seed < 50; seed++) {
             List<Step> steps = Schedule.of(seed, 3, TEN_MINUTES_MS, ALL).steps();
             for (Step step : steps) {
-                if (step.fault().alone()) {
+                if (step.fault().isExclusive()) {
                     assertThat(steps)
                             .filteredOn(other -> !other.equals(step) && other.fault() != Fault.CLOCK)
                             .noneMatch(other -> other.atMs() <= step.endMs() && other.endMs() >= step.atMs());
@@ -82,7 +82,7 @@ class ScheduleTest {
     @Test
     void singleNodeHasNoNetworkFaultsAndEmptySetHasNoSteps() {
         assertThat(Schedule.of(1, 1, TEN_MINUTES_MS, ALL).steps()).isNotEmpty().noneMatch(step -> step.fault()
-                .ofTheNetwork());
+                .isNetworkFault());
         assertThat(Schedule.of(1, 3, TEN_MINUTES_MS, Set.of()).steps()).isEmpty();
     }
 

@@ -25,7 +25,7 @@ class ReaderStepsTest {
     @TempDir
     private Path directory;
 
-    private Supplier<Map<Integer, List<Read>>> answer = Map::of;
+    private Supplier<Map<Integer, List<Read>>> nextPoll = Map::of;
 
     @SuppressWarnings("ArrayRecordComponent") // Reads are never compared.
     private record Read(long offset, byte[] value) {}
@@ -46,7 +46,7 @@ class ReaderStepsTest {
 
         @Override
         public int poll(Duration timeout, RecordVisitor visitor) {
-            Map<Integer, List<Read>> records = answer.get();
+            Map<Integer, List<Read>> records = nextPoll.get();
             records.forEach((partition, all) ->
                     all.forEach(record -> visitor.onRecord("t", partition, record.offset(), record.value())));
             return records.size();
@@ -80,7 +80,7 @@ class ReaderStepsTest {
 
     @Test
     void eachRunOfConsecutiveOffsetsIsOneLine() throws IOException {
-        answer = () -> Map.of(3, List.of(read(10, 0), read(11, 1), read(13, 2)));
+        nextPoll = () -> Map.of(3, List.of(read(10, 0), read(11, 1), read(13, 2)));
 
         List<Op> ops = poll(true);
 
@@ -92,9 +92,9 @@ class ReaderStepsTest {
 
     @Test
     void corruptPayloadIsRecorded() throws IOException {
-        byte[] damaged = Payload.of(Value.of(1, 1), 30);
-        damaged[29]++;
-        answer = () -> Map.of(0, List.of(new Read(5, damaged)));
+        byte[] corrupt = Payload.of(Value.of(1, 1), 30);
+        corrupt[29]++;
+        nextPoll = () -> Map.of(0, List.of(new Read(5, corrupt)));
 
         assertThat(poll(true))
                 .singleElement()
@@ -105,14 +105,14 @@ class ReaderStepsTest {
 
     @Test
     void onlyOutOfRangeErrorsAreAnomalies() throws IOException {
-        answer = () -> {
+        nextPoll = () -> {
             throw new OffsetOutOfRangeException(Map.of());
         };
         assertThat(poll(false))
                 .singleElement()
                 .matches(op -> op instanceof Op.Note note && note.kind() == Op.Note.Kind.OUT_OF_RANGE);
 
-        answer = () -> {
+        nextPoll = () -> {
             throw new DisconnectException("gone");
         };
         assertThat(poll(false))

@@ -16,7 +16,7 @@ final class AssignedPartition {
     static final int HELD_BY_RETRY = 2;
 
     /** The application has not yet been notified of the assignment. */
-    static final int HELD_UNTOLD = 4;
+    static final int HELD_UNTIL_NOTIFIED = 4;
 
     /** The progress in determining the partition's position. */
     enum Stage {
@@ -37,7 +37,7 @@ final class AssignedPartition {
     final TopicPartition name;
 
     Stage stage = Stage.NEEDS_COMMITTED;
-    boolean asked; // the lookup for the current stage is in flight
+    boolean lookupInFlight; // the lookup for the current stage is in flight
     int lookups; // number of lookups so far; only the latest response counts
     OffsetReset reset; // the policy for NEEDS_OFFSET
     int generation; // incremented when previously fetched data becomes obsolete

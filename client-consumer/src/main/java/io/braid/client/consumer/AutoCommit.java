@@ -14,36 +14,36 @@ final class AutoCommit {
 
     private final Commits commits;
     private final long intervalNs;
-    private volatile boolean wanted;
-    private boolean begun;
+    private volatile boolean enabled;
+    private boolean started;
     private long nextNs;
 
-    AutoCommit(Commits commits, Duration interval, boolean wanted) {
+    AutoCommit(Commits commits, Duration interval, boolean enabled) {
         this.commits = commits;
         this.intervalNs = interval.toNanos();
-        this.wanted = wanted;
+        this.enabled = enabled;
     }
 
-    boolean wanted() {
-        return wanted;
+    boolean enabled() {
+        return enabled;
     }
 
-    void wanted(boolean now) {
-        wanted = now;
+    void enabled(boolean now) {
+        enabled = now;
     }
 
     void poll(long nowNs) {
-        if (!wanted || (begun && nowNs - nextNs < 0)) {
+        if (!enabled || (started && nowNs - nextNs < 0)) {
             return;
         }
-        if (begun) {
+        if (started) {
             commits.commitRead(null).whenComplete((done, failure) -> {
                 if (failure != null) {
                     log.warn("automatic commit failed, retrying at the next interval cause={}", failure.toString());
                 }
             });
         }
-        begun = true;
+        started = true;
         nextNs = nowNs + intervalNs;
     }
 }

@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
 final class Closing {
     private static final Logger log = LoggerFactory.getLogger(Closing.class);
     private static final long END_MS = 5_000;
-    private static final long LOOK_AGAIN_NS = 100_000_000;
+    private static final long RECHECK_NS = 100_000_000;
 
     private final ConsumerParts parts;
-    private final Optional<PushForm<?, ?>> handlers;
+    private final Optional<PushDelivery<?, ?>> handlers;
     private final Selection selection;
 
-    Closing(ConsumerParts parts, Optional<PushForm<?, ?>> handlers, Selection selection) {
+    Closing(ConsumerParts parts, Optional<PushDelivery<?, ?>> handlers, Selection selection) {
         this.parts = parts;
         this.handlers = handlers;
         this.selection = selection;
@@ -39,7 +39,7 @@ final class Closing {
         if (parts.member.isEmpty()) {
             return inTime;
         }
-        if (parts.autoCommit.wanted()) {
+        if (parts.autoCommit.enabled()) {
             inTime &= reached(parts.commits.commitRead(null), endNs);
         }
         if (selection.subscribed()) {
@@ -71,7 +71,7 @@ final class Closing {
                 log.warn("a rebalance listener failed", e);
             }
             if (!signaled.isDone()) {
-                parts.shared.await(seen, Math.min(endNs - System.nanoTime(), LOOK_AGAIN_NS));
+                parts.shared.await(seen, Math.min(endNs - System.nanoTime(), RECHECK_NS));
             }
         }
         return signaled.isDone() && !signaled.isCompletedExceptionally();
@@ -79,7 +79,7 @@ final class Closing {
 
     /** Releases all resources. */
     void end() {
-        handlers.ifPresent(PushForm::end);
+        handlers.ifPresent(PushDelivery::end);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         parts.cluster.eventLoop().execute(() -> {
             parts.member.ifPresent(

@@ -119,11 +119,11 @@ final class Commits implements FetchLoop.CommittedSource {
     }
 
     /** Rewinds all partitions to their committed offsets. */
-    void beginAnew() {
+    void seekToCommitted() {
         long nowNs = System.nanoTime();
         shared.change(fetcher -> {
             fetcher.find(fetcher.assignment())
-                    .forEach(partition -> fetcher.positions().beginAnew(partition, nowNs));
+                    .forEach(partition -> fetcher.positions().restart(partition, nowNs));
             fetcher.positions().takeLost();
         });
         shared.signal();
@@ -169,7 +169,7 @@ final class Commits implements FetchLoop.CommittedSource {
     }
 
     @Override
-    public void look(List<AssignedPartition> partitions) {
+    public void fetchCommitted(List<AssignedPartition> partitions) {
         Map<AssignedPartition, Integer> lookups = new HashMap<>();
         PartitionSet.Builder set = PartitionSet.builder();
         for (AssignedPartition partition : partitions) {

@@ -65,10 +65,10 @@ public final class Consumer<K, V> implements AutoCloseable {
     private final Deserializer<V> values;
     private final Interceptors<K, V> interceptors;
     private final Selection selection;
-    private final PollingForm<K, V> polling;
+    private final PollDelivery<K, V> polling;
     private final Waits waits;
     private final LogOffsets logs;
-    private volatile PushForm<K, V> push; // null unless a handler is registered
+    private volatile PushDelivery<K, V> push; // null unless a handler is registered
 
     Consumer(ConsumerBuilder<K, V> builder) {
         keys = builder.keyDeserializer();
@@ -76,7 +76,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         interceptors = new Interceptors<>(builder.interceptors());
         parts = new ConsumerParts(builder, interceptors::onCommit);
         selection = new Selection(parts);
-        polling = new PollingForm<>(
+        polling = new PollDelivery<>(
                 parts, new Puller<>(parts.shared, parts.config, keys, values, parts::wakeLoop), interceptors);
         waits = new Waits(parts);
         logs = new LogOffsets(parts, waits);
@@ -193,8 +193,8 @@ public final class Consumer<K, V> implements AutoCloseable {
         if (!polling.claim()) {
             throw new IllegalStateException("cannot register a handler while a thread is polling");
         }
-        PushForm<K, V> form = new PushForm<>(parts, keys, values, interceptors, handler, options);
-        parts.autoCommit.wanted(options.commit() == HandlerOptions.Commit.AUTO && parts.member.isPresent());
+        PushDelivery<K, V> form = new PushDelivery<>(parts, keys, values, interceptors, handler, options);
+        parts.autoCommit.enabled(options.commit() == HandlerOptions.Commit.AUTO && parts.member.isPresent());
         push = form;
         form.start();
     }
@@ -365,7 +365,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     public MemberOffsets takeOffsets() {
         parts.checkOpen();
         parts.checkGroup();
-        if (push != null || parts.autoCommit.wanted()) {
+        if (push != null || parts.autoCommit.enabled()) {
             throw new IllegalStateException(
                     "takeOffsets requires a polling consumer without automatic commits; disable autoCommit and"
                             + " use poll instead of a handler");
@@ -382,7 +382,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     public void seekToCommitted() {
         parts.checkOpen();
         parts.checkGroup();
-        parts.commits.beginAnew();
+        parts.commits.seekToCommitted();
     }
 
     /**

@@ -89,10 +89,10 @@ final class ConsumerMetrics {
         records.increment(count);
     }
 
-    void onFetch(long latencyNs, long answerBytes) {
+    void onFetch(long latencyNs, long responseBytes) {
         fetches.record(latencyNs, TimeUnit.NANOSECONDS);
-        fetchBytes.record((double) answerBytes);
-        bytes.increment((double) answerBytes);
+        fetchBytes.record((double) responseBytes);
+        bytes.increment((double) responseBytes);
     }
 
     void onError() {

@@ -44,7 +44,7 @@ final class ConsumerParts {
                 commits,
                 tasks,
                 metrics,
-                autoCommit::wanted,
+                autoCommit::enabled,
                 config.apiTimeout(),
                 this::onAdded,
                 this::onRemoved);

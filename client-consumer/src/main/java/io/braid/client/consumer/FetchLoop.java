@@ -2,8 +2,8 @@ package io.braid.client.consumer;
 
 import io.braid.client.ClusterClient;
 import io.braid.client.consumer.AssignedPartition.Stage;
-import io.braid.client.consumer.OffsetRequests.Answer;
-import io.braid.client.consumer.OffsetRequests.Question;
+import io.braid.client.consumer.OffsetRequests.Query;
+import io.braid.client.consumer.OffsetRequests.Result;
 import io.braid.client.network.Alarm;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.BrokerNode;
@@ -53,7 +53,7 @@ final class FetchLoop implements ClusterClient.Listener {
          * Completes each partition with {@link LookupResponseHandler#onCommitted} or {@link LookupResponseHandler#onLookupFailed}, and
          * wakes the loop.
          */
-        void look(List<AssignedPartition> partitions);
+        void fetchCommitted(List<AssignedPartition> partitions);
     }
 
     FetchLoop(
@@ -125,10 +125,10 @@ final class FetchLoop implements ClusterClient.Listener {
             request.setRackId(config.rack());
         }
         to.sendLeased(ApiKeys.FETCH.id, version, request, config.client().requestTimeout())
-                .whenComplete((response, thrown) -> answered(call, to, response, thrown, sentNs));
+                .whenComplete((response, thrown) -> onResponse(call, to, response, thrown, sentNs));
     }
 
-    private void answered(
+    private void onResponse(
             FetchSession.Call call, BrokerLink from, LeasedResponse leased, Throwable thrown, long sentNs) {
         long nowNs = System.nanoTime();
         if (thrown != null) {
@@ -153,7 +153,7 @@ final class FetchLoop implements ClusterClient.Listener {
         applyRouting(nowNs);
         Frame frame = new Frame((int) bytes, leased::release);
         try {
-            boolean stale = shared.get(fetcher -> fetcher.onAnswer(call, response, frame, nowNs));
+            boolean stale = shared.get(fetcher -> fetcher.onResponse(call, response, frame, nowNs));
             if (stale) {
                 cluster.refresh();
             }
@@ -213,16 +213,16 @@ final class FetchLoop implements ClusterClient.Listener {
         List<AssignedPartition> needCommitted =
                 shared.get(fetcher -> fetcher.positions().takeUnsettled(Stage.NEEDS_COMMITTED));
         if (!needCommitted.isEmpty()) {
-            committed.look(needCommitted);
+            committed.fetchCommitted(needCommitted);
         }
         long wallMs = System.currentTimeMillis();
-        long first = ask(
+        long first = sendLookups(
                 Stage.NEEDS_OFFSET,
                 partition -> timestamp(partition.reset, wallMs),
                 (link, queries) -> OffsetRequests.offsets(
                         link, queries, config.isolation(), config.client().requestTimeout()),
                 nowNs);
-        long second = ask(
+        long second = sendLookups(
                 Stage.NEEDS_VALIDATION,
                 partition -> partition.fetchEpoch,
                 (link, queries) ->
@@ -240,22 +240,23 @@ final class FetchLoop implements ClusterClient.Listener {
     }
 
     /** A partition and the serial number of its lookup. */
-    private record Asked(AssignedPartition partition, int lookup) {}
+    private record PendingLookup(AssignedPartition partition, int lookup) {}
 
-    private interface Asking
+    private interface LookupSender
             extends BiFunction<
                     BrokerLink,
-                    Map<TopicPartition, Question>,
-                    java.util.concurrent.CompletableFuture<Map<TopicPartition, Answer>>> {}
+                    Map<TopicPartition, Query>,
+                    java.util.concurrent.CompletableFuture<Map<TopicPartition, Result>>> {}
 
-    private long ask(Stage stage, ToLongFunction<AssignedPartition> what, Asking sender, long nowNs) {
-        Map<Integer, Map<TopicPartition, Question>> byLeader = new HashMap<>();
-        Map<TopicPartition, Asked> pending = new HashMap<>();
+    private long sendLookups(
+            Stage stage, ToLongFunction<AssignedPartition> description, LookupSender sender, long nowNs) {
+        Map<Integer, Map<TopicPartition, Query>> byLeader = new HashMap<>();
+        Map<TopicPartition, PendingLookup> pending = new HashMap<>();
         shared.change(fetcher -> {
             for (AssignedPartition partition : fetcher.positions().takeUnsettled(stage)) {
-                pending.put(partition.name, new Asked(partition, partition.lookups));
+                pending.put(partition.name, new PendingLookup(partition, partition.lookups));
                 byLeader.computeIfAbsent(partition.leader, id -> new HashMap<>())
-                        .put(partition.name, new Question(partition.leaderEpoch, what.applyAsLong(partition)));
+                        .put(partition.name, new Query(partition.leaderEpoch, description.applyAsLong(partition)));
             }
         });
         byLeader.forEach((leader, queries) -> {
@@ -265,13 +266,13 @@ final class FetchLoop implements ClusterClient.Listener {
             }
             if (link.filter(BrokerLink::ready).isEmpty()) {
                 shared.change(fetcher -> queries.keySet().forEach(at -> {
-                    Asked one = pending.get(at);
+                    PendingLookup one = pending.get(at);
                     fetcher.lookups().onUnreachable(one.partition(), one.lookup(), nowNs);
                 }));
                 return;
             }
-            sender.apply(link.get(), queries).whenComplete((answers, never) -> {
-                answers.forEach((at, answer) -> take(stage, pending.get(at), answer));
+            sender.apply(link.get(), queries).whenComplete((responses, never) -> {
+                responses.forEach((at, response) -> onLookupResult(stage, pending.get(at), response));
                 shared.signal();
                 wake();
             });
@@ -279,16 +280,16 @@ final class FetchLoop implements ClusterClient.Listener {
         return shared.get(fetcher -> fetcher.tick(nowNs));
     }
 
-    private void take(Stage stage, Asked pending, Answer answer) {
+    private void onLookupResult(Stage stage, PendingLookup pending, Result response) {
         long nowNs = System.nanoTime();
         AssignedPartition partition = pending.partition();
-        if (answer.failure() != null) {
+        if (response.failure() != null) {
             log.debug(
                     "lookup failed partition={} cause={}",
                     partition.name,
-                    answer.failure().toString());
-            boolean stale = shared.get(
-                    fetcher -> fetcher.lookups().onLookupFailed(partition, pending.lookup(), answer.failure(), nowNs));
+                    response.failure().toString());
+            boolean stale = shared.get(fetcher ->
+                    fetcher.lookups().onLookupFailed(partition, pending.lookup(), response.failure(), nowNs));
             if (stale) {
                 cluster.refresh();
             }
@@ -297,9 +298,9 @@ final class FetchLoop implements ClusterClient.Listener {
         shared.change(fetcher -> {
             LookupResponseHandler lookups = fetcher.lookups();
             if (stage == Stage.NEEDS_OFFSET) {
-                lookups.onOffset(partition, pending.lookup(), answer.offset(), answer.leaderEpoch(), nowNs);
+                lookups.onOffset(partition, pending.lookup(), response.offset(), response.leaderEpoch(), nowNs);
             } else {
-                lookups.onEpochEnd(partition, pending.lookup(), answer.leaderEpoch(), answer.offset(), nowNs);
+                lookups.onEpochEnd(partition, pending.lookup(), response.leaderEpoch(), response.offset(), nowNs);
             }
         });
     }

@@ -47,13 +47,13 @@ final class FetchResponseHandler {
         return touched;
     }
 
-    /** See {@link Fetcher#onAnswer}. */
-    boolean onAnswer(FetchSession.Call call, FetchResponseData response, Frame frame, long nowNs) {
+    /** See {@link Fetcher#onResponse}. */
+    boolean onResponse(FetchSession.Call call, FetchResponseData response, Frame frame, long nowNs) {
         Errors error = Errors.forCode(response.errorCode());
         if (error != Errors.NONE) {
             frame.retain();
             frame.release();
-            return onRefused(call.session(), error, nowNs);
+            return onTopLevelError(call.session(), error, nowNs);
         }
         received.receive(frame);
         try {
@@ -65,13 +65,13 @@ final class FetchResponseHandler {
 
     private boolean onPartitions(FetchSession.Call call, FetchResponseData response, Frame frame, long nowNs) {
         boolean stale = false;
-        int answered = 0;
+        int responded = 0;
         for (FetchableTopicResponse topicData : response.responses()) {
             AssignedTopic topic = topicData.topic().isEmpty()
                     ? assigned.identified(topicData.topicId())
                     : assigned.named(topicData.topic());
             for (PartitionData data : topicData.partitions()) {
-                answered++;
+                responded++;
                 AssignedPartition partition = topic == null ? null : topic.partitions.get(data.partitionIndex());
                 if (partition != null
                         && partition.session == call.session()
@@ -81,19 +81,19 @@ final class FetchResponseHandler {
                 }
             }
         }
-        call.session().onAnswer(call, response.sessionId(), answered);
+        call.session().onResponse(call, response.sessionId(), responded);
         if (response.throttleTimeMs() > 0) {
-            call.session().rest(nowNs + response.throttleTimeMs() * 1_000_000L);
+            call.session().backOff(nowNs + response.throttleTimeMs() * 1_000_000L);
         }
         return stale;
     }
 
-    private boolean onRefused(FetchSession session, Errors error, long nowNs) {
-        session.onRefused(error);
+    private boolean onTopLevelError(FetchSession session, Errors error, long nowNs) {
+        session.onTopLevelError(error);
         if (error == Errors.FETCH_SESSION_ID_NOT_FOUND || error == Errors.INVALID_FETCH_SESSION_EPOCH) {
             return false;
         }
-        sessions.rest(session, nowNs);
+        sessions.backOff(session, nowNs);
         return true;
     }
 

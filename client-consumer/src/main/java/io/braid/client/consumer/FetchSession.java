@@ -48,8 +48,8 @@ final class FetchSession {
     private int epoch = INITIAL_EPOCH;
     private boolean byIds; // whether the session identifies topics by id
     private boolean outdated; // the session was reset while a request was in flight
-    private boolean resting;
-    private long restsUntilNs;
+    private boolean backingOff;
+    private long backoffUntilNs;
     private boolean inFlight;
 
     FetchSession(int broker) {
@@ -81,17 +81,17 @@ final class FetchSession {
 
     /** Returns whether the session has partitions, has no request in flight, and is not backing off. */
     boolean maySend(long nowNs) {
-        return !inFlight && !members.isEmpty() && !(resting && nowNs - restsUntilNs < 0);
+        return !inFlight && !members.isEmpty() && !(backingOff && nowNs - backoffUntilNs < 0);
     }
 
-    /** Returns the remaining backoff from {@link #rest} in nanoseconds, or {@link Long#MAX_VALUE} if it has expired. */
-    long restsNs(long nowNs) {
-        return resting && nowNs - restsUntilNs < 0 ? restsUntilNs - nowNs : Long.MAX_VALUE;
+    /** Returns the remaining backoff from {@link #backOff} in nanoseconds, or {@link Long#MAX_VALUE} if it has expired. */
+    long remainingBackoffNs(long nowNs) {
+        return backingOff && nowNs - backoffUntilNs < 0 ? backoffUntilNs - nowNs : Long.MAX_VALUE;
     }
 
-    void rest(long untilNs) {
-        resting = true;
-        restsUntilNs = untilNs;
+    void backOff(long untilNs) {
+        backingOff = true;
+        backoffUntilNs = untilNs;
     }
 
     List<AssignedPartition> members() {
@@ -225,13 +225,13 @@ final class FetchSession {
      * Handles a response without a top-level error.
      *
      * @param sessionId the session id in the response
-     * @param answered the number of partitions in the response
+     * @param responded the number of partitions in the response
      */
-    void onAnswer(Call call, int sessionId, int answered) {
+    void onResponse(Call call, int sessionId, int responded) {
         inFlight = false;
         if (sessionId == NO_SESSION) {
             reset(false);
-        } else if (outdated || (call.full() && answered < call.named())) {
+        } else if (outdated || (call.full() && responded < call.named())) {
             id = sessionId;
             reset(true);
         } else {
@@ -241,7 +241,7 @@ final class FetchSession {
     }
 
     /** Handles a top-level error. */
-    void onRefused(Errors error) {
+    void onTopLevelError(Errors error) {
         inFlight = false;
         reset(error != Errors.FETCH_SESSION_ID_NOT_FOUND);
     }

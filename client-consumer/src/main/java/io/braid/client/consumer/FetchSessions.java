@@ -114,7 +114,7 @@ final class FetchSessions {
         FetchSession.Call call = session.next(version, ++serial, settings.partitionMaxBytes());
         int brokers =
                 (int) byBroker.values().stream().filter(one -> !one.isEmpty()).count();
-        call.request().setMaxBytes(received.answerBytes(brokers));
+        call.request().setMaxBytes(received.responseBytes(brokers));
         named += call.named();
         return call;
     }
@@ -138,21 +138,21 @@ final class FetchSessions {
     /** Backs off after a request could not be built or its response could not be processed. */
     void onUnusable(FetchSession.Call call, long nowNs) {
         call.session().onLost();
-        rest(call.session(), nowNs);
+        backOff(call.session(), nowNs);
     }
 
-    void rest(FetchSession session, long nowNs) {
-        session.rest(nowNs + settings.retryBackoffMaxNs());
+    void backOff(FetchSession session, long nowNs) {
+        session.backOff(nowNs + settings.retryBackoffMaxNs());
     }
 
     /**
      * Returns the nanoseconds until the first session's backoff expires, or {@link Long#MAX_VALUE} if no session is
      * backing off.
      */
-    long restsNs(long nowNs) {
+    long remainingBackoffNs(long nowNs) {
         long nextNs = Long.MAX_VALUE;
         for (FetchSession session : byBroker.values()) {
-            nextNs = Math.min(nextNs, session.restsNs(nowNs));
+            nextNs = Math.min(nextNs, session.remainingBackoffNs(nowNs));
         }
         return nextNs;
     }

@@ -35,7 +35,7 @@ final class Fetcher {
     private final Delays delays;
     private final Positions positions;
     private final LookupResponseHandler lookups;
-    private final FetchResponseHandler answers;
+    private final FetchResponseHandler responses;
     private RoutingTable table = RoutingTable.EMPTY;
 
     Fetcher(FetchSettings settings) {
@@ -44,7 +44,7 @@ final class Fetcher {
         delays = new Delays(settings, sessions);
         positions = new Positions(settings, assigned, received, sessions, failures);
         lookups = new LookupResponseHandler(settings, positions, received, sessions, delays, failures);
-        answers = new FetchResponseHandler(settings, assigned, received, sessions, positions, delays, failures);
+        responses = new FetchResponseHandler(settings, assigned, received, sessions, positions, delays, failures);
     }
 
     FetchSessions sessions() {
@@ -70,7 +70,7 @@ final class Fetcher {
     /**
      * Adds partitions to the assignment.
      *
-     * @param held whether they must not be read until {@link AssignedPartition#HELD_UNTOLD} is cleared
+     * @param held whether they must not be read until {@link AssignedPartition#HELD_UNTIL_NOTIFIED} is cleared
      */
     void add(PartitionSet added, boolean held, long nowNs) {
         assigned.extend(added).forEachRange((key, from, to) -> {
@@ -78,7 +78,7 @@ final class Fetcher {
             table.topic(topic.name).ifPresent(route -> assigned.identify(topic, route.id()));
             for (int number = from; number < to; number++) {
                 AssignedPartition partition = assigned.add(topic, number);
-                partition.holds = held ? AssignedPartition.HELD_UNTOLD : 0;
+                partition.holds = held ? AssignedPartition.HELD_UNTIL_NOTIFIED : 0;
                 route(partition, nowNs);
                 positions.begin(partition, nowNs);
             }
@@ -214,14 +214,14 @@ final class Fetcher {
      * @param frame the memory that holds its records
      * @return whether the response indicates that the routing table is stale
      */
-    boolean onAnswer(FetchSession.Call call, FetchResponseData response, Frame frame, long nowNs) {
-        return answers.onAnswer(call, response, frame, nowNs);
+    boolean onResponse(FetchSession.Call call, FetchResponseData response, Frame frame, long nowNs) {
+        return responses.onResponse(call, response, frame, nowNs);
     }
 
     /** Resumes work whose backoff has expired. Returns the nanoseconds until the next expiry. */
     long tick(long nowNs) {
         long nextNs = delays.tick(nowNs);
-        return Math.max(1, Math.min(nextNs, sessions.restsNs(nowNs)));
+        return Math.max(1, Math.min(nextNs, sessions.remainingBackoffNs(nowNs)));
     }
 
     // ---- reading
@@ -302,7 +302,7 @@ final class Fetcher {
 
     /** Returns the total number of partitions visited to build requests and process responses. */
     long touched() {
-        return sessions.named() + answers.touched();
+        return sessions.named() + responses.touched();
     }
 
     /** See {@link ReceivedChunks#retainedBytes}. */

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // timer futures
 final class HandlerPool<K, V> {
     private static final Logger log = LoggerFactory.getLogger(HandlerPool.class);
-    private static final long TURN_NS = 50_000_000;
-    private static final long LOOK_AGAIN_NS = 1_000_000_000;
+    private static final long TIME_SLICE_NS = 50_000_000;
+    private static final long RECHECK_NS = 1_000_000_000;
 
     private final SharedFetcher shared;
     private final ConsumerConfig config;
@@ -52,7 +52,7 @@ final class HandlerPool<K, V> {
      *
      * @param failures returns each unreported failure once, then null
      */
-    record Surroundings(
+    record Dependencies(
             SharedFetcher shared,
             ConsumerConfig config,
             AppTasks tasks,
@@ -63,7 +63,7 @@ final class HandlerPool<K, V> {
             Supplier<RuntimeException> failures) {}
 
     HandlerPool(
-            Surroundings of,
+            Dependencies of,
             Deserializer<K> keys,
             Deserializer<V> values,
             RecordHandler<K, V> handler,
@@ -109,10 +109,10 @@ final class HandlerPool<K, V> {
                 tasks.run();
                 Chunk chunk = shared.take();
                 if (chunk != null) {
-                    turn(chunk);
+                    runTimeSlice(chunk);
                 } else {
-                    tellFailures();
-                    shared.await(seen, LOOK_AGAIN_NS);
+                    reportFailures();
+                    shared.await(seen, RECHECK_NS);
                 }
             } catch (InterruptedException e) {
                 log.trace("interrupted", e); // by the pool's shutdown, or by a handler that interrupted its own thread
@@ -120,12 +120,12 @@ final class HandlerPool<K, V> {
                 log.error("a callback failed", e);
             } catch (Error e) { // keep processing the other partitions
                 log.error("unexpected error in handler thread", e);
-                LockSupport.parkNanos(LOOK_AGAIN_NS);
+                LockSupport.parkNanos(RECHECK_NS);
             }
         }
     }
 
-    private void tellFailures() {
+    private void reportFailures() {
         RuntimeException failure = failures.get();
         if (failure != null) {
             log.error("consumption stopped or delayed cause={}", failure.toString());
@@ -136,8 +136,8 @@ final class HandlerPool<K, V> {
     // ---- one time slice
 
     @SuppressWarnings("unchecked") // the failed record was created by this pool
-    private void turn(Chunk chunk) {
-        long endNs = System.nanoTime() + TURN_NS;
+    private void runTimeSlice(Chunk chunk) {
+        long endNs = System.nanoTime() + TIME_SLICE_NS;
         long next = AssignedPartition.NO_OFFSET;
         int handled = 0;
         boolean done = false;
@@ -146,13 +146,13 @@ final class HandlerPool<K, V> {
             if (chunk.reader == null) {
                 chunk.reader = new RecordReader(chunk, config.checkCrc(), config.readCommitted());
             }
-            while (!done && mayGoOn(chunk, endNs)) {
+            while (!done && mayContinue(chunk, endNs)) {
                 ConsumerRecord<K, V> record = (ConsumerRecord<K, V>) chunk.failed;
                 if (record == null) {
                     done = !chunk.reader.next();
                     record = done ? null : chunk.reader.record(keys, values);
                 }
-                Outcome outcome = done ? Outcome.HANDLED : give(record, chunk);
+                Outcome outcome = done ? Outcome.HANDLED : deliver(record, chunk);
                 if (outcome != Outcome.HANDLED) {
                     givenBack = true;
                     stopAt(chunk, record, next, outcome);
@@ -177,7 +177,7 @@ final class HandlerPool<K, V> {
         }
     }
 
-    private boolean mayGoOn(Chunk chunk, long endNs) {
+    private boolean mayContinue(Chunk chunk, long endNs) {
         return !stopping && chunk.partition.holds == 0 && System.nanoTime() - endNs < 0;
     }
 
@@ -187,7 +187,7 @@ final class HandlerPool<K, V> {
         }
     }
 
-    private Outcome give(ConsumerRecord<K, V> record, Chunk chunk) {
+    private Outcome deliver(ConsumerRecord<K, V> record, Chunk chunk) {
         try {
             for (ConsumerRecord<K, V> one : interceptor.apply(ConsumerRecords.of(List.of(List.of(record))))) {
                 handler.handle(one);
@@ -208,15 +208,15 @@ final class HandlerPool<K, V> {
         }
         metrics.onHandlerFailure();
         chunk.attempts++;
-        RecordHandler.Failure what = handler.onFailure(record, failure, chunk.attempts);
+        RecordHandler.Failure description = handler.onFailure(record, failure, chunk.attempts);
         log.warn(
                 "handler failed partition={} offset={} attempt={} then={}",
                 record.topicPartition(),
                 record.offset(),
                 chunk.attempts,
-                what,
+                description,
                 failure);
-        return switch (what) {
+        return switch (description) {
             case SKIP -> {
                 chunk.failed = null;
                 chunk.attempts = 0;

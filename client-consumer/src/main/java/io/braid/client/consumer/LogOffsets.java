@@ -1,6 +1,6 @@
 package io.braid.client.consumer;
 
-import io.braid.client.consumer.OffsetRequests.Answer;
+import io.braid.client.consumer.OffsetRequests.Result;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class LogOffsets {
         Map<TopicPartition, Long> queries = new HashMap<>();
         partitions.forEach(partition -> queries.put(partition, which));
         Map<TopicPartition, Long> ends = new HashMap<>();
-        search(queries).forEach((partition, answer) -> ends.put(partition, answer.offset()));
+        search(queries).forEach((partition, response) -> ends.put(partition, response.offset()));
         return ends;
     }
 
@@ -36,19 +36,19 @@ final class LogOffsets {
             }
         });
         Map<TopicPartition, OffsetAndTimestamp> found = new HashMap<>();
-        search(timestampsMs).forEach((partition, answer) -> {
-            if (answer.offset() >= 0) {
+        search(timestampsMs).forEach((partition, response) -> {
+            if (response.offset() >= 0) {
                 Optional<Integer> epoch =
-                        answer.leaderEpoch() < 0 ? Optional.empty() : Optional.of(answer.leaderEpoch());
-                found.put(partition, new OffsetAndTimestamp(answer.offset(), answer.timestampMs(), epoch));
+                        response.leaderEpoch() < 0 ? Optional.empty() : Optional.of(response.leaderEpoch());
+                found.put(partition, new OffsetAndTimestamp(response.offset(), response.timestampMs(), epoch));
             }
         });
         return found;
     }
 
-    private Map<TopicPartition, Answer> search(Map<TopicPartition, Long> queries) {
+    private Map<TopicPartition, Result> search(Map<TopicPartition, Long> queries) {
         parts.checkMayWait();
-        return waits.await(OffsetSearch.begin(
+        return waits.await(OffsetSearch.start(
                 parts.cluster,
                 parts.config.isolation(),
                 queries,

@@ -35,7 +35,7 @@ final class LookupResponseHandler {
     }
 
     private static boolean awaits(AssignedPartition partition, int lookup) {
-        return partition.asked && partition.lookups == lookup;
+        return partition.lookupInFlight && partition.lookups == lookup;
     }
 
     private static boolean awaits(AssignedPartition partition, int lookup, Stage stage) {
@@ -47,7 +47,7 @@ final class LookupResponseHandler {
         if (!awaits(partition, lookup, Stage.NEEDS_COMMITTED)) {
             return;
         }
-        partition.asked = false;
+        partition.lookupInFlight = false;
         if (offset < 0) {
             positions.beginByReset(partition, nowNs);
         } else {
@@ -60,7 +60,7 @@ final class LookupResponseHandler {
         if (!awaits(partition, lookup, Stage.NEEDS_OFFSET)) {
             return;
         }
-        partition.asked = false;
+        partition.lookupInFlight = false;
         if (offset < 0) { // no record is that recent, so start at the end
             partition.reset = OffsetReset.latest();
             positions.unsettle(partition);
@@ -80,7 +80,7 @@ final class LookupResponseHandler {
         if (!awaits(partition, lookup, Stage.NEEDS_VALIDATION)) {
             return;
         }
-        partition.asked = false;
+        partition.lookupInFlight = false;
         partition.failures = 0;
         if (endOffset >= partition.fetchOffset) {
             partition.stage = Stage.READY;

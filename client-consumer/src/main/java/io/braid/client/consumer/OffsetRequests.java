@@ -40,9 +40,9 @@ final class OffsetRequests {
      * The query for one partition.
      *
      * @param leaderEpoch the current leader epoch, or -1 if unknown
-     * @param what a timestamp, {@link #LATEST}, {@link #EARLIEST}, or the epoch whose end offset is requested
+     * @param timestamp a timestamp, {@link #LATEST}, {@link #EARLIEST}, or the epoch whose end offset is requested
      */
-    record Question(int leaderEpoch, long what) {}
+    record Query(int leaderEpoch, long timestamp) {}
 
     /**
      * The result for one partition.
@@ -52,15 +52,15 @@ final class OffsetRequests {
      * @param leaderEpoch the epoch of the record at the offset, or -1
      * @param failure null on success
      */
-    record Answer(long offset, long timestampMs, int leaderEpoch, RuntimeException failure) {
-        static Answer failed(RuntimeException failure) {
-            return new Answer(-1, -1, -1, failure);
+    record Result(long offset, long timestampMs, int leaderEpoch, RuntimeException failure) {
+        static Result failed(RuntimeException failure) {
+            return new Result(-1, -1, -1, failure);
         }
     }
 
     /** Looks up offsets. The future always completes normally, with a result for each query. */
-    static CompletableFuture<Map<TopicPartition, Answer>> offsets(
-            BrokerLink link, Map<TopicPartition, Question> queries, IsolationLevel isolation, Duration timeout) {
+    static CompletableFuture<Map<TopicPartition, Result>> offsets(
+            BrokerLink link, Map<TopicPartition, Query> queries, IsolationLevel isolation, Duration timeout) {
         ListOffsetsRequestData request =
                 new ListOffsetsRequestData().setReplicaId(CONSUMER).setIsolationLevel(isolation.id());
         Map<String, ListOffsetsTopic> topics = new HashMap<>();
@@ -73,13 +73,13 @@ final class OffsetRequests {
                 .add(new ListOffsetsPartition()
                         .setPartitionIndex(at.partition())
                         .setCurrentLeaderEpoch(query.leaderEpoch())
-                        .setTimestamp(query.what())));
-        return send(link, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS, request, timeout, queries, answer -> {
-            Map<TopicPartition, Answer> found = new HashMap<>();
-            ((ListOffsetsResponseData) answer).topics().forEach(topic -> topic.partitions()
+                        .setTimestamp(query.timestamp())));
+        return send(link, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS, request, timeout, queries, response -> {
+            Map<TopicPartition, Result> found = new HashMap<>();
+            ((ListOffsetsResponseData) response).topics().forEach(topic -> topic.partitions()
                     .forEach(p -> found.put(
                             new TopicPartition(topic.name(), p.partitionIndex()),
-                            answer(p.errorCode(), p.offset(), p.timestamp(), p.leaderEpoch()))));
+                            result(p.errorCode(), p.offset(), p.timestamp(), p.leaderEpoch()))));
             return found;
         });
     }
@@ -88,13 +88,13 @@ final class OffsetRequests {
      * Looks up the end offsets of epochs. If the broker does not support this for consumers (before Kafka 2.3), the
      * result indicates no truncation.
      */
-    static CompletableFuture<Map<TopicPartition, Answer>> epochEnds(
-            BrokerLink link, Map<TopicPartition, Question> queries, Duration timeout) {
+    static CompletableFuture<Map<TopicPartition, Result>> epochEnds(
+            BrokerLink link, Map<TopicPartition, Query> queries, Duration timeout) {
         if (!link.versions().speaks(ApiKeys.OFFSET_FOR_LEADER_EPOCH.id)
                 || link.versions().version(ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_VERSIONS)
                         < FIRST_EPOCH_VERSION_FOR_CONSUMERS) {
-            Map<TopicPartition, Answer> all = new HashMap<>();
-            queries.keySet().forEach(at -> all.put(at, new Answer(Long.MAX_VALUE, -1, -1, null)));
+            Map<TopicPartition, Result> all = new HashMap<>();
+            queries.keySet().forEach(at -> all.put(at, new Result(Long.MAX_VALUE, -1, -1, null)));
             return CompletableFuture.completedFuture(all);
         }
         OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData().setReplicaId(CONSUMER);
@@ -108,36 +108,36 @@ final class OffsetRequests {
                     .add(new OffsetForLeaderPartition()
                             .setPartition(at.partition())
                             .setCurrentLeaderEpoch(query.leaderEpoch())
-                            .setLeaderEpoch((int) query.what()));
+                            .setLeaderEpoch((int) query.timestamp()));
         });
-        return send(link, ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_VERSIONS, request, timeout, queries, answer -> {
-            Map<TopicPartition, Answer> found = new HashMap<>();
-            ((OffsetForLeaderEpochResponseData) answer).topics().forEach(topic -> topic.partitions()
+        return send(link, ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_VERSIONS, request, timeout, queries, response -> {
+            Map<TopicPartition, Result> found = new HashMap<>();
+            ((OffsetForLeaderEpochResponseData) response).topics().forEach(topic -> topic.partitions()
                     .forEach(p -> found.put(
                             new TopicPartition(topic.topic(), p.partition()),
-                            answer(p.errorCode(), p.endOffset(), -1, p.leaderEpoch()))));
+                            result(p.errorCode(), p.endOffset(), -1, p.leaderEpoch()))));
             return found;
         });
     }
 
-    private static Answer answer(short code, long offset, long timestampMs, int leaderEpoch) {
+    private static Result result(short code, long offset, long timestampMs, int leaderEpoch) {
         Errors error = Errors.forCode(code);
         return error == Errors.NONE
-                ? new Answer(offset, timestampMs, leaderEpoch, null)
-                : Answer.failed(error.exception());
+                ? new Result(offset, timestampMs, leaderEpoch, null)
+                : Result.failed(error.exception());
     }
 
     private interface Reading {
-        Map<TopicPartition, Answer> read(ApiMessage answer);
+        Map<TopicPartition, Result> read(ApiMessage response);
     }
 
-    private static CompletableFuture<Map<TopicPartition, Answer>> send(
+    private static CompletableFuture<Map<TopicPartition, Result>> send(
             BrokerLink link,
             ApiKeys key,
             int versions,
             ApiMessage request,
             Duration timeout,
-            Map<TopicPartition, Question> queries,
+            Map<TopicPartition, Query> queries,
             Reading reading) {
         CompletableFuture<ApiMessage> sent;
         try {
@@ -146,13 +146,13 @@ final class OffsetRequests {
             sent = CompletableFuture.failedFuture(e);
         }
         return sent.handle((response, thrown) -> {
-            Map<TopicPartition, Answer> answers = new HashMap<>(thrown == null ? reading.read(response) : Map.of());
+            Map<TopicPartition, Result> responses = new HashMap<>(thrown == null ? reading.read(response) : Map.of());
             RuntimeException failure = thrown == null
                     ? new ApiException("the broker's response omits a partition")
                     : failure(Failures.cause(thrown));
-            queries.keySet().forEach(at -> answers.putIfAbsent(at, Answer.failed(failure)));
-            answers.keySet().retainAll(queries.keySet());
-            return answers;
+            queries.keySet().forEach(at -> responses.putIfAbsent(at, Result.failed(failure)));
+            responses.keySet().retainAll(queries.keySet());
+            return responses;
         });
     }
 

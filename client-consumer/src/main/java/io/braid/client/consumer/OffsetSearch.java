@@ -1,8 +1,8 @@
 package io.braid.client.consumer;
 
 import io.braid.client.ClusterClient;
-import io.braid.client.consumer.OffsetRequests.Answer;
-import io.braid.client.consumer.OffsetRequests.Question;
+import io.braid.client.consumer.OffsetRequests.Query;
+import io.braid.client.consumer.OffsetRequests.Result;
 import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
@@ -37,8 +37,8 @@ final class OffsetSearch {
     private final long deadlineNs;
     private final Backoff backoff;
     private final Map<TopicPartition, Long> left; // timestamps, or EARLIEST or LATEST
-    private final Map<TopicPartition, Answer> found = new HashMap<>();
-    private final CompletableFuture<Map<TopicPartition, Answer>> result = new CompletableFuture<>();
+    private final Map<TopicPartition, Result> found = new HashMap<>();
+    private final CompletableFuture<Map<TopicPartition, Result>> result = new CompletableFuture<>();
     private RuntimeException last = new TimeoutException("no leader is known");
 
     private OffsetSearch(
@@ -52,14 +52,14 @@ final class OffsetSearch {
     }
 
     /** Starts a search from any thread. The future fails with a TimeoutException or a non-retriable broker error. */
-    static CompletableFuture<Map<TopicPartition, Answer>> begin(
+    static CompletableFuture<Map<TopicPartition, Result>> start(
             ClusterClient cluster, IsolationLevel isolation, Map<TopicPartition, Long> queries, long limitNs) {
         OffsetSearch search = new OffsetSearch(cluster, isolation, queries, System.nanoTime() + limitNs);
-        cluster.eventLoop().execute(search::learn);
+        cluster.eventLoop().execute(search::fetchMetadata);
         return search.result;
     }
 
-    private void learn() {
+    private void fetchMetadata() {
         CompletableFuture<?>[] topics = left.keySet().stream()
                 .map(TopicPartition::topic)
                 .distinct()
@@ -67,12 +67,12 @@ final class OffsetSearch {
                 .toArray(CompletableFuture[]::new);
         ScheduledFuture<?> timer =
                 cluster.eventLoop().schedule(this::timeOut, deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
-        result.whenComplete((answers, failure) -> timer.cancel(false));
+        result.whenComplete((responses, failure) -> timer.cancel(false));
         CompletableFuture.allOf(topics).whenComplete((known, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(Failures.cause(failure));
             } else {
-                ask();
+                sendRequests();
             }
         });
     }
@@ -82,12 +82,12 @@ final class OffsetSearch {
                 new TimeoutException("timed out looking up the offsets of " + left.keySet(), last));
     }
 
-    private void ask() {
+    private void sendRequests() {
         if (result.isDone()) {
             return;
         }
         long nowNs = System.nanoTime();
-        Map<Integer, Map<TopicPartition, Question>> byLeader = new HashMap<>();
+        Map<Integer, Map<TopicPartition, Query>> byLeader = new HashMap<>();
         RoutingTable table = cluster.routing();
         left.forEach((at, timestamp) -> {
             TopicRoute route = table.topic(at.topic()).orElse(null);
@@ -95,7 +95,7 @@ final class OffsetSearch {
             int leader = known ? table.leader(route, at.partition()) : ShardTable.NONE;
             if (leader != ShardTable.NONE) {
                 byLeader.computeIfAbsent(leader, id -> new HashMap<>())
-                        .put(at, new Question(table.leaderEpoch(route, at.partition()), timestamp));
+                        .put(at, new Query(table.leaderEpoch(route, at.partition()), timestamp));
             }
         });
         AtomicInteger open = new AtomicInteger(1);
@@ -105,8 +105,8 @@ final class OffsetSearch {
                 open.incrementAndGet();
                 OffsetRequests.offsets(
                                 link.get(), queries, isolation, cluster.config().requestTimeout())
-                        .whenComplete((answers, never) -> {
-                            answers.forEach(this::take);
+                        .whenComplete((responses, never) -> {
+                            responses.forEach(this::onResult);
                             settle(open);
                         });
             }
@@ -114,18 +114,18 @@ final class OffsetSearch {
         settle(open);
     }
 
-    private void take(TopicPartition at, Answer answer) {
-        if (answer.failure() == null) {
+    private void onResult(TopicPartition at, Result response) {
+        if (response.failure() == null) {
             left.remove(at);
-            found.put(at, answer);
-        } else if (answer.failure() instanceof RetriableException) {
+            found.put(at, response);
+        } else if (response.failure() instanceof RetriableException) {
             log.debug(
                     "offset lookup failed partition={} cause={}",
                     at,
-                    answer.failure().toString());
-            last = answer.failure();
+                    response.failure().toString());
+            last = response.failure();
         } else {
-            result.completeExceptionally(answer.failure());
+            result.completeExceptionally(response.failure());
         }
     }
 
@@ -137,7 +137,7 @@ final class OffsetSearch {
             result.complete(found);
         } else if (!result.isDone()) {
             cluster.refresh();
-            cluster.eventLoop().schedule(this::ask, backoff.nextNs(), TimeUnit.NANOSECONDS);
+            cluster.eventLoop().schedule(this::sendRequests, backoff.nextNs(), TimeUnit.NANOSECONDS);
         }
     }
 }

@@ -60,7 +60,7 @@ final class Positions {
     /** Stops fetching the partition until the application seeks. Previously fetched records can still be read. */
     void fail(AssignedPartition partition, RuntimeException reason, long nowNs) {
         partition.stage = Stage.FAILED;
-        partition.asked = false;
+        partition.lookupInFlight = false;
         unsettled.remove(partition);
         failures.put(partition, reason);
         sessions.place(partition, nowNs);
@@ -94,7 +94,7 @@ final class Positions {
     }
 
     /** Restarts the partition as if newly assigned: at its committed offset, or according to the reset policy. */
-    void beginAnew(AssignedPartition partition, long nowNs) {
+    void restart(AssignedPartition partition, long nowNs) {
         leave(partition);
         partition.stage = Stage.NEEDS_COMMITTED;
         uncommitted.remove(partition);
@@ -143,7 +143,7 @@ final class Positions {
             unsettle(partition);
         } else {
             partition.stage = Stage.READY;
-            partition.asked = false;
+            partition.lookupInFlight = false;
             unsettled.remove(partition);
         }
     }
@@ -185,7 +185,7 @@ final class Positions {
 
     private void drop(AssignedPartition partition) {
         partition.generation++;
-        partition.asked = false;
+        partition.lookupInFlight = false;
         partition.failures = 0;
         failures.forget(partition);
         partition.delayed = false;
@@ -201,7 +201,7 @@ final class Positions {
 
     /** Schedules a lookup for the partition's stage, superseding any that is in flight. */
     void unsettle(AssignedPartition partition) {
-        partition.asked = false;
+        partition.lookupInFlight = false;
         unsettled.add(partition);
     }
 
@@ -214,7 +214,7 @@ final class Positions {
         for (AssignedPartition partition : unsettled) {
             boolean reachable = stage == Stage.NEEDS_COMMITTED || partition.leader != AssignedPartition.NO_BROKER;
             if (partition.stage == stage && !partition.delayed && reachable) {
-                partition.asked = true;
+                partition.lookupInFlight = true;
                 partition.lookups++;
                 taken.add(partition);
             }

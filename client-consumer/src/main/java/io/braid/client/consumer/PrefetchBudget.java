@@ -6,7 +6,7 @@ package io.braid.client.consumer;
  */
 final class PrefetchBudget {
     /** The smallest share for one response, regardless of the number of brokers. */
-    static final int MIN_ANSWER_BYTES = 64 << 10;
+    static final int MIN_RESPONSE_BYTES = 64 << 10;
 
     private static final int PARTITIONS_AHEAD = 8;
 
@@ -37,9 +37,9 @@ final class PrefetchBudget {
     }
 
     /** Returns the size limit for one response when fetching from the given number of brokers. */
-    int answerBytes(int brokers) {
+    int responseBytes(int brokers) {
         long share = bytes / 2 / Math.max(1, brokers);
-        return (int) Math.min(fetchMaxBytes, Math.max(share, Math.min(fetchMaxBytes, MIN_ANSWER_BYTES)));
+        return (int) Math.min(fetchMaxBytes, Math.max(share, Math.min(fetchMaxBytes, MIN_RESPONSE_BYTES)));
     }
 
     /**

@@ -9,15 +9,15 @@ import java.util.Map;
  * lock.
  */
 final class ReadFailures {
-    private final Map<AssignedPartition, RuntimeException> untold = new LinkedHashMap<>();
+    private final Map<AssignedPartition, RuntimeException> unreported = new LinkedHashMap<>();
 
     void put(AssignedPartition partition, RuntimeException reason) {
-        untold.put(partition, reason);
+        unreported.put(partition, reason);
     }
 
     /** Discards a partition's error. */
     void forget(AssignedPartition partition) {
-        untold.remove(partition);
+        unreported.remove(partition);
     }
 
     /**
@@ -25,7 +25,7 @@ final class ReadFailures {
      * repeatedly, but only after the partition's buffered records have been read.
      */
     RuntimeException next() {
-        var entries = untold.entrySet().iterator();
+        var entries = unreported.entrySet().iterator();
         while (entries.hasNext()) {
             var entry = entries.next();
             if (entry.getKey().stage != Stage.FAILED) {
@@ -42,7 +42,7 @@ final class ReadFailures {
     /** Removes and returns the oldest error, even if it requires a seek. Returns null if there is none. */
     RuntimeException take() {
         RuntimeException first = next();
-        untold.values().remove(first);
+        unreported.values().remove(first);
         return first;
     }
 }

@@ -39,7 +39,7 @@ final class Rebalances implements GroupMember.Listener {
     private volatile RebalanceListener listener = new RebalanceListener() {};
     private volatile boolean listened;
     private volatile KafkaException failure; // null unless membership has failed
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean failureReported = new AtomicBoolean();
 
     /**
      * Partitions that are being revoked.
@@ -87,7 +87,7 @@ final class Rebalances implements GroupMember.Listener {
 
     /** Like {@link #failure}, but returns the error only once. */
     KafkaException takeFailure() {
-        return failure != null && told.compareAndSet(false, true) ? failure : null;
+        return failure != null && failureReported.compareAndSet(false, true) ? failure : null;
     }
 
     @Override
@@ -168,17 +168,17 @@ final class Rebalances implements GroupMember.Listener {
         });
         onAdded.accept(added);
         if (notifies) {
-            tasks.add(() -> tell(added, partitions));
+            tasks.add(() -> notifyAssigned(added, partitions));
         }
     }
 
-    private void tell(PartitionSet added, List<AssignedPartition> partitions) {
+    private void notifyAssigned(PartitionSet added, List<AssignedPartition> partitions) {
         try {
             listener.onAssigned(added);
         } finally {
             long nowNs = System.nanoTime();
-            shared.change(
-                    fetcher -> partitions.forEach(p -> fetcher.hold(p, AssignedPartition.HELD_UNTOLD, false, nowNs)));
+            shared.change(fetcher ->
+                    partitions.forEach(p -> fetcher.hold(p, AssignedPartition.HELD_UNTIL_NOTIFIED, false, nowNs)));
             shared.signal();
         }
     }

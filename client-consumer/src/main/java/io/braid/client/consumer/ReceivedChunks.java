@@ -94,8 +94,8 @@ final class ReceivedChunks {
     }
 
     /** Returns the size limit for one response when fetching from the given number of brokers. */
-    int answerBytes(int brokers) {
-        return budget.answerBytes(brokers);
+    int responseBytes(int brokers) {
+        return budget.responseBytes(brokers);
     }
 
     /** Returns the total size of the frames that hold chunks. */

@@ -24,20 +24,20 @@ final class RecordBodies {
     private static final int MAX_DECOMPRESSED_RECORD_BYTES =
             (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 3);
 
-    private final InputStream unpacked; // null if the batch is uncompressed
-    private byte[] unpackedBytes; // backs the window if the batch is compressed
+    private final InputStream decompressed; // null if the batch is uncompressed
+    private byte[] windowBytes; // backs the window if the batch is compressed
     private ByteBuffer window; // the readable bytes are between at and end
     private int at;
     private int end;
     private int nextAt;
 
-    private RecordBodies(ByteBuffer window, byte[] unpackedBytes, int at, int end, InputStream unpacked) {
-        this.unpackedBytes = unpackedBytes;
+    private RecordBodies(ByteBuffer window, byte[] windowBytes, int at, int end, InputStream decompressed) {
+        this.windowBytes = windowBytes;
         this.window = window;
         this.at = at;
         this.end = end;
         this.nextAt = at;
-        this.unpacked = unpacked;
+        this.decompressed = decompressed;
     }
 
     /** @param bytes the size of the batch, which must be entirely in the buffer */
@@ -67,7 +67,7 @@ final class RecordBodies {
         if (size < 0) {
             throw new IOException("invalid record size: " + size + " bytes");
         }
-        if (unpacked != null && size > MAX_DECOMPRESSED_RECORD_BYTES) {
+        if (decompressed != null && size > MAX_DECOMPRESSED_RECORD_BYTES) {
             throw new DecompressionLimitException("a record decompresses to " + size
                     + " bytes; the limit for this heap is " + MAX_DECOMPRESSED_RECORD_BYTES + ". Use a larger heap");
         }
@@ -82,11 +82,11 @@ final class RecordBodies {
         if (end - at >= bytes) {
             return;
         }
-        if (unpacked != null) {
+        if (decompressed != null) {
             makeRoom(bytes);
-            byte[] array = unpackedBytes;
+            byte[] array = windowBytes;
             while (end - at < bytes) {
-                int read = unpacked.read(array, end, array.length - end);
+                int read = decompressed.read(array, end, array.length - end);
                 if (read <= 0) {
                     break;
                 }
@@ -100,21 +100,21 @@ final class RecordBodies {
 
     private void makeRoom(int bytes) {
         int readable = end - at;
-        byte[] from = unpackedBytes;
+        byte[] from = windowBytes;
         if (bytes > from.length) {
-            unpackedBytes = new byte[(int) Math.max(bytes, Math.min(MAX_DECOMPRESSED_RECORD_BYTES, 2L * from.length))];
-            window = ByteBuffer.wrap(unpackedBytes);
+            windowBytes = new byte[(int) Math.max(bytes, Math.min(MAX_DECOMPRESSED_RECORD_BYTES, 2L * from.length))];
+            window = ByteBuffer.wrap(windowBytes);
         }
-        System.arraycopy(from, at, unpackedBytes, 0, readable);
+        System.arraycopy(from, at, windowBytes, 0, readable);
         at = 0;
         end = readable;
     }
 
     /** Releases the codec's resources. */
     void close() {
-        if (unpacked != null) {
+        if (decompressed != null) {
             try {
-                unpacked.close();
+                decompressed.close();
             } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
             }

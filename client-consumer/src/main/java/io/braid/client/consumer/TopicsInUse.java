@@ -46,13 +46,13 @@ final class TopicsInUse {
     }
 
     /** Stops tracking the topics that have no partitions left. */
-    void release(PartitionSet gone, PartitionSet left) {
-        release(gone, left, name -> false);
+    void release(PartitionSet removed, PartitionSet left) {
+        release(removed, left, name -> false);
     }
 
     /** @param kept selects topics to keep tracking even though they have no partitions left */
-    void release(PartitionSet gone, PartitionSet left, Predicate<String> kept) {
-        Set<String> names = gone.topicNames();
+    void release(PartitionSet removed, PartitionSet left, Predicate<String> kept) {
+        Set<String> names = removed.topicNames();
         names.removeAll(left.topicNames());
         names.removeIf(kept);
         if (!names.isEmpty()) {

@@ -2,7 +2,7 @@
  * A consumer for Braid and Kafka clusters, with manual assignment or group membership, and with polling or handlers.
  * Read {@link io.braid.client.consumer.Consumer} first; {@code ConsumerParts} connects its components. {@code Fetcher}
  * decides what to fetch and buffers the data, without using a thread, socket or clock. {@code FetchLoop} sends the
- * requests on the client's event loop. {@code PollingForm} and {@code PushForm} deliver records on application threads.
+ * requests on the client's event loop. {@code PollDelivery} and {@code PushDelivery} deliver records on application threads.
  * {@code SharedFetcher} is the lock between them.
  */
 package io.braid.client.consumer;

@@ -32,7 +32,7 @@ class FetchCostTest {
         return request.size(new ObjectSerializationCache(), VERSION);
     }
 
-    private FetchResponseData answer(int first, int count) {
+    private FetchResponseData respond(int first, int count) {
         FetchableTopicResponse topic = new FetchableTopicResponse().setTopicId(Tables.ID);
         for (int p = first; p < first + count; p++) {
             topic.partitions()
@@ -46,7 +46,7 @@ class FetchCostTest {
         return response;
     }
 
-    private FetchResponseData emptyAnswer() {
+    private FetchResponseData emptyResponse() {
         FetchableTopicResponse topic = new FetchableTopicResponse().setTopicId(Tables.ID);
         for (int p = 0; p < PARTITIONS; p++) {
             topic.partitions().add(new PartitionData().setPartitionIndex(p).setHighWatermark(0));
@@ -67,13 +67,13 @@ class FetchCostTest {
 
         FetchSession.Call first = next();
         assertThat(first.named()).isEqualTo(PARTITIONS);
-        fetcher.onAnswer(first, emptyAnswer(), new Frame(0, () -> {}), 0);
+        fetcher.onResponse(first, emptyResponse(), new Frame(0, () -> {}), 0);
         long touchedBefore = fetcher.touched();
 
         FetchSession.Call idle = next();
         assertThat(idle.named()).isZero();
         assertThat(bytes(idle.request())).isLessThan(60);
-        fetcher.onAnswer(idle, answer(500, WITH_DATA), new Frame(1_000, () -> {}), 0);
+        fetcher.onResponse(idle, respond(500, WITH_DATA), new Frame(1_000, () -> {}), 0);
 
         FetchSession.Call after = next();
         assertThat(after.named()).isEqualTo(WITH_DATA);
@@ -96,7 +96,7 @@ class FetchCostTest {
         for (AssignedPartition partition : fetcher.positions().takeUnsettled(Stage.NEEDS_OFFSET)) {
             fetcher.lookups().onOffset(partition, partition.lookups, 0, -1, 0);
         }
-        fetcher.onAnswer(next(), emptyAnswer(), new Frame(0, () -> {}), 0);
+        fetcher.onResponse(next(), emptyResponse(), new Frame(0, () -> {}), 0);
         fetcher.pause(fetcher.get(new TopicPartition("t", 77)), true, 0);
 
         FetchRequestData request = next().request();

@@ -42,7 +42,7 @@ class FetchLoopTest {
 
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private ProtocolServer server;
-    private int timesAsked; // Metadata requests so far; owned by the broker's thread
+    private int requestCount; // Metadata requests so far; owned by the broker's thread
 
     @BeforeEach
     void start() throws Exception {
@@ -57,10 +57,10 @@ class FetchLoopTest {
     }
 
     private void handle(RequestContext request) {
-        request.reply(answer(request));
+        request.reply(respond(request));
     }
 
-    private ApiMessage answer(RequestContext request) {
+    private ApiMessage respond(RequestContext request) {
         return switch (ApiKeys.forId(request.apiKey())) {
             case API_VERSIONS -> CATALOG.apiVersionsResponse();
             case METADATA -> metadata((MetadataRequestData) request.body());
@@ -80,7 +80,7 @@ class FetchLoopTest {
         if (request.topics().isEmpty()) {
             return response;
         }
-        boolean first = timesAsked++ == 0;
+        boolean first = requestCount++ == 0;
         response.topics()
                 .add(new MetadataResponseTopic()
                         .setName(AT.topic())

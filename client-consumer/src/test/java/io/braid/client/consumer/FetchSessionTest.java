@@ -33,7 +33,7 @@ class FetchSessionTest {
 
     /** Establishes a session with both partitions. */
     private void establish() {
-        session.onAnswer(next(), ID, 2);
+        session.onResponse(next(), ID, 2);
     }
 
     private static List<Integer> named(FetchRequestData request) {
@@ -54,7 +54,7 @@ class FetchSessionTest {
     @Test
     void firstRequestIsFullAndLaterOnesAreIncremental() {
         assertFull(next(), 0);
-        session.onAnswer(new FetchSession.Call(session, serial, new FetchRequestData(), true, 2), ID, 2);
+        session.onResponse(new FetchSession.Call(session, serial, new FetchRequestData(), true, 2), ID, 2);
 
         for (int epoch = 1; epoch < 4; epoch++) {
             session.touch(second);
@@ -63,13 +63,13 @@ class FetchSessionTest {
             assertThat(call.request().sessionId()).isEqualTo(ID);
             assertThat(call.request().sessionEpoch()).isEqualTo(epoch);
             assertThat(named(call.request())).containsExactly(1);
-            session.onAnswer(call, ID, 0);
+            session.onResponse(call, ID, 0);
         }
     }
 
     @Test
     void brokerThatKeepsNoSessionGetsFullRequests() {
-        session.onAnswer(next(), 0, 2);
+        session.onResponse(next(), 0, 2);
         assertFull(next(), 0);
     }
 
@@ -77,7 +77,7 @@ class FetchSessionTest {
     void unknownSessionIsRecreated() {
         establish();
         next();
-        session.onRefused(Errors.FETCH_SESSION_ID_NOT_FOUND);
+        session.onTopLevelError(Errors.FETCH_SESSION_ID_NOT_FOUND);
         assertFull(next(), 0);
     }
 
@@ -87,7 +87,7 @@ class FetchSessionTest {
                 Errors.INVALID_FETCH_SESSION_EPOCH, Errors.FETCH_SESSION_TOPIC_ID_ERROR, Errors.UNKNOWN_SERVER_ERROR)) {
             establish();
             next();
-            session.onRefused(error);
+            session.onTopLevelError(error);
             assertFull(next(), ID);
         }
     }
@@ -102,7 +102,7 @@ class FetchSessionTest {
 
     @Test
     void incompleteFullResponseResetsTheSession() {
-        session.onAnswer(next(), ID, 1);
+        session.onResponse(next(), ID, 1);
         assertFull(next(), ID);
     }
 
@@ -111,7 +111,7 @@ class FetchSessionTest {
         establish();
         FetchSession.Call call = next();
         session.restart();
-        session.onAnswer(call, ID, 0);
+        session.onResponse(call, ID, 0);
         assertFull(next(), ID);
     }
 
@@ -121,7 +121,7 @@ class FetchSessionTest {
         session.remove(first);
         FetchSession.Call call = next();
         assertThat(call.request().forgottenTopicsData().get(0).partitions()).containsExactly(0);
-        session.onAnswer(call, ID, 0);
+        session.onResponse(call, ID, 0);
         assertThat(next().request().forgottenTopicsData()).isEmpty();
     }
 
@@ -151,7 +151,7 @@ class FetchSessionTest {
         assertThat(call.request().forgottenTopicsData())
                 .flatExtracting(FetchRequestData.ForgottenTopic::partitions)
                 .containsExactly(1);
-        session.onAnswer(call, ID, 0);
+        session.onResponse(call, ID, 0);
 
         session.remove(back);
         session.add(new AssignedPartition(again, 1)); // so that the session has something to fetch
@@ -164,14 +164,14 @@ class FetchSessionTest {
     void recreatedTopicIsDistinctFromTheForgottenOne() {
         establish();
         session.remove(first);
-        AssignedTopic anew = new AssignedTopic("t");
-        anew.id = new Uuid(3, 4);
-        session.add(new AssignedPartition(anew, 0));
+        AssignedTopic again = new AssignedTopic("t");
+        again.id = new Uuid(3, 4);
+        session.add(new AssignedPartition(again, 0));
 
         FetchRequestData request = next().request();
         assertThat(request.topics())
                 .extracting(FetchRequestData.FetchTopic::topicId)
-                .containsExactly(anew.id);
+                .containsExactly(again.id);
         assertThat(request.forgottenTopicsData())
                 .extracting(FetchRequestData.ForgottenTopic::topicId)
                 .containsExactly(Tables.ID);
@@ -184,7 +184,7 @@ class FetchSessionTest {
         session.remove(first);
         session.add(first);
         assertThat(first.joinedSerial).isGreaterThan(before.serial());
-        session.onAnswer(before, ID, 0);
+        session.onResponse(before, ID, 0);
         FetchSession.Call after = next();
         assertThat(first.joinedSerial).isEqualTo(after.serial());
     }
@@ -203,7 +203,7 @@ class FetchSessionTest {
             FetchSession.Call call = session.next((short) 5, ++serial, 1024);
             assertThat(named(call.request())).containsExactlyInAnyOrder(0, 1);
             assertThat(call.request().sessionEpoch()).isEqualTo(-1);
-            session.onAnswer(call, 0, 2);
+            session.onResponse(call, 0, 2);
         }
     }
 }

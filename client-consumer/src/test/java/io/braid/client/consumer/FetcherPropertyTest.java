@@ -24,7 +24,7 @@ class FetcherPropertyTest {
     private static final int BROKERS = 3;
     private static final long PREFETCH = 8_000;
     private static final int FETCH = 2_000;
-    private static final int LARGEST_ANSWER =
+    private static final int LARGEST_RESPONSE =
             FETCH + 700; // a broker exceeds the limit by less than one partition's data
 
     private static final FetchSettings SETTINGS =
@@ -36,7 +36,7 @@ class FetcherPropertyTest {
         final Fetcher fetcher = new Fetcher(SETTINGS);
         final List<SimulatedLog> logs = new ArrayList<>();
         final List<SimulatedBroker> brokers = new ArrayList<>();
-        final Map<FetchSession.Call, FetchResponseData> answers = new HashMap<>();
+        final Map<FetchSession.Call, FetchResponseData> responses = new HashMap<>();
         final List<FetchSession.Call> inFlight = new ArrayList<>();
         final List<Runnable> lookups = new ArrayList<>(); // in flight
         final List<List<Long>> read = new ArrayList<>();
@@ -80,14 +80,14 @@ class FetcherPropertyTest {
             switch (random.nextInt(16)) {
                 case 0, 1, 2 -> logs.get(random.nextInt(PARTITIONS)).append(random);
                 case 3, 4, 5 -> send();
-                case 6, 7, 8 -> answer();
+                case 6, 7, 8 -> respond();
                 case 9, 10, 11 -> read();
                 case 12 -> lookUp();
                 case 13 -> trouble();
                 case 14 -> application();
                 default -> giveBack();
             }
-            assertThat(fetcher.retainedBytes()).isLessThanOrEqualTo(PREFETCH + LARGEST_ANSWER + 1_000);
+            assertThat(fetcher.retainedBytes()).isLessThanOrEqualTo(PREFETCH + LARGEST_RESPONSE + 1_000);
         }
 
         void send() {
@@ -95,27 +95,27 @@ class FetcherPropertyTest {
                 FetchSession.Call call = fetcher.sessions().next(session, (short) 17);
                 inFlight.add(call);
                 if (random.nextInt(12) != 0) { // otherwise the request is lost
-                    answers.put(call, brokers.get(session.broker).answer(call.request()));
+                    responses.put(call, brokers.get(session.broker).respond(call.request()));
                 }
             }
         }
 
-        void answer() {
+        void respond() {
             if (inFlight.isEmpty()) {
                 return;
             }
             FetchSession.Call call = inFlight.remove(random.nextInt(inFlight.size()));
-            FetchResponseData answer = answers.remove(call);
-            if (answer == null || random.nextInt(12) == 0) {
+            FetchResponseData response = responses.remove(call);
+            if (response == null || random.nextInt(12) == 0) {
                 fetcher.sessions().onLost(call, nowNs);
                 return;
             }
-            int bytes = answer.responses().stream()
+            int bytes = response.responses().stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .mapToInt(data -> data.records().sizeInBytes())
                     .sum();
             framesAlive++;
-            fetcher.onAnswer(call, answer, new Frame(bytes, () -> framesAlive--), nowNs);
+            fetcher.onResponse(call, response, new Frame(bytes, () -> framesAlive--), nowNs);
         }
 
         void read() {
@@ -250,7 +250,7 @@ class FetcherPropertyTest {
                 fetcher.tick(nowNs);
                 lookUp();
                 send();
-                answer();
+                respond();
                 for (Chunk chunk = fetcher.take(); chunk != null; chunk = fetcher.take()) {
                     fetcher.finish(chunk, AssignedPartition.NO_OFFSET, 0, false, true, nowNs);
                     read();

@@ -33,7 +33,7 @@ class LookupResponseHandlerTest {
     }
 
     /** Returns the serial number of the partition's lookup. */
-    private int ask(Stage stage) {
+    private int request(Stage stage) {
         assertThat(fetcher.positions().takeUnsettled(stage)).containsExactly(partition);
         return partition.lookups;
     }
@@ -48,15 +48,15 @@ class LookupResponseHandlerTest {
                         .setRecords(log.read(partition.fetchOffset, 1).orElseThrow()));
         FetchResponseData response = new FetchResponseData().setSessionId(7);
         response.responses().add(topic);
-        fetcher.onAnswer(call, response, new Frame(1_000, () -> {}), 0);
+        fetcher.onResponse(call, response, new Frame(1_000, () -> {}), 0);
     }
 
     @Test
     void responseFromFormerLeaderDoesNotValidatePosition() {
         fetcher.positions().seek(partition, 5, 0, 0);
-        int former = ask(Stage.NEEDS_VALIDATION);
+        int former = request(Stage.NEEDS_VALIDATION);
         lead(2, 2);
-        int next = ask(Stage.NEEDS_VALIDATION);
+        int next = request(Stage.NEEDS_VALIDATION);
 
         fetcher.lookups().onEpochEnd(partition, former, 0, 100, 0);
         assertThat(partition.stage).isEqualTo(Stage.NEEDS_VALIDATION);
@@ -86,7 +86,7 @@ class LookupResponseHandlerTest {
     @Test
     void failedLookupDoesNotReplaceTheErrorThatStoppedThePartition() {
         fetcher.positions().seek(partition, 5, 0, 0);
-        int lookup = ask(Stage.NEEDS_VALIDATION);
+        int lookup = request(Stage.NEEDS_VALIDATION);
         RuntimeException reason = new UnreadableRecordException(AT, 5, 6, "damaged", null);
         fetcher.positions().fail(partition, reason, 0);
 

@@ -18,7 +18,7 @@ class RebalancesTest {
     private final SharedFetcher shared = new SharedFetcher(
             new Fetcher(new FetchSettings(1000, 1000, 8000, 300, 20, 100, 500, false, false, OffsetReset.earliest())));
     private final AppTasks tasks = new AppTasks(shared::signal);
-    private final List<String> told = new ArrayList<>();
+    private final List<String> notified = new ArrayList<>();
     private final Rebalances rebalances = new Rebalances(
             shared,
             null, // nothing is committed
@@ -33,17 +33,17 @@ class RebalancesTest {
         rebalances.listener(new RebalanceListener() {
             @Override
             public void onAssigned(PartitionSet added) {
-                told.add("assigned " + added);
+                notified.add("assigned " + added);
             }
 
             @Override
             public void onRevoked(PartitionSet revoked) {
-                told.add("revoked " + revoked);
+                notified.add("revoked " + revoked);
             }
 
             @Override
             public void onLost(PartitionSet lost) {
-                told.add("lost " + lost);
+                notified.add("lost " + lost);
             }
         });
     }
@@ -64,7 +64,7 @@ class RebalancesTest {
         tasks.run();
 
         assertThat(done).isCompleted();
-        assertThat(told).containsExactly("assigned t[0-1]", "revoked t[0-1]");
+        assertThat(notified).containsExactly("assigned t[0-1]", "revoked t[0-1]");
         assertThat(shared.get(Fetcher::assignment).isEmpty()).isTrue();
     }
 
@@ -80,7 +80,7 @@ class RebalancesTest {
         tasks.run();
 
         assertThat(done).isCompleted();
-        assertThat(told).containsExactly("assigned t[0-1]", "lost t[0-1]", "assigned t[0-1]");
+        assertThat(notified).containsExactly("assigned t[0-1]", "lost t[0-1]", "assigned t[0-1]");
         assertThat(shared.get(Fetcher::assignment)).isEqualTo(SET);
         assertThat(holds(0)).isZero();
     }
@@ -110,13 +110,13 @@ class RebalancesTest {
         listen();
         rebalances.onAssign(SET, SET);
         CompletableFuture<Void> done = rebalances.onRevoke(PartitionSet.range("t", Uuid.ZERO_UUID, 1, 2));
-        assertThat(holds(1)).isEqualTo(AssignedPartition.HELD_BY_GROUP | AssignedPartition.HELD_UNTOLD);
+        assertThat(holds(1)).isEqualTo(AssignedPartition.HELD_BY_GROUP | AssignedPartition.HELD_UNTIL_NOTIFIED);
 
-        shared.change(fetcher -> told.clear());
+        shared.change(fetcher -> notified.clear());
         tasks.run();
 
         assertThat(done).isCompleted();
-        assertThat(told).containsExactly("assigned t[0-1]", "revoked t[1]");
+        assertThat(notified).containsExactly("assigned t[0-1]", "revoked t[1]");
         assertThat(holds(0)).isZero();
         assertThat(shared.get(Fetcher::assignment)).isEqualTo(PartitionSet.range("t", Uuid.ZERO_UUID, 0, 1));
     }

@@ -210,9 +210,9 @@ class RecordReaderTest {
 
     @Test
     void corruptBatchIsReportedWithItsOffset() {
-        ByteBuffer damaged = plain(10, "a", "b");
-        damaged.put(damaged.limit() - 2, (byte) 'x');
-        RecordReader reader = new RecordReader(chunk(0, List.of(), plain(9, "fine"), damaged), true, false);
+        ByteBuffer corrupt = plain(10, "a", "b");
+        corrupt.put(corrupt.limit() - 2, (byte) 'x');
+        RecordReader reader = new RecordReader(chunk(0, List.of(), plain(9, "fine"), corrupt), true, false);
 
         assertThat(reader.next()).isTrue();
         assertThatThrownBy(reader::next).isInstanceOfSatisfying(UnreadableRecordException.class, e -> {

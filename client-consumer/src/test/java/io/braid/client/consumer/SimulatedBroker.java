@@ -30,7 +30,7 @@ final class SimulatedBroker {
     private static final class Session {
         int nextEpoch = 1;
         final Map<Integer, Long> offsets = new TreeMap<>();
-        final Set<Integer> told = new HashSet<>();
+        final Set<Integer> notified = new HashSet<>();
     }
 
     SimulatedBroker(int id, Uuid topic, List<SimulatedLog> logs, Random random) {
@@ -48,7 +48,7 @@ final class SimulatedBroker {
         return sessions.size();
     }
 
-    FetchResponseData answer(FetchRequestData request) {
+    FetchResponseData respond(FetchRequestData request) {
         if (request.sessionEpoch() == 0) {
             sessions.remove(request.sessionId());
             Session session = new Session();
@@ -57,7 +57,7 @@ final class SimulatedBroker {
                 sessions.put(sessionId, session);
             }
             update(session, request);
-            return answer(request, session, sessionId, true);
+            return respond(request, session, sessionId, true);
         }
         Session session = sessions.get(request.sessionId());
         if (session == null) {
@@ -68,7 +68,7 @@ final class SimulatedBroker {
         }
         session.nextEpoch++;
         update(session, request);
-        return answer(request, session, request.sessionId(), false);
+        return respond(request, session, request.sessionId(), false);
     }
 
     private static FetchResponseData failed(Errors error) {
@@ -78,22 +78,23 @@ final class SimulatedBroker {
     private static void update(Session session, FetchRequestData request) {
         request.topics().forEach(t -> t.partitions().forEach(p -> {
             session.offsets.put(p.partition(), p.fetchOffset());
-            session.told.remove(p.partition());
+            session.notified.remove(p.partition());
         }));
         // Removals are processed last, as in Apache Kafka and Braid.
         request.forgottenTopicsData().forEach(t -> t.partitions().forEach(session.offsets::remove));
     }
 
-    private FetchResponseData answer(FetchRequestData request, Session session, int sessionId, boolean full) {
+    private FetchResponseData respond(FetchRequestData request, Session session, int sessionId, boolean full) {
         FetchableTopicResponse found = new FetchableTopicResponse().setTopicId(topic);
         int left = request.maxBytes();
         List<Integer> order = new ArrayList<>(session.offsets.keySet());
         java.util.Collections.shuffle(order, random);
         for (int partition : order) {
             PartitionData data = data(partition, session.offsets.get(partition), left);
-            boolean news = data.errorCode() != 0 || data.records().sizeInBytes() > 0 || session.told.add(partition);
+            boolean updates =
+                    data.errorCode() != 0 || data.records().sizeInBytes() > 0 || session.notified.add(partition);
             left -= data.records() == null ? 0 : data.records().sizeInBytes();
-            if (full || news) {
+            if (full || updates) {
                 found.partitions().add(data);
             }
         }

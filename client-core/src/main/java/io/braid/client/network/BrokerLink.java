@@ -44,7 +44,7 @@ public final class BrokerLink {
     private long retryAtNs;
     private boolean paused;
     /** The number of consecutive connection attempts that timed out after the broker accepted them. */
-    private int silences;
+    private int consecutiveTimeouts;
 
     BrokerLink(BrokerNode node, Connector connector, Backoff backoff, Listener listener) {
         this.node = node;
@@ -69,7 +69,7 @@ public final class BrokerLink {
         connecting = true;
         paused = false;
         connector
-                .connect(node.host(), node.port(), connector.patience(silences))
+                .connect(node.host(), node.port(), connector.responseTimeout(consecutiveTimeouts))
                 .whenComplete(this::onConnected);
     }
 
@@ -78,24 +78,24 @@ public final class BrokerLink {
         return paused ? Math.max(0, retryAtNs - nowNs) : 0;
     }
 
-    private void onConnected(Connector.Ready made, Throwable failure) {
+    private void onConnected(Connector.Ready created, Throwable failure) {
         connecting = false;
         if (failure != null) {
             log.debug("connection failed broker={} address={} cause={}", node.id(), node.address(), failure.toString());
-            silences = Connector.isSilence(failure) ? silences + 1 : 0;
+            consecutiveTimeouts = Connector.isTimeout(failure) ? consecutiveTimeouts + 1 : 0;
             down(failure);
             return;
         }
         if (closed) {
-            made.client().close();
+            created.client().close();
             return;
         }
-        ready = Optional.of(made);
+        ready = Optional.of(created);
         unexplained = true;
         backoff.reset();
-        silences = 0;
+        consecutiveTimeouts = 0;
         log.debug("connected broker={} address={}", node.id(), node.address());
-        ProtocolClient client = made.client();
+        ProtocolClient client = created.client();
         client.onClose(() -> onClosed(client));
         if (ready()) {
             listener.onReady(this);
@@ -153,7 +153,7 @@ public final class BrokerLink {
      */
     public CompletableFuture<ApiMessage> sendUnanswered(
             short key, short version, ApiMessage request, Duration timeout) {
-        return call(request, version, client -> client.sendUnanswered(key, version, request, timeout));
+        return call(request, version, client -> client.sendWithoutResponse(key, version, request, timeout));
     }
 
     /**
@@ -172,7 +172,7 @@ public final class BrokerLink {
             return CompletableFuture.failedFuture(new IOException("not connected to " + node.address()));
         }
         ProtocolClient client = ready.get().client();
-        return sending.apply(client).whenComplete((answer, failure) -> {
+        return sending.apply(client).whenComplete((response, failure) -> {
             unexplained &= failure != null && !(failure instanceof TimeoutException);
             if (failure instanceof TimeoutException) {
                 client.close(); // an unresponsive broker would not respond to a probe either
@@ -183,7 +183,7 @@ public final class BrokerLink {
     /** Closes the link permanently and fails in-flight requests. */
     public void close() {
         closed = true;
-        ready.ifPresent(made -> made.client().close());
+        ready.ifPresent(created -> created.client().close());
         ready = Optional.empty();
     }
 }

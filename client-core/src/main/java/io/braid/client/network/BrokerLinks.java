@@ -62,11 +62,11 @@ public final class BrokerLinks {
 
     /** Closes the links to all other brokers, so that no request waits for a dead broker. */
     public void keepOnly(Set<Integer> brokers) {
-        List<BrokerLink> gone = links.values().stream()
+        List<BrokerLink> removed = links.values().stream()
                 .filter(link -> !brokers.contains(link.node().id()))
                 .toList();
         links.keySet().retainAll(brokers);
-        gone.forEach(BrokerLink::close);
+        removed.forEach(BrokerLink::close);
     }
 
     /** Returns a ready link to any of the given brokers. */

@@ -32,13 +32,13 @@ final class Connector {
     private static final short API_VERSIONS_VERSION = 3;
 
     private static final short SASL_HANDSHAKE_VERSION = 1;
-    private static final int MOST_DOUBLINGS = 3;
+    private static final int MAX_DOUBLINGS = 3;
 
     private final ClientConfig config;
     private final EventLoop eventLoop;
     private final ListenerCheck check;
     /** The listener probes in progress, by address. A result is empty if no mismatch was found. */
-    private final Map<String, CompletableFuture<Optional<Throwable>>> looks = new HashMap<>();
+    private final Map<String, CompletableFuture<Optional<Throwable>>> probes = new HashMap<>();
 
     Connector(ClientConfig config, EventLoop eventLoop) {
         this.config = config;
@@ -50,8 +50,8 @@ final class Connector {
      * Returns the timeout for each response on a new connection. It doubles with each consecutive timeout, because a
      * broker may have a long queue of connecting clients, and a client that gives up goes to the back of that queue.
      */
-    Duration patience(int silences) {
-        return config.connectTimeout().multipliedBy(1L << Math.min(silences, MOST_DOUBLINGS));
+    Duration responseTimeout(int silences) {
+        return config.connectTimeout().multipliedBy(1L << Math.min(silences, MAX_DOUBLINGS));
     }
 
     /** A connection that is ready for use. */
@@ -61,14 +61,14 @@ final class Connector {
      * Establishes a connection. The future completes on the event loop, and fails with an IOException or a Kafka
      * ApiException.
      *
-     * @param patience the timeout for each response once the socket is connected
+     * @param timeout the timeout for each response once the socket is connected
      */
-    CompletableFuture<Ready> connect(String host, int port, Duration patience) {
+    CompletableFuture<Ready> connect(String host, int port, Duration timeout) {
         CompletableFuture<Ready> result = new CompletableFuture<>();
-        ProtocolClient.connect(host, port, ApiVersionRanges.CATALOG, eventLoop, options(patience))
-                .thenCompose(client -> negotiate(client, patience)
-                        .thenCompose(versions ->
-                                login(client, host, patience).thenApply(done -> new Ready(client, versions)))
+        ProtocolClient.connect(host, port, ApiVersionRanges.CATALOG, eventLoop, options(timeout))
+                .thenCompose(client -> negotiate(client, timeout)
+                        .thenCompose(
+                                versions -> login(client, host, timeout).thenApply(done -> new Ready(client, versions)))
                         .whenComplete((ready, failure) -> {
                             if (failure != null) {
                                 client.close();
@@ -94,18 +94,18 @@ final class Connector {
     CompletableFuture<Throwable> explain(String host, int port, Throwable failure) {
         if (failure instanceof AuthenticationException
                 || hasCause(failure, SocketException.class)
-                || isSilence(failure)) {
+                || isTimeout(failure)) {
             return CompletableFuture.completedFuture(
                     failure); // the cause is already clear, or there is no listener to probe
         }
         if (hasCause(failure, CertificateException.class)) {
             return CompletableFuture.completedFuture(new SslAuthenticationException(failure.getMessage(), failure));
         }
-        return look(host, port).thenApply(found -> found.orElse(failure));
+        return probe(host, port).thenApply(found -> found.orElse(failure));
     }
 
     /** Returns whether the failure is a timeout. */
-    static boolean isSilence(Throwable failure) {
+    static boolean isTimeout(Throwable failure) {
         return hasCause(failure, TimeoutException.class) || hasCause(failure, SslHandshakeTimeoutException.class);
     }
 
@@ -113,11 +113,11 @@ final class Connector {
      * Probes a listener once for all connections that fail at the same time, to avoid adding load to a struggling
      * broker.
      */
-    private CompletableFuture<Optional<Throwable>> look(String host, int port) {
+    private CompletableFuture<Optional<Throwable>> probe(String host, int port) {
         String address = host + ":" + port;
-        CompletableFuture<Optional<Throwable>> begun = looks.get(address);
-        if (begun != null) {
-            return begun;
+        CompletableFuture<Optional<Throwable>> started = probes.get(address);
+        if (started != null) {
+            return started;
         }
         CompletableFuture<Optional<Throwable>> look = CompletableFuture.supplyAsync(
                         () -> check.mismatch(host, port, config.connectTimeout())
@@ -129,14 +129,14 @@ final class Connector {
                             boolean mayWantLogin = mismatch.isEmpty()
                                     && config.tls().isPresent()
                                     && config.sasl().isEmpty();
-                            return mayWantLogin ? askForLogin(host, port) : CompletableFuture.completedFuture(mismatch);
+                            return mayWantLogin ? probeSasl(host, port) : CompletableFuture.completedFuture(mismatch);
                         },
                         eventLoop)
                 .thenApply(found -> {
-                    looks.remove(address);
+                    probes.remove(address);
                     return found;
                 });
-        looks.put(address, look);
+        probes.put(address, look);
         return look;
     }
 
@@ -147,20 +147,20 @@ final class Connector {
     }
 
     /** Checks whether a TLS listener requires SASL. Unlike {@link ListenerCheck}, this works with any TLS context. */
-    private CompletableFuture<Optional<Throwable>> askForLogin(String host, int port) {
-        Duration patience = config.connectTimeout();
+    private CompletableFuture<Optional<Throwable>> probeSasl(String host, int port) {
+        Duration timeout = config.connectTimeout();
         SaslHandshakeRequestData question = new SaslHandshakeRequestData().setMechanism("");
-        return ProtocolClient.connect(host, port, ApiVersionRanges.CATALOG, eventLoop, options(patience))
-                .thenCompose(client -> call(client, ApiKeys.SASL_HANDSHAKE, SASL_HANDSHAKE_VERSION, question, patience)
-                        .thenApply(answer -> wantedLogin(host + ":" + port, (SaslHandshakeResponseData) answer))
-                        .whenComplete((answer, any) -> client.close()))
+        return ProtocolClient.connect(host, port, ApiVersionRanges.CATALOG, eventLoop, options(timeout))
+                .thenCompose(client -> call(client, ApiKeys.SASL_HANDSHAKE, SASL_HANDSHAKE_VERSION, question, timeout)
+                        .thenApply(response -> wantedLogin(host + ":" + port, (SaslHandshakeResponseData) response))
+                        .whenComplete((response, any) -> client.close()))
                 .exceptionally(any -> Optional.empty());
     }
 
-    private static Optional<Throwable> wantedLogin(String address, SaslHandshakeResponseData answer) {
-        return answer.errorCode() == Errors.ILLEGAL_SASL_STATE.code()
+    private static Optional<Throwable> wantedLogin(String address, SaslHandshakeResponseData response) {
+        return response.errorCode() == Errors.ILLEGAL_SASL_STATE.code()
                 ? Optional.empty()
-                : Optional.of(ListenerCheck.wantsLogin(address, answer.mechanisms(), true));
+                : Optional.of(ListenerCheck.wantsLogin(address, response.mechanisms(), true));
     }
 
     private static boolean hasCause(Throwable failure, Class<? extends Exception> type) {
@@ -172,28 +172,28 @@ final class Connector {
         return false;
     }
 
-    private ConnectOptions options(Duration patience) {
+    private ConnectOptions options(Duration timeout) {
         return new ConnectOptions(config.clientId(), config.connectTimeout(), config.tls(), config.verifyHostname())
-                .withHandshakeTimeout(patience);
+                .withHandshakeTimeout(timeout);
     }
 
-    private CompletableFuture<ApiVersionRanges> negotiate(ProtocolClient client, Duration patience) {
-        return call(client, ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), patience)
-                .thenApply(answer -> {
-                    ApiVersionsResponseData response = (ApiVersionsResponseData) answer;
+    private CompletableFuture<ApiVersionRanges> negotiate(ProtocolClient client, Duration timeout) {
+        return call(client, ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
+                .thenApply(reply -> {
+                    ApiVersionsResponseData response = (ApiVersionsResponseData) reply;
                     Errors.forCode(response.errorCode()).maybeThrow();
                     return new ApiVersionRanges(response);
                 });
     }
 
-    private CompletableFuture<Void> login(ProtocolClient client, String host, Duration patience) {
+    private CompletableFuture<Void> login(ProtocolClient client, String host, Duration timeout) {
         return config.sasl()
-                .map(login -> LoginExchange.run(client, login, host, patience))
+                .map(login -> LoginExchange.run(client, login, host, timeout))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     private static CompletableFuture<ApiMessage> call(
-            ProtocolClient client, ApiKeys key, short version, ApiMessage request, Duration patience) {
-        return client.send(key.id, version, request, patience);
+            ProtocolClient client, ApiKeys key, short version, ApiMessage request, Duration timeout) {
+        return client.send(key.id, version, request, timeout);
     }
 }

@@ -58,16 +58,16 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
 
     @Override
     public SaslClient newClient(String host) throws SaslException {
-        AuthenticateCallbackHandler answers = mechanism.equals(OAUTHBEARER)
+        AuthenticateCallbackHandler responses = mechanism.equals(OAUTHBEARER)
                 ? new OAuthBearerSaslClientCallbackHandler()
                 : new SaslClientCallbackHandler();
-        answers.configure(configs, mechanism, context.configurationEntries());
+        responses.configure(configs, mechanism, context.configurationEntries());
         SaslClient client = asSubject(() -> Sasl.createSaslClient(
-                new String[] {mechanism}, ownName(), manager.serviceName(), host, configs, answers));
+                new String[] {mechanism}, ownName(), manager.serviceName(), host, configs, responses));
         if (client == null) {
             throw new SaslException("no SASL client is available for " + mechanism);
         }
-        return new OfSubject(client);
+        return new SubjectSaslClient(client);
     }
 
     /**
@@ -98,10 +98,10 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
     }
 
     /** Wraps a SASL client so that it evaluates challenges as the subject. */
-    private final class OfSubject implements SaslClient {
+    private final class SubjectSaslClient implements SaslClient {
         private final SaslClient client;
 
-        OfSubject(SaslClient client) {
+        SubjectSaslClient(SaslClient client) {
             this.client = client;
         }
 

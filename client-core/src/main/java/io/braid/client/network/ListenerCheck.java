@@ -34,7 +34,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
     private static final short HANDSHAKE_VERSION = 1;
-    private static final int MAX_ANSWER_BYTES = 64 << 10;
+    private static final int MAX_RESPONSE_BYTES = 64 << 10;
     private static final int TLS_ALERT = 21;
     private static final int TLS_HANDSHAKE = 22;
 
@@ -53,7 +53,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
     }
 
     /** A listener's response to a SaslHandshake request. */
-    private record Answer(Errors error, List<String> mechanisms) {
+    private record HandshakeResponse(Errors error, List<String> mechanisms) {
         boolean wantsLogin() {
             return error != Errors.ILLEGAL_SASL_STATE;
         }
@@ -68,38 +68,38 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
     public Optional<AuthenticationException> mismatch(String host, int port, Duration timeout) {
         Listener listener = new Listener(host, port, Math.toIntExact(timeout.toMillis()));
         if (tls.isEmpty()) {
-            Optional<Answer> answer = listener.ask(Optional.empty(), mechanism);
-            if (answer.isEmpty() && listener.speaksTls()) {
+            Optional<HandshakeResponse> response = listener.handshake(Optional.empty(), mechanism);
+            if (response.isEmpty() && listener.usesTls()) {
                 return Optional.of(new SslAuthenticationException(
                         listener + " uses TLS, but this client does not: security.protocol must be "
                                 + (mechanism.isPresent() ? "SASL_SSL" : "SSL or SASL_SSL")));
             }
-            return answer.flatMap(one -> login(listener, one));
+            return response.flatMap(one -> login(listener, one));
         }
-        if (!listener.speaksTls()) {
-            return listener.ask(Optional.empty(), mechanism)
-                    .map(answer -> new SslAuthenticationException(
+        if (!listener.usesTls()) {
+            return listener.handshake(Optional.empty(), mechanism)
+                    .map(response -> new SslAuthenticationException(
                             listener + " does not use TLS, but this client does: security.protocol must be "
-                                    + (answer.wantsLogin() ? "SASL_PLAINTEXT" : "PLAINTEXT")));
+                                    + (response.wantsLogin() ? "SASL_PLAINTEXT" : "PLAINTEXT")));
         }
         return tls.get()
                 .context()
-                .flatMap(context -> listener.ask(Optional.of(context), mechanism))
-                .flatMap(answer -> login(listener, answer));
+                .flatMap(context -> listener.handshake(Optional.of(context), mechanism))
+                .flatMap(response -> login(listener, response));
     }
 
-    private Optional<AuthenticationException> login(Listener listener, Answer answer) {
+    private Optional<AuthenticationException> login(Listener listener, HandshakeResponse response) {
         String suffix = tls.isPresent() ? "SSL" : "PLAINTEXT";
-        if (mechanism.isEmpty() && answer.wantsLogin()) {
-            return Optional.of(wantsLogin(listener.toString(), answer.mechanisms(), tls.isPresent()));
+        if (mechanism.isEmpty() && response.wantsLogin()) {
+            return Optional.of(wantsLogin(listener.toString(), response.mechanisms(), tls.isPresent()));
         }
-        if (mechanism.isPresent() && !answer.wantsLogin()) {
+        if (mechanism.isPresent() && !response.wantsLogin()) {
             return Optional.of(new IllegalSaslStateException(
                     listener + " does not use SASL, but this client does: security.protocol must be " + suffix));
         }
-        return answer.error() == Errors.UNSUPPORTED_SASL_MECHANISM && mechanism.isPresent()
+        return response.error() == Errors.UNSUPPORTED_SASL_MECHANISM && mechanism.isPresent()
                 ? Optional.of(new UnsupportedSaslMechanismException(listener + " does not support SASL mechanism "
-                        + mechanism.get() + "; use one of " + answer.mechanisms()))
+                        + mechanism.get() + "; use one of " + response.mechanisms()))
                 : Optional.empty();
     }
 
@@ -124,7 +124,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
         }
 
         /** Returns whether the listener responds to a ClientHello with a TLS record, even an alert. */
-        boolean speaksTls() {
+        boolean usesTls() {
             try (Socket socket = connect()) {
                 SSLEngine engine = SSLContext.getDefault().createSSLEngine(host, port);
                 engine.setUseClientMode(true);
@@ -139,21 +139,21 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
         }
 
         /** Sends a SaslHandshake request. Returns empty if the listener does not respond in the Kafka protocol. */
-        Optional<Answer> ask(Optional<SSLContext> context, Optional<String> mechanism) {
+        Optional<HandshakeResponse> handshake(Optional<SSLContext> context, Optional<String> mechanism) {
             try (Socket socket = connect()) {
                 if (context.isEmpty()) {
-                    return Optional.of(ask(socket, mechanism.orElse("")));
+                    return Optional.of(handshake(socket, mechanism.orElse("")));
                 }
                 try (SSLSocket secured =
                         (SSLSocket) context.get().getSocketFactory().createSocket(socket, host, port, true)) {
-                    return Optional.of(ask(secured, mechanism.orElse("")));
+                    return Optional.of(handshake(secured, mechanism.orElse("")));
                 }
             } catch (IOException e) {
                 return Optional.empty();
             }
         }
 
-        private static Answer ask(Socket socket, String mechanism) throws IOException {
+        private static HandshakeResponse handshake(Socket socket, String mechanism) throws IOException {
             byte[] name = mechanism.getBytes(StandardCharsets.UTF_8);
             ByteBuffer request = ByteBuffer.allocate(16 + name.length);
             request.putInt(12 + name.length)
@@ -166,7 +166,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
 
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int bytes = in.readInt();
-            if (bytes < 0 || bytes > MAX_ANSWER_BYTES || in.readInt() != 0) {
+            if (bytes < 0 || bytes > MAX_RESPONSE_BYTES || in.readInt() != 0) {
                 throw new EOFException("the response is not in the Kafka protocol");
             }
             Errors error = Errors.forCode(in.readShort());
@@ -174,7 +174,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
             for (int left = in.readInt(); left > 0; left--) {
                 mechanisms.add(in.readUTF());
             }
-            return new Answer(error, mechanisms);
+            return new HandshakeResponse(error, mechanisms);
         }
 
         @Override

@@ -58,8 +58,8 @@ public final class LoginExchange {
      */
     public static CompletableFuture<Void> run(ProtocolClient client, SaslLogin login, String host, Duration timeout) {
         SaslHandshakeRequestData handshake = new SaslHandshakeRequestData().setMechanism(login.mechanism());
-        return call(client, ApiKeys.SASL_HANDSHAKE, HANDSHAKE_VERSION, handshake, timeout, answer -> {
-                    SaslHandshakeResponseData response = (SaslHandshakeResponseData) answer;
+        return call(client, ApiKeys.SASL_HANDSHAKE, HANDSHAKE_VERSION, handshake, timeout, reply -> {
+                    SaslHandshakeResponseData response = (SaslHandshakeResponseData) reply;
                     if (response.errorCode() == Errors.UNSUPPORTED_SASL_MECHANISM.code()) {
                         throw new UnsupportedSaslMechanismException(
                                 "the broker supports only the SASL mechanisms " + response.mechanisms());
@@ -89,8 +89,8 @@ public final class LoginExchange {
     private static CompletableFuture<Void> authenticate(
             ProtocolClient client, SaslClient sasl, byte[] token, Duration timeout) {
         SaslAuthenticateRequestData request = new SaslAuthenticateRequestData().setAuthBytes(token);
-        return call(client, ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, request, timeout, answer -> {
-                    SaslAuthenticateResponseData response = (SaslAuthenticateResponseData) answer;
+        return call(client, ApiKeys.SASL_AUTHENTICATE, AUTHENTICATE_VERSION, request, timeout, reply -> {
+                    SaslAuthenticateResponseData response = (SaslAuthenticateResponseData) reply;
                     if (response.errorCode() != Errors.NONE.code()) {
                         throw Errors.forCode(response.errorCode()).exception(response.errorMessage());
                     }

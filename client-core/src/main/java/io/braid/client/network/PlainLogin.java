@@ -32,14 +32,14 @@ final class PlainLogin implements SaslLogin {
     @Override
     public SaslClient newClient(String host) throws SaslException {
         SaslClient client =
-                Sasl.createSaslClient(new String[] {MECHANISM}, null, PROTOCOL, host, Map.of(), this::answer);
+                Sasl.createSaslClient(new String[] {MECHANISM}, null, PROTOCOL, host, Map.of(), this::handleCallbacks);
         if (client == null) {
             throw new SaslException("this JVM has no SASL client for " + MECHANISM);
         }
         return client;
     }
 
-    private void answer(Callback[] callbacks) throws IOException, UnsupportedCallbackException {
+    private void handleCallbacks(Callback[] callbacks) throws IOException, UnsupportedCallbackException {
         for (Callback callback : callbacks) {
             if (callback instanceof NameCallback named) {
                 named.setName(name);

@@ -25,7 +25,7 @@ public final class RoutingNews {
 
     private static RoutingTable.Delta delta(MetadataWatchResponse response) {
         List<PlacedTopic> topics = new ArrayList<>();
-        List<String> gone = new ArrayList<>();
+        List<String> removed = new ArrayList<>();
         for (MetadataWatchResponse.Topic topic : response.topics()) {
             if (topic.error() == Errors.NONE) {
                 topics.add(new PlacedTopic(
@@ -36,7 +36,7 @@ public final class RoutingNews {
                                 .map(r -> new PlacedTopic.Rule(r.from(), r.pool(), r.first(), r.stride(), r.modulus()))
                                 .toList()));
             } else {
-                gone.add(topic.name());
+                removed.add(topic.name());
             }
         }
         return new RoutingTable.Delta(
@@ -46,12 +46,12 @@ public final class RoutingNews {
                 response.brokers().stream()
                         .map(b -> new BrokerNode(b.id(), b.host(), b.port(), b.rack()))
                         .toList(),
-                response.brokersGone(),
+                response.removedBrokers(),
                 response.shards().stream()
                         .map(s -> new ShardTable.Entry(s.id(), s.leader(), s.leaderEpoch()))
                         .toList(),
                 topics,
-                gone);
+                removed);
     }
 
     /** Applies a Metadata response. Topics with retriable errors are left unchanged. */
@@ -60,17 +60,17 @@ public final class RoutingNews {
                 .map(b -> new BrokerNode(b.nodeId(), b.host(), b.port(), b.rack() == null ? "" : b.rack()))
                 .toList();
         List<ListedTopic> topics = new ArrayList<>();
-        List<String> gone = new ArrayList<>();
+        List<String> removed = new ArrayList<>();
         for (MetadataResponseTopic topic : response.topics()) {
             Errors error = Errors.forCode(topic.errorCode());
             if (error == Errors.NONE && !topic.partitions().isEmpty()) {
                 topics.add(listed(topic));
             } else if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION || error == Errors.TOPIC_AUTHORIZATION_FAILED) {
-                gone.add(topic.name());
+                removed.add(topic.name());
             }
         }
         String clusterId = response.clusterId() == null ? "" : response.clusterId();
-        return table.with(clusterId, brokers, topics, gone);
+        return table.with(clusterId, brokers, topics, removed);
     }
 
     private static ListedTopic listed(MetadataResponseTopic topic) {

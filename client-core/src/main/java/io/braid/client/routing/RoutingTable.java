@@ -138,8 +138,8 @@ public final class RoutingTable {
                 Collection<BrokerNode> brokers,
                 Collection<ShardTable.Entry> shards,
                 Collection<PlacedTopic> topics,
-                Collection<String> gone) {
-            this(version, full, clusterId, brokers, List.of(), shards, topics, gone);
+                Collection<String> removed) {
+            this(version, full, clusterId, brokers, List.of(), shards, topics, removed);
         }
     }
 
@@ -168,9 +168,9 @@ public final class RoutingTable {
                 changed(delta.topics(), delta.gone()));
     }
 
-    private HashTrie<String, TopicRoute> changed(Collection<? extends TopicRoute> updated, Collection<String> gone) {
+    private HashTrie<String, TopicRoute> changed(Collection<? extends TopicRoute> updated, Collection<String> removed) {
         HashTrie.Edit<String, TopicRoute> edit = topics.edit();
-        for (String name : gone) {
+        for (String name : removed) {
             TopicRoute known = edit.get(name);
             if (known != null) {
                 edit.remove(known);
@@ -193,16 +193,19 @@ public final class RoutingTable {
     /**
      * Returns the table after a Metadata response, which replaces the listed topics and leaves the others unchanged.
      *
-     * @param gone the topics that the response reports as nonexistent
+     * @param removed the topics that the response reports as nonexistent
      */
     public RoutingTable with(
-            String newClusterId, Collection<BrokerNode> newBrokers, List<ListedTopic> listed, Collection<String> gone) {
+            String newClusterId,
+            Collection<BrokerNode> newBrokers,
+            List<ListedTopic> listed,
+            Collection<String> removed) {
         List<ListedTopic> newest = new ArrayList<>();
         for (ListedTopic topic : listed) {
             TopicRoute before = topics.get(topic.name());
             newest.add(before == null ? topic : topic.notOlderThan(before));
         }
-        return new RoutingTable(version, newClusterId, byId(newBrokers), shards, changed(newest, gone));
+        return new RoutingTable(version, newClusterId, byId(newBrokers), shards, changed(newest, removed));
     }
 
     /**

@@ -84,7 +84,7 @@ class BrokerLinkTest {
                             .build(),
                     loops.next());
             assertThat(List.of(0, 1, 2, 3, 4, 1_000))
-                    .extracting(times -> connector.patience(times).toSeconds())
+                    .extracting(times -> connector.responseTimeout(times).toSeconds())
                     .containsExactly(5L, 10L, 20L, 40L, 40L, 40L);
         }
     }

@@ -104,16 +104,16 @@ class RoutingTableTest {
         ShardTable table = ShardTable.EMPTY;
         for (int round = 0; round < 200; round++) {
             ShardTable before = table;
-            List<ShardTable.Entry> news = new ArrayList<>();
+            List<ShardTable.Entry> updates = new ArrayList<>();
             for (int i = random.nextInt(20); i >= 0; i--) {
                 int shard = random.nextInt(3) << 16 | random.nextInt(1 + random.nextInt(65_536));
-                news.add(new ShardTable.Entry(shard, random.nextInt(5) - 1, random.nextInt(50)));
+                updates.add(new ShardTable.Entry(shard, random.nextInt(5) - 1, random.nextInt(50)));
             }
             Map<Integer, ShardTable.Entry> was = new HashMap<>(expected);
-            for (ShardTable.Entry entry : news) {
+            for (ShardTable.Entry entry : updates) {
                 expected.merge(entry.shard(), entry, (old, now) -> now.leaderEpoch() >= old.leaderEpoch() ? now : old);
             }
-            table = table.with(news);
+            table = table.with(updates);
             check(table, expected);
             check(before, was);
         }

@@ -39,7 +39,7 @@ final class Accumulator {
     private final Appender appender;
     private final RetryBackoffs pauses;
     private final Map<String, TopicState> topics = new HashMap<>();
-    private final List<Finished> finished = new ArrayList<>();
+    private final List<CompletedBatch> finished = new ArrayList<>();
     private RoutingTable table = RoutingTable.EMPTY;
     private ProducerIdentity identity = ProducerIdentity.NONE;
     private long flushTarget = -1;
@@ -116,8 +116,8 @@ final class Accumulator {
     }
 
     /** Returns whether any batch has no known leader. */
-    boolean hasHomeless() {
-        return lanes.hasHomeless();
+    boolean hasLeaderless() {
+        return lanes.hasLeaderless();
     }
 
     /** Returns whether any batch is unacknowledged. */
@@ -219,7 +219,7 @@ final class Accumulator {
 
     /** Returns the nanoseconds until the next deadline, or Long.MAX_VALUE if there is none. */
     long nextInNs(long nowNs) {
-        Batch unreported = batches.oldestUntold();
+        Batch unreported = batches.oldestUnreported();
         long next = unreported == null ? Long.MAX_VALUE : unreported.createdNs + settings.deliveryNs() - nowNs;
         next = Math.min(next, pauses.nextInNs(nowNs));
         next = Math.min(next, lanes.nextInNs(nowNs));
@@ -229,7 +229,7 @@ final class Accumulator {
     /** Resumes the partitions whose backoff has expired. */
     void wakeDelayed(long nowNs) {
         PartitionState state;
-        while ((state = pauses.takeOver(nowNs)) != null) {
+        while ((state = pauses.pollExpired(nowNs)) != null) {
             pending.list(state);
         }
     }
@@ -243,7 +243,7 @@ final class Accumulator {
         if (state.lastAcknowledged < 0 || Sequences.before(state.lastAcknowledged, lastSequence)) {
             state.lastAcknowledged = lastSequence;
         }
-        tell(batch, baseOffset, logAppendTimeMs, null);
+        complete(batch, baseOffset, logAppendTimeMs, null);
         pending.release(batch);
         settle(state, nowNs);
     }
@@ -253,7 +253,7 @@ final class Accumulator {
         PartitionState state = returned(batch);
         RuntimeException failure = message == null ? error.exception() : error.exception(message);
         batch.lastError = failure;
-        if (batch.told) { // the batch expired in flight
+        if (batch.reported) { // the batch expired in flight
             pending.release(batch);
             settle(state, nowNs);
             return;
@@ -262,7 +262,7 @@ final class Accumulator {
         batch.inDoubt |= Verdict.mayBeAppended(error);
         switch (verdict) {
             case DONE -> {
-                tell(batch, RecordMetadata.UNKNOWN_OFFSET, -1, null);
+                complete(batch, RecordMetadata.UNKNOWN_OFFSET, -1, null);
                 pending.release(batch);
             }
             case RETRY -> retryOrFail(state, batch);
@@ -270,7 +270,7 @@ final class Accumulator {
                 if (state.lastAcknowledged >= 0 && Sequences.before(batch.sequence, state.lastAcknowledged)) {
                     // A later batch was acknowledged and sequences have no gaps, so an earlier attempt was appended,
                     // too long ago for the broker to detect the duplicate.
-                    tell(batch, RecordMetadata.UNKNOWN_OFFSET, -1, null);
+                    complete(batch, RecordMetadata.UNKNOWN_OFFSET, -1, null);
                     pending.release(batch);
                 } else {
                     batch.outOfOrder = true;
@@ -283,7 +283,7 @@ final class Accumulator {
                 if (batch.attempts == 1 && lastSent && state.inFlight == 0 && state.retries == null) {
                     state.nextSequence = batch.sequence; // the batch was never appended, and no later batch was sent
                 }
-                tell(batch, -1, -1, failure);
+                complete(batch, -1, -1, failure);
                 pending.release(batch);
             }
         }
@@ -294,13 +294,17 @@ final class Accumulator {
      * Fails a conditional batch whose partition ends at another offset. No attempt was appended, because the broker
      * would have recognized its sequence number. The next batch reuses that number.
      */
-    void endsElsewhere(Batch batch, long end, long nowNs) {
+    void onAppendConflict(Batch batch, long end, long nowNs) {
         PartitionState state = returned(batch);
         state.failures = 0;
         if (state.inFlight == 0 && state.retries == null) {
             state.nextSequence = batch.sequence;
         }
-        tell(batch, -1, -1, new AppendConflictException(state.topic.name, state.partition, batch.onlyAt, end));
+        complete(
+                batch,
+                -1,
+                -1,
+                new AppendConflictException(state.topic.name, state.partition, batch.requiredEndOffset, end));
         pending.release(batch);
         settle(state, nowNs);
     }
@@ -310,7 +314,7 @@ final class Accumulator {
         PartitionState state = returned(batch);
         batch.lastError = cause;
         batch.inDoubt = true;
-        if (batch.told) {
+        if (batch.reported) {
             pending.release(batch);
         } else {
             retryOrFail(state, batch);
@@ -323,15 +327,15 @@ final class Accumulator {
         if (batch.attempts <= settings.retries()) {
             state.retry(batch);
         } else {
-            tell(batch, -1, -1, batch.lastError);
+            complete(batch, -1, -1, batch.lastError);
             pending.release(batch);
         }
     }
 
     /** Fails a batch that cannot be sent at all. */
-    void refused(Batch batch, RuntimeException cause, long nowNs) {
+    void failUnsendable(Batch batch, RuntimeException cause, long nowNs) {
         PartitionState state = returned(batch);
-        tell(batch, -1, -1, cause);
+        complete(batch, -1, -1, cause);
         pending.release(batch);
         settle(state, nowNs);
     }
@@ -375,7 +379,7 @@ final class Accumulator {
         if (state.retries.outOfOrder && identity.transactional()) {
             failOutOfOrder(state);
         } else if (state.retries.outOfOrder) {
-            beginAnew(state);
+            resetSequences(state);
         } else {
             for (Batch b = state.retries; b != null; b = b.next) {
                 onlyOrder &= b.outOfOrder;
@@ -384,7 +388,7 @@ final class Accumulator {
             // Batches that were only out of order are resent with the preceding batch. A new leader is tried without
             // backoff.
             if (!onlyOrder && (sentTo == null || sentTo == state.lane)) {
-                pauses.begin(state, nowNs);
+                pauses.start(state, nowNs);
             }
         }
         state.requeueRetries();
@@ -395,13 +399,13 @@ final class Accumulator {
         while (state.retries != null && state.retries.outOfOrder) {
             Batch batch = state.retries;
             state.remove(batch);
-            tell(batch, -1, -1, batch.lastError);
+            complete(batch, -1, -1, batch.lastError);
             pending.release(batch);
         }
     }
 
     /** Restarts the partition at sequence 0 in a new epoch. None of its remaining batches was appended. */
-    private void beginAnew(PartitionState state) {
+    private void resetSequences(PartitionState state) {
         if (state.identity.equals(identity)) {
             identity = identity.isLast() ? ProducerIdentity.NONE : identity.next();
             topics.values().forEach(topic -> topic.sequences.clear());
@@ -430,7 +434,7 @@ final class Accumulator {
             if (nowNs - batch.createdNs < settings.deliveryNs()) {
                 break;
             }
-            if (!batch.told) {
+            if (!batch.reported) {
                 String cause = batch.lastError == null ? "" : "; the last attempt failed with " + batch.lastError;
                 abandon(
                         batch,
@@ -449,14 +453,14 @@ final class Accumulator {
         Batch next;
         for (Batch batch = batches.oldest(); batch != null; batch = next) {
             next = batch.nextAll;
-            if (!batch.told) {
+            if (!batch.reported) {
                 abandon(batch, reason, nowNs);
             }
         }
     }
 
     private void abandon(Batch batch, RuntimeException reason, long nowNs) {
-        tell(batch, -1, -1, reason);
+        complete(batch, -1, -1, reason);
         if (batch.inFlight) {
             return;
         }
@@ -565,7 +569,7 @@ final class Accumulator {
     /** Returns whether all batches up to the given id have completed. */
     boolean flushed(long id) {
         for (Batch batch = batches.oldest(); batch != null && batch.id <= id; batch = batch.nextAll) {
-            if (!batch.told) {
+            if (!batch.reported) {
                 return false;
             }
         }
@@ -573,11 +577,11 @@ final class Accumulator {
     }
 
     /** Returns the batches that have completed since the last call. */
-    List<Finished> takeFinished() {
+    List<CompletedBatch> takeFinished() {
         if (finished.isEmpty()) {
             return List.of();
         }
-        List<Finished> taken = new ArrayList<>(finished);
+        List<CompletedBatch> taken = new ArrayList<>(finished);
         finished.clear();
         return taken;
     }
@@ -597,10 +601,10 @@ final class Accumulator {
         space.close();
     }
 
-    private void tell(Batch batch, long baseOffset, long logAppendTimeMs, RuntimeException failure) {
-        if (!batch.told) {
-            batch.told = true;
-            finished.add(new Finished(batch, baseOffset, logAppendTimeMs, failure));
+    private void complete(Batch batch, long baseOffset, long logAppendTimeMs, RuntimeException failure) {
+        if (!batch.reported) {
+            batch.reported = true;
+            finished.add(new CompletedBatch(batch, baseOffset, logAppendTimeMs, failure));
         }
     }
 }

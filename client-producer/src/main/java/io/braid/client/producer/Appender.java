@@ -56,11 +56,11 @@ final class Appender {
                 : RecordFormat.bodySize(batch.count, timestamp - batch.baseTimestamp, key, value, headers);
         int size = RecordFormat.sizeWithLength(body);
         if (batch == null || batch.bytes + size > settings.batchBytes()) {
-            return begin(topic, partition, state, timestamp, key, value, headers, listener, clock);
+            return startBatch(topic, partition, state, timestamp, key, value, headers, listener, clock);
         }
         Run run = pending.space.next(state.lane, batch, size);
         if (run == null) {
-            return refused(listener);
+            return noMemory(listener);
         }
         RecordFormat.write(
                 run.chunk.writer().position(run.end),
@@ -84,7 +84,7 @@ final class Appender {
         if (!pending.space.charge(LISTENER_BYTES)) {
             return Accumulator.Appended.NO_MEMORY;
         }
-        Accumulator.Appended begun = begin(
+        Accumulator.Appended started = startBatch(
                 first.topic(),
                 first.partition(),
                 known,
@@ -94,15 +94,15 @@ final class Appender {
                 first.headers(),
                 first.listener(),
                 clock);
-        if (begun == Accumulator.Appended.NO_MEMORY) {
-            return begun;
+        if (started == Accumulator.Appended.NO_MEMORY) {
+            return started;
         }
         PartitionState state = pending.get(first.topic(), first.partition());
         Batch batch = state.open;
-        batch.onlyAt = end;
+        batch.requiredEndOffset = end;
         for (SharedAccumulator.Append record : records.subList(1, records.size())) {
             if (!add(state, batch, record)) {
-                takeBack(state);
+                discardOpenBatch(state);
                 return Accumulator.Appended.NO_MEMORY;
             }
         }
@@ -135,7 +135,7 @@ final class Appender {
         return true;
     }
 
-    private void takeBack(PartitionState state) {
+    private void discardOpenBatch(PartitionState state) {
         Batch batch = state.open;
         state.open = null;
         state.lane.removeOpen(batch);
@@ -151,7 +151,7 @@ final class Appender {
      *
      * @param known null if the partition has no pending batches
      */
-    private Accumulator.Appended begin(
+    private Accumulator.Appended startBatch(
             TopicState topic,
             int partition,
             PartitionState known,
@@ -169,12 +169,12 @@ final class Appender {
         int size = RecordFormat.sizeWithLength(body);
         Lane lane = known == null ? pending.lanes.to(leaders.of(topic, partition)) : known.lane;
         if (!pending.space.charge(Batch.HEAP_BYTES)) {
-            return refused(listener);
+            return noMemory(listener);
         }
         Run run = pending.space.first(lane, BatchWriter.HEADER_BYTES + size);
         if (run == null) {
             pending.space.uncharge(Batch.HEAP_BYTES);
-            return refused(listener);
+            return noMemory(listener);
         }
         PartitionState state = known;
         if (state == null) {
@@ -196,7 +196,7 @@ final class Appender {
         return added(state, batch, timestamp, size, listener, closed || first);
     }
 
-    private Accumulator.Appended refused(Object listener) {
+    private Accumulator.Appended noMemory(Object listener) {
         if (listener != null) {
             pending.space.uncharge(LISTENER_BYTES);
         }
@@ -210,7 +210,7 @@ final class Appender {
         if (settings.plain() && batch.bytes - batch.coveredBytes() >= RunningCrc.STEP_BYTES) {
             batch.cover();
         }
-        state.topic.took(state.partition, size);
+        state.topic.onAppended(state.partition, size);
         batch.chargedBytes += listener == null ? 0 : LISTENER_BYTES;
         int openBefore = lane.openBytes;
         lane.openBytes += size;

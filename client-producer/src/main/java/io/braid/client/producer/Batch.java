@@ -14,7 +14,7 @@ final class Batch {
     private static final Object[] NO_LISTENERS = new Object[0];
 
     /** Marks a batch as unconditional. */
-    static final long ANYWHERE = -1;
+    static final long UNCONDITIONAL = -1;
 
     final long id; // increases in order of creation
     final PartitionState partition;
@@ -29,7 +29,7 @@ final class Batch {
     int chargedBytes = HEAP_BYTES;
 
     // send state
-    long onlyAt = ANYWHERE; // the required end offset of the partition
+    long requiredEndOffset = UNCONDITIONAL; // the required end offset of the partition
     ProducerIdentity identity = ProducerIdentity.NONE;
     int sequence = -1;
     int attempts;
@@ -39,7 +39,7 @@ final class Batch {
 
     // completion state
     boolean inFlight;
-    boolean told; // the result has been reported to the callbacks
+    boolean reported; // the result has been reported to the callbacks
     RuntimeException lastError; // null if no attempt has failed
     private Object[] listeners = NO_LISTENERS;
     private long[] timestamps; // null while all records have the base timestamp
@@ -105,7 +105,7 @@ final class Batch {
     }
 
     boolean hasCondition() {
-        return onlyAt != ANYWHERE;
+        return requiredEndOffset != UNCONDITIONAL;
     }
 
     /** Returns whether the batch may be split. A conditional batch must be appended atomically. */

@@ -15,9 +15,9 @@ final class BatchList {
     }
 
     /** Returns the oldest batch whose result has not been reported, or null. */
-    Batch oldestUntold() {
+    Batch oldestUnreported() {
         Batch batch = oldest;
-        while (batch != null && batch.told) {
+        while (batch != null && batch.reported) {
             batch = batch.nextAll;
         }
         return batch;

@@ -41,8 +41,8 @@ final class CoordinatorCalls {
     private final Backoff backoff;
     private final Alarm alarm;
     private final Queue<Call> calls = new ArrayDeque<>();
-    private Optional<ApiVersionRanges> speaks = Optional.empty();
-    private boolean underWay;
+    private Optional<ApiVersionRanges> brokerVersions = Optional.empty();
+    private boolean inFlight;
     private boolean lastTry;
     private boolean paused;
     private long notBeforeNs;
@@ -59,7 +59,7 @@ final class CoordinatorCalls {
             int highestVersion,
             Request request,
             Function<ApiMessage, Errors> error,
-            CompletableFuture<ApiMessage> answer) {}
+            CompletableFuture<ApiMessage> response) {}
 
     CoordinatorCalls(ClusterClient cluster, Coordinator.Kind kind, String key, Random random) {
         this.cluster = cluster;
@@ -82,7 +82,7 @@ final class CoordinatorCalls {
      *
      * @param error extracts the error from a response
      */
-    CompletableFuture<ApiMessage> ask(
+    CompletableFuture<ApiMessage> submit(
             ApiKeys api, int highestVersion, Request request, Function<ApiMessage, Errors> error) {
         if (failure.isPresent()) {
             return CompletableFuture.failedFuture(failure.get());
@@ -90,28 +90,28 @@ final class CoordinatorCalls {
         Call call = new Call(api, highestVersion, request, error, new CompletableFuture<>());
         calls.add(call);
         poll();
-        return call.answer();
+        return call.response();
     }
 
     /** Returns the level of a feature as reported by the last coordinator contacted, or 0 if it is unknown. */
     int feature(String name) {
-        return speaks.map(versions -> versions.feature(name)).orElse(0);
+        return brokerVersions.map(versions -> versions.feature(name)).orElse(0);
     }
 
     /** Stops retrying the current request. It fails immediately unless it is in flight. */
-    void giveUp() {
+    void stopRetrying() {
         lastTry = !calls.isEmpty();
-        if (lastTry && !underWay) {
+        if (lastTry && !inFlight) {
             abandon(calls.remove());
         }
     }
 
     private static void abandon(Call call) {
-        call.answer().completeExceptionally(new ApiException("request abandoned: " + call.api()));
+        call.response().completeExceptionally(new ApiException("request abandoned: " + call.api()));
     }
 
     private void poll() {
-        if (calls.isEmpty() || underWay) {
+        if (calls.isEmpty() || inFlight) {
             return;
         }
         long nowNs = System.nanoTime();
@@ -130,27 +130,27 @@ final class CoordinatorCalls {
 
     private void send(Call call, BrokerLink to) {
         try {
-            speaks = Optional.of(to.versions());
+            brokerVersions = Optional.of(to.versions());
             short version = to.versions().version(call.api(), call.highestVersion());
             ApiMessage request = call.request().in(version);
-            underWay = true;
+            inFlight = true;
             to.send(call.api().id, version, request, cluster.config().requestTimeout())
-                    .whenComplete((answer, lost) -> {
-                        underWay = false;
+                    .whenComplete((response, lost) -> {
+                        inFlight = false;
                         if (failure.isEmpty()) {
-                            onAnswer(call, answer, lost);
+                            onResponse(call, response, lost);
                         }
                     });
         } catch (RuntimeException e) { // the version is unsupported, or the request cannot be encoded
-            underWay = false;
+            inFlight = false;
             calls.remove();
-            call.answer().completeExceptionally(e);
+            call.response().completeExceptionally(e);
             alarm.now();
         }
     }
 
-    private void onAnswer(Call call, ApiMessage answer, Throwable lost) {
-        Errors error = lost == null ? call.error().apply(answer) : Errors.NETWORK_EXCEPTION;
+    private void onResponse(Call call, ApiMessage response, Throwable lost) {
+        Errors error = lost == null ? call.error().apply(response) : Errors.NETWORK_EXCEPTION;
         boolean moved = lost != null || error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE;
         boolean retriable = moved || error.exception() instanceof RetriableException;
         if (retriable && lastTry) {
@@ -171,7 +171,7 @@ final class CoordinatorCalls {
             backoff.reset();
             lastTry = false;
             calls.remove();
-            call.answer().complete(answer);
+            call.response().complete(response);
         }
         poll();
     }
@@ -191,6 +191,6 @@ final class CoordinatorCalls {
         failure = failure.or(() -> Optional.of(cause));
         List<Call> left = new ArrayList<>(calls);
         calls.clear();
-        left.forEach(call -> call.answer().completeExceptionally(cause));
+        left.forEach(call -> call.response().completeExceptionally(cause));
     }
 }

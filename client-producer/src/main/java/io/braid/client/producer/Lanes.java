@@ -9,7 +9,7 @@ import org.agrona.collections.Int2ObjectHashMap;
  * Holds one lane per destination broker, plus the lane for partitions without a leader. Guarded by the producer's lock.
  */
 final class Lanes {
-    private static final long OVERDUE_LOOK_NS = 5_000_000;
+    private static final long OVERDUE_CHECK_NS = 5_000_000;
 
     private final Int2ObjectHashMap<Lane> lanes = new Int2ObjectHashMap<>();
     private final AccumulatorSettings settings;
@@ -34,7 +34,7 @@ final class Lanes {
     }
 
     /** Returns whether any batch has no known leader. */
-    boolean hasHomeless() {
+    boolean hasLeaderless() {
         Lane leaderless = lanes.get(Lane.NO_BROKER);
         return leaderless != null && leaderless.hasWork();
     }
@@ -64,7 +64,7 @@ final class Lanes {
             } else if (lane.oldestOpen != null) {
                 long dueNs = lane.oldestOpen.createdNs + settings.lingerNs() - nowNs;
                 // An overdue batch is waiting for a response. Younger batches may not be, so check them periodically.
-                next = Math.min(next, dueNs > 0 ? dueNs : Math.max(settings.lingerNs(), OVERDUE_LOOK_NS));
+                next = Math.min(next, dueNs > 0 ? dueNs : Math.max(settings.lingerNs(), OVERDUE_CHECK_NS));
             }
         }
         return next;

@@ -27,23 +27,23 @@ final class Outcomes {
         return new IllegalStateException("the producer was closed before the record was acknowledged");
     }
 
-    void tell(List<Finished> finished) {
+    void complete(List<CompletedBatch> finished) {
         if (finished.isEmpty()) {
             return;
         }
-        for (Finished one : finished) {
+        for (CompletedBatch one : finished) {
             metrics.onFinished(one);
-            tell(one);
+            complete(one);
         }
         finished.stream()
-                .map(Finished::failure)
+                .map(CompletedBatch::failure)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .ifPresent(scope::onFailure);
         afterwards.run();
     }
 
-    private static void tell(Finished one) {
+    private static void complete(CompletedBatch one) {
         Batch batch = one.batch();
         for (int i = 0; i < batch.count; i++) {
             if (!(batch.listener(i) instanceof SendCallback callback)) {
@@ -61,7 +61,7 @@ final class Outcomes {
         }
     }
 
-    private static RecordMetadata metadata(Finished one, int index) {
+    private static RecordMetadata metadata(CompletedBatch one, int index) {
         Batch batch = one.batch();
         long offset = one.baseOffset() < 0 ? RecordMetadata.UNKNOWN_OFFSET : one.baseOffset() + index;
         long timestamp = one.logAppendTimeMs() >= 0 ? one.logAppendTimeMs() : batch.timestamp(index);

@@ -70,7 +70,7 @@ final class ProduceCall {
                     .setIndex(batch.partition.partition)
                     .setRecords(BatchWriter.records(batch));
             if (batch.hasCondition()) {
-                AppendCondition.add(one, batch.onlyAt);
+                AppendCondition.add(one, batch.requiredEndOffset);
             }
             data.partitionData().add(one);
         }
@@ -78,10 +78,10 @@ final class ProduceCall {
     }
 
     /** The broker's response for one batch. */
-    record Answer(Batch batch, PartitionProduceResponse response) {}
+    record BatchResponse(Batch batch, PartitionProduceResponse response) {}
 
     /** Matches the partition responses to the batches. Batches without a response are omitted. */
-    List<Answer> answers(ProduceResponseData response) {
+    List<BatchResponse> matchResponses(ProduceResponseData response) {
         Map<String, TopicState> byName = new HashMap<>();
         Long2ObjectHashMap<Batch> byPartition = new Long2ObjectHashMap<>();
         for (Batch batch : batches) {
@@ -89,7 +89,7 @@ final class ProduceCall {
             byName.put(topic.name, topic);
             byPartition.put(batch.partition.key(), batch);
         }
-        List<Answer> answers = new ArrayList<>(batches.size());
+        List<BatchResponse> responses = new ArrayList<>(batches.size());
         for (TopicProduceResponse topicResponse : response.responses()) {
             TopicState topic = topicResponse.name().isEmpty()
                     ? named.get(topicResponse.topicId())
@@ -100,11 +100,11 @@ final class ProduceCall {
             for (PartitionProduceResponse partition : topicResponse.partitionResponses()) {
                 Batch batch = byPartition.remove(PartitionState.key(topic.index, partition.index()));
                 if (batch != null) {
-                    answers.add(new Answer(batch, partition));
+                    responses.add(new BatchResponse(batch, partition));
                 }
             }
         }
-        return answers;
+        return responses;
     }
 
     /** Returns the broker endpoints that accompany the leader hints in a response. */

@@ -81,7 +81,7 @@ public final class Producer<K, V> implements AutoCloseable {
     private final ClusterClient cluster;
     private final SharedAccumulator shared;
     private final Topics topics;
-    private final Conditions conditions;
+    private final ConditionalAppendSupport conditions;
     private final Sender sender;
     private final ProducerMetrics metrics;
     private final Optional<Transactions> transactions;
@@ -107,7 +107,7 @@ public final class Producer<K, V> implements AutoCloseable {
         }
         cluster = ClusterClient.open(config.client());
         topics = new Topics(cluster, shared);
-        conditions = new Conditions(cluster);
+        conditions = new ConditionalAppendSupport(cluster);
         Random random = new Random();
         Backoff backoff =
                 new Backoff(config.client().retryBackoff(), config.client().retryBackoffMax(), random::nextDouble);
@@ -218,7 +218,7 @@ public final class Producer<K, V> implements AutoCloseable {
      * @throws IllegalArgumentException if {@code end} is negative or {@code records} is empty
      */
     public CompletableFuture<List<RecordMetadata>> sendIfEndIs(long end, List<ProducerRecord<K, V>> records) {
-        TogetherFuture future = new TogetherFuture(records.size());
+        ConditionalAppendFuture future = new ConditionalAppendFuture(records.size());
         sendTogether(end, records, future);
         return future;
     }
@@ -266,14 +266,18 @@ public final class Producer<K, V> implements AutoCloseable {
             bytes += encoder.sizeOf(record, key, value);
             appends.add(new SharedAccumulator.Append(
                     topic,
-                    encoder.certainPartition(record, topic, key),
+                    encoder.requiredPartition(record, topic, key),
                     record.timestampMs().orElseGet(System::currentTimeMillis),
                     key,
                     value,
                     record.headers(),
                     listeners.get(appends.size())));
         }
-        if (appends.stream().map(SharedAccumulator.Append::place).distinct().count() > 1) {
+        if (appends.stream()
+                        .map(SharedAccumulator.Append::partitionKey)
+                        .distinct()
+                        .count()
+                > 1) {
             throw new IllegalArgumentException("the records of a conditional append must all belong to one partition");
         }
         encoder.checkSize(bytes);

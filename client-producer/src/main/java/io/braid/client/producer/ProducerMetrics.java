@@ -88,7 +88,7 @@ final class ProducerMetrics {
         return meter;
     }
 
-    void onFinished(Finished one) {
+    void onFinished(CompletedBatch one) {
         if (one.failure() == null) {
             records.increment(one.batch().count);
             bytes.increment(one.batch().bytes);
@@ -102,7 +102,7 @@ final class ProducerMetrics {
         requestBatches.record(batches);
     }
 
-    void onAnswer(long latencyNs) {
+    void onResponse(long latencyNs) {
         requests.record(latencyNs, TimeUnit.NANOSECONDS);
     }
 

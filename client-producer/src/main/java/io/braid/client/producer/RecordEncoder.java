@@ -69,7 +69,7 @@ final class RecordEncoder<K, V> {
     }
 
     /** Returns the partition for a conditional append, which must not be chosen at random. */
-    int certainPartition(ProducerRecord<K, V> record, TopicState topic, byte[] key) {
+    int requiredPartition(ProducerRecord<K, V> record, TopicState topic, byte[] key) {
         int chosen = topic.route().partitionCount() == 1 ? 0 : partition(record, topic, key);
         if (chosen == Partitioner.STICKY) {
             throw new IllegalArgumentException(

@@ -22,7 +22,7 @@ final class RetryBackoffs {
         this.jitter = jitter;
     }
 
-    void begin(PartitionState state, long nowNs) {
+    void start(PartitionState state, long nowNs) {
         long pause = Math.min(settings.maxRetryNs(), settings.retryNs() << Math.min(state.failures, MAX_DOUBLINGS));
         state.failures++;
         int spread = (int) Math.min(Integer.MAX_VALUE, pause / 5 + 1);
@@ -40,7 +40,7 @@ final class RetryBackoffs {
     }
 
     /** Removes and returns a partition whose backoff has expired, or returns null. */
-    PartitionState takeOver(long nowNs) {
+    PartitionState pollExpired(long nowNs) {
         if (waiting.isEmpty() || waiting.peek().notBeforeNs - nowNs > 0) {
             return null;
         }

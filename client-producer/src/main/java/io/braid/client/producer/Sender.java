@@ -52,8 +52,8 @@ final class Sender implements ClusterClient.Listener {
     private final ProducerMetrics metrics;
     private final Alarm alarm;
     private final Backoff identityBackoff;
-    private final Map<Lane, ArrayDeque<Packing>> packing = new HashMap<>();
-    private boolean identityAsked;
+    private final Map<Lane, ArrayDeque<PendingCompression>> packing = new HashMap<>();
+    private boolean producerIdRequested;
     private long identityNotBeforeNs;
     private boolean identityPaused;
     private boolean closed;
@@ -62,12 +62,12 @@ final class Sender implements ClusterClient.Listener {
      * The batches of one request while they are being compressed. Requests are sent in the order in which they were
      * drained.
      */
-    private static final class Packing {
+    private static final class PendingCompression {
         final List<Batch> batches;
         boolean done;
         RuntimeException failure; // null unless compression failed
 
-        Packing(List<Batch> batches) {
+        PendingCompression(List<Batch> batches) {
             this.batches = batches;
         }
     }
@@ -102,12 +102,12 @@ final class Sender implements ClusterClient.Listener {
             return;
         }
         long nowNs = System.nanoTime();
-        SharedAccumulator.Look look = shared.look(nowNs);
-        outcomes.tell(look.finished());
+        SharedAccumulator.PendingWork look = shared.poll(nowNs);
+        outcomes.complete(look.finished());
         if (look.needsIdentity()) {
-            askIdentity(nowNs);
+            requestProducerId(nowNs);
         }
-        if (look.homeless()) {
+        if (look.leaderless()) {
             cluster.refresh();
         }
         long nextNs = Long.MAX_VALUE;
@@ -137,7 +137,7 @@ final class Sender implements ClusterClient.Listener {
             if (config.compression() == CompressionCodec.NONE) {
                 send(lane, batches);
             } else {
-                pack(lane, batches);
+                compress(lane, batches);
             }
         }
         return Long.MAX_VALUE;
@@ -145,8 +145,8 @@ final class Sender implements ClusterClient.Listener {
 
     // ---- compression
 
-    private void pack(Lane lane, List<Batch> batches) {
-        Packing one = new Packing(batches);
+    private void compress(Lane lane, List<Batch> batches) {
+        PendingCompression one = new PendingCompression(batches);
         packing.computeIfAbsent(lane, l -> new ArrayDeque<>()).add(one);
         CompressionPool.execute(() -> {
             try {
@@ -155,25 +155,25 @@ final class Sender implements ClusterClient.Listener {
                 one.failure = new ApiException("cannot compress with " + config.compression(), e);
             }
             try {
-                eventLoop.execute(() -> packed(lane, one));
+                eventLoop.execute(() -> onCompressed(lane, one));
             } catch (RejectedExecutionException e) {
                 log.trace("closed", e);
             }
         });
     }
 
-    private void packed(Lane lane, Packing one) {
+    private void onCompressed(Lane lane, PendingCompression one) {
         one.done = true;
-        ArrayDeque<Packing> queue = packing.get(lane);
+        ArrayDeque<PendingCompression> queue = packing.get(lane);
         while (!queue.isEmpty() && queue.peek().done) {
-            Packing next = queue.remove();
+            PendingCompression next = queue.remove();
             if (next.failure == null && !closed) {
                 send(lane, next.batches);
             } else {
                 RuntimeException reason = next.failure == null ? Outcomes.closed() : next.failure;
                 done(lane, accumulator -> {
                     long nowNs = System.nanoTime();
-                    next.batches.forEach(batch -> accumulator.refused(batch, reason, nowNs));
+                    next.batches.forEach(batch -> accumulator.failUnsendable(batch, reason, nowNs));
                 });
             }
         }
@@ -210,40 +210,40 @@ final class Sender implements ClusterClient.Listener {
                         .whenComplete((nothing, failure) -> written(lane, call, failure));
             } else {
                 to.send(ApiKeys.PRODUCE.id, version, request, config.client().requestTimeout())
-                        .whenComplete((response, failure) -> answered(lane, to, call, response, failure, sentNs));
+                        .whenComplete((response, failure) -> onResponse(lane, to, call, response, failure, sentNs));
             }
         } catch (RuntimeException e) { // the version is unsupported, or the request cannot be encoded
-            refused(lane, call, e);
+            failUnsendable(lane, call, e);
         }
     }
 
-    private void answered(
+    private void onResponse(
             Lane lane, BrokerLink from, ProduceCall call, ApiMessage message, Throwable thrown, long sentNs) {
         if (thrown != null) {
-            unanswered(lane, call, Failures.cause(thrown));
+            onRequestFailed(lane, call, Failures.cause(thrown));
             return;
         }
         long nowNs = System.nanoTime();
-        metrics.onAnswer(nowNs - sentNs);
+        metrics.onResponse(nowNs - sentNs);
         ProduceResponseData response = (ProduceResponseData) message;
-        List<ProduceCall.Answer> answers = call.answers(response);
-        hints(response, answers);
+        List<ProduceCall.BatchResponse> responses = call.matchResponses(response);
+        applyLeaderHints(response, responses);
         List<Batch> silent = new ArrayList<>(call.batches());
-        boolean all = answers.size() == silent.size();
+        boolean all = responses.size() == silent.size();
         if (!all) {
-            answers.forEach(answer -> silent.remove(answer.batch()));
+            responses.forEach(reply -> silent.remove(reply.batch()));
         }
         done(lane, accumulator -> {
             if (response.throttleTimeMs() > 0) {
                 lane.muted = true;
                 lane.mutedUntilNs = nowNs + response.throttleTimeMs() * 1_000_000L;
             }
-            for (ProduceCall.Answer answer : answers) {
-                take(accumulator, answer, nowNs);
+            for (ProduceCall.BatchResponse reply : responses) {
+                handlePartitionResponse(accumulator, reply, nowNs);
             }
             if (!all) {
                 RuntimeException reason = new ApiException("the broker's response omits a partition");
-                silent.forEach(batch -> accumulator.refused(batch, reason, nowNs));
+                silent.forEach(batch -> accumulator.failUnsendable(batch, reason, nowNs));
             }
         });
         OptionalLong version = MetadataVersionTag.of(response);
@@ -252,18 +252,18 @@ final class Sender implements ClusterClient.Listener {
         }
     }
 
-    private void unanswered(Lane lane, ProduceCall call, Throwable failure) {
+    private void onRequestFailed(Lane lane, ProduceCall call, Throwable failure) {
         if (failure instanceof IOException || failure instanceof java.util.concurrent.TimeoutException) {
             lost(lane, call, connectionFailure(failure));
         } else {
-            refused(lane, call, new ApiException("the request could not be sent", failure));
+            failUnsendable(lane, call, new ApiException("the request could not be sent", failure));
         }
     }
 
     /** Completes a request with acks=0 once it has been written to the connection. */
     private void written(Lane lane, ProduceCall call, Throwable thrown) {
         if (thrown != null) {
-            unanswered(lane, call, Failures.cause(thrown));
+            onRequestFailed(lane, call, Failures.cause(thrown));
             return;
         }
         done(lane, accumulator -> {
@@ -272,41 +272,41 @@ final class Sender implements ClusterClient.Listener {
         });
     }
 
-    private void take(Accumulator accumulator, ProduceCall.Answer answer, long nowNs) {
-        PartitionProduceResponse response = answer.response();
+    private void handlePartitionResponse(Accumulator accumulator, ProduceCall.BatchResponse reply, long nowNs) {
+        PartitionProduceResponse response = reply.response();
         Errors error = Errors.forCode(response.errorCode());
         if (error == Errors.NONE) {
-            accumulator.succeeded(answer.batch(), response.baseOffset(), response.logAppendTimeMs(), nowNs);
+            accumulator.succeeded(reply.batch(), response.baseOffset(), response.logAppendTimeMs(), nowNs);
             return;
         }
         OptionalLong end = AppendCondition.endIn(response);
         if (end.isPresent()) {
-            accumulator.endsElsewhere(answer.batch(), end.getAsLong(), nowNs);
+            accumulator.onAppendConflict(reply.batch(), end.getAsLong(), nowNs);
             return;
         }
         log.debug(
                 "batch rejected topic={} partition={} sequence={} attempts={} error={} message={}",
-                answer.batch().partition.topic.name,
-                answer.batch().partition.partition,
-                answer.batch().sequence,
-                answer.batch().attempts,
+                reply.batch().partition.topic.name,
+                reply.batch().partition.partition,
+                reply.batch().sequence,
+                reply.batch().attempts,
                 error,
                 response.errorMessage());
         metrics.onRetry();
-        accumulator.failed(answer.batch(), error, response.errorMessage(), nowNs);
+        accumulator.failed(reply.batch(), error, response.errorMessage(), nowNs);
     }
 
     /** Applies leader hints before the errors are handled, so that retries go to the new leader. */
-    private void hints(ProduceResponseData response, List<ProduceCall.Answer> answers) {
+    private void applyLeaderHints(ProduceResponseData response, List<ProduceCall.BatchResponse> responses) {
         boolean stale = false;
-        for (ProduceCall.Answer answer : answers) {
-            PartitionProduceResponse partition = answer.response();
+        for (ProduceCall.BatchResponse reply : responses) {
+            PartitionProduceResponse partition = reply.response();
             if (partition.errorCode() == Errors.NONE.code()) {
                 continue;
             }
             if (partition.currentLeader().leaderId() >= 0) {
                 cluster.hint(
-                        answer.batch().partition.topic.name,
+                        reply.batch().partition.topic.name,
                         partition.index(),
                         partition.currentLeader().leaderId(),
                         partition.currentLeader().leaderEpoch(),
@@ -331,10 +331,10 @@ final class Sender implements ClusterClient.Listener {
         });
     }
 
-    private void refused(Lane lane, ProduceCall call, RuntimeException cause) {
+    private void failUnsendable(Lane lane, ProduceCall call, RuntimeException cause) {
         done(lane, accumulator -> {
             long nowNs = System.nanoTime();
-            call.batches().forEach(batch -> accumulator.refused(batch, cause, nowNs));
+            call.batches().forEach(batch -> accumulator.failUnsendable(batch, cause, nowNs));
         });
     }
 
@@ -354,13 +354,13 @@ final class Sender implements ClusterClient.Listener {
 
     /** Applies a change to the accumulator and invokes the callbacks of the batches that it completed. */
     void change(java.util.function.Consumer<Accumulator> change) {
-        outcomes.tell(shared.change(change));
+        outcomes.complete(shared.change(change));
     }
 
     // ---- identity
 
-    private void askIdentity(long nowNs) {
-        if (identityAsked) {
+    private void requestProducerId(long nowNs) {
+        if (producerIdRequested) {
             return;
         }
         if (identityPaused && identityNotBeforeNs - nowNs > 0) {
@@ -371,7 +371,7 @@ final class Sender implements ClusterClient.Listener {
         if (link.isEmpty()) {
             return; // onReady will wake the sender
         }
-        identityAsked = true;
+        producerIdRequested = true;
         metrics.onIdentity();
         InitProducerIdRequestData request =
                 new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(Integer.MAX_VALUE);
@@ -386,7 +386,7 @@ final class Sender implements ClusterClient.Listener {
     }
 
     private void onIdentity(ApiMessage message, Throwable failure) {
-        identityAsked = false;
+        producerIdRequested = false;
         if (failure == null) {
             InitProducerIdResponseData response = (InitProducerIdResponseData) message;
             Errors error = Errors.forCode(response.errorCode());

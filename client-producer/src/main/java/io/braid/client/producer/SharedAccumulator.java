@@ -38,7 +38,7 @@ final class SharedAccumulator {
             List<RecordHeader> headers,
             Object listener) {
         /** Returns a key that uniquely identifies the partition. */
-        long place() {
+        long partitionKey() {
             return PartitionState.key(topic.index, partition);
         }
     }
@@ -162,9 +162,9 @@ final class SharedAccumulator {
     // ---- the event loop
 
     /** The work for one pass of the sender. */
-    record Look(boolean needsIdentity, boolean homeless, List<Lane> lanes, List<Finished> finished) {}
+    record PendingWork(boolean needsIdentity, boolean leaderless, List<Lane> lanes, List<CompletedBatch> finished) {}
 
-    Look look(long nowNs) {
+    PendingWork poll(long nowNs) {
         lock.lock();
         try {
             accumulator.wakeDelayed(nowNs);
@@ -178,7 +178,7 @@ final class SharedAccumulator {
             boolean needsIdentity = accumulator.identity().equals(ProducerIdentity.NONE) && accumulator.hasUnfinished();
             List<Lane> lanes = accumulator.lanes();
             lanes.removeIf(lane -> lane.broker == Lane.NO_BROKER || !lane.hasWork());
-            return new Look(needsIdentity, accumulator.hasHomeless(), lanes, accumulator.takeFinished());
+            return new PendingWork(needsIdentity, accumulator.hasLeaderless(), lanes, accumulator.takeFinished());
         } finally {
             lock.unlock();
         }
@@ -226,7 +226,7 @@ final class SharedAccumulator {
      * Applies a change to the accumulator, wakes threads that are waiting for memory, and returns the completed
      * batches.
      */
-    List<Finished> change(Consumer<Accumulator> change) {
+    List<CompletedBatch> change(Consumer<Accumulator> change) {
         lock.lock();
         try {
             change.accept(accumulator);

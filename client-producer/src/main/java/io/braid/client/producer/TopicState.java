@@ -47,7 +47,7 @@ final class TopicState {
     }
 
     /** Accounts for a record that was appended to a partition. */
-    void took(int partition, int recordBytes) {
+    void onAppended(int partition, int recordBytes) {
         if (partition == stickyPartition) {
             stickyRoom -= recordBytes;
             stickyFull = stickyRoom < recordBytes; // another record of this size would start a new batch

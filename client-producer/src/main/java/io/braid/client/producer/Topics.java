@@ -17,7 +17,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 /** The topics that a producer uses. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class Topics {
-    private static final long LOOK_AGAIN_MS = 20;
+    private static final long RETRY_INTERVAL_MS = 20;
 
     private final ClusterClient cluster;
     private final SharedAccumulator shared;
@@ -40,7 +40,7 @@ final class Topics {
     TopicState get(String name, int partition, long maxWaitNs) throws InterruptedException {
         TopicState state = states.get(name);
         if (state == null) {
-            state = learn(name, maxWaitNs);
+            state = fetchMetadata(name, maxWaitNs);
         }
         if (partition >= state.route().partitionCount()) {
             awaitPartition(state, partition, maxWaitNs);
@@ -86,7 +86,7 @@ final class Topics {
         return all;
     }
 
-    private TopicState learn(String name, long maxWaitNs) throws InterruptedException {
+    private TopicState fetchMetadata(String name, long maxWaitNs) throws InterruptedException {
         boolean mayWait = maxWaitNs > 0 && !cluster.eventLoop().inEventLoop();
         try {
             TopicRoute route = cluster.use(name).get(mayWait ? maxWaitNs : 0, TimeUnit.NANOSECONDS);
@@ -113,7 +113,7 @@ final class Topics {
                                 + " ms; its partition count is " + state.route().partitionCount());
             }
             cluster.eventLoop().execute(cluster::refresh);
-            TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_INTERVAL_MS);
         }
     }
 }

@@ -15,12 +15,12 @@ final class TransactionGate {
     private List<PartitionState> unannounced = new ArrayList<>();
     private boolean announces;
     private boolean used;
-    private RuntimeException refusal; // the reason for rejecting records, or null
+    private RuntimeException rejection; // the reason for rejecting records, or null
 
     /** @throws RuntimeException with the reason, if records are currently rejected */
     void check() {
-        if (refusal != null) {
-            throw refusal;
+        if (rejection != null) {
+            throw rejection;
         }
     }
 
@@ -39,7 +39,7 @@ final class TransactionGate {
 
     /** Starts accepting records for a new transaction. */
     void open(boolean byAnnouncement) {
-        refusal = null;
+        rejection = null;
         used = false;
         announces = byAnnouncement;
         announced.clear();
@@ -49,7 +49,7 @@ final class TransactionGate {
 
     /** Stops accepting records. */
     void close(RuntimeException reason) {
-        refusal = reason;
+        rejection = reason;
     }
 
     /** Records that batches were drained for sending. */

@@ -69,8 +69,8 @@ final class TransactionMessages {
     /**
      * Returns the first error other than OPERATION_NOT_ATTEMPTED, which only means that another partition was rejected.
      */
-    static Errors announced(ApiMessage answer) {
-        AddPartitionsToTxnResponseData response = (AddPartitionsToTxnResponseData) answer;
+    static Errors announced(ApiMessage reply) {
+        AddPartitionsToTxnResponseData response = (AddPartitionsToTxnResponseData) reply;
         return response.resultsByTopicV3AndBelow().stream()
                 .flatMap(topic -> topic.resultsByPartition().stream())
                 .map(partition -> Errors.forCode(partition.partitionErrorCode()))
@@ -108,8 +108,8 @@ final class TransactionMessages {
                 .setTopics(new ArrayList<>(topics.values()));
     }
 
-    static Errors offsetsTaken(ApiMessage answer) {
-        TxnOffsetCommitResponseData response = (TxnOffsetCommitResponseData) answer;
+    static Errors offsetCommitError(ApiMessage reply) {
+        TxnOffsetCommitResponseData response = (TxnOffsetCommitResponseData) reply;
         return response.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .map(partition -> Errors.forCode(partition.errorCode()))

@@ -79,7 +79,7 @@ final class Transactions implements BatchScope {
     private static final class End {
         final boolean commit;
         final CompletableFuture<Void> done = new CompletableFuture<>();
-        boolean said;
+        boolean sent;
 
         End(boolean commit) {
             this.commit = commit;
@@ -93,14 +93,14 @@ final class Transactions implements BatchScope {
         this.messages = new TransactionMessages(transactionalId, Math.toIntExact(timeout.toMillis()));
         this.failures = new TransactionFailures(transactionalId, timeout);
         this.coordinator = new CoordinatorCalls(cluster, Coordinator.Kind.TRANSACTION, transactionalId, random);
-        refuseRecords(noTransaction());
+        rejectRecords(noTransaction());
     }
 
     private static RuntimeException noTransaction() {
         return new IllegalStateException("no transaction is open; call begin() first");
     }
 
-    private void refuseRecords(RuntimeException reason) {
+    private void rejectRecords(RuntimeException reason) {
         shared.gate(gate -> {
             gate.close(reason);
             return null;
@@ -114,7 +114,7 @@ final class Transactions implements BatchScope {
      */
     void start(Sender by) {
         sender = by;
-        takeIdentity(ProducerIdentity.NONE).whenComplete((done, failed) -> {
+        initProducerId(ProducerIdentity.NONE).whenComplete((done, failed) -> {
             if (failed == null) {
                 stage = Stage.READY;
                 started.complete(null);
@@ -129,15 +129,15 @@ final class Transactions implements BatchScope {
         return started;
     }
 
-    private CompletableFuture<Void> takeIdentity(ProducerIdentity as) {
+    private CompletableFuture<Void> initProducerId(ProducerIdentity as) {
         return coordinator
-                .ask(
+                .submit(
                         ApiKeys.INIT_PRODUCER_ID,
                         INIT_VERSIONS,
                         version -> messages.init(as),
-                        answer -> Errors.forCode(((InitProducerIdResponseData) answer).errorCode()))
-                .thenAccept(answer -> {
-                    InitProducerIdResponseData response = (InitProducerIdResponseData) answer;
+                        reply -> Errors.forCode(((InitProducerIdResponseData) reply).errorCode()))
+                .thenAccept(reply -> {
+                    InitProducerIdResponseData response = (InitProducerIdResponseData) reply;
                     check(Errors.forCode(response.errorCode()));
                     epochs = coordinator.feature(FEATURE) >= FIRST_WITH_EPOCHS;
                     become(response.producerId(), response.producerEpoch());
@@ -185,9 +185,9 @@ final class Transactions implements BatchScope {
 
     /** Adds offsets to the transaction. */
     CompletableFuture<Void> sendOffsets(MemberOffsets read) {
-        Optional<RuntimeException> refusal = refusal();
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
+        Optional<RuntimeException> rejection = rejection();
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
         }
         if (end.isPresent()) {
             return CompletableFuture.failedFuture(new IllegalStateException("the transaction is ending"));
@@ -215,12 +215,12 @@ final class Transactions implements BatchScope {
 
     private CompletableFuture<Void> addGroup(String id) {
         return coordinator
-                .ask(
+                .submit(
                         ApiKeys.ADD_OFFSETS_TO_TXN,
                         ADD_GROUP_VERSIONS,
                         version -> messages.addGroup(identity, id),
-                        answer -> Errors.forCode(((AddOffsetsToTxnResponseData) answer).errorCode()))
-                .thenAccept(answer -> check(Errors.forCode(((AddOffsetsToTxnResponseData) answer).errorCode())));
+                        response -> Errors.forCode(((AddOffsetsToTxnResponseData) response).errorCode()))
+                .thenAccept(response -> check(Errors.forCode(((AddOffsetsToTxnResponseData) response).errorCode())));
     }
 
     private CompletableFuture<Void> commitOffsets(MemberOffsets read) {
@@ -228,12 +228,12 @@ final class Transactions implements BatchScope {
             return CompletableFuture.failedFuture(new ApiException("the transaction was aborted"));
         }
         return callsTo(read.groupId())
-                .ask(
+                .submit(
                         ApiKeys.TXN_OFFSET_COMMIT,
                         epochs ? OFFSETS_VERSIONS : FIRST_PROTOCOL_OFFSETS,
                         version -> messages.offsets(identity, read),
-                        TransactionMessages::offsetsTaken)
-                .thenAccept(answer -> check(TransactionMessages.offsetsTaken(answer)));
+                        TransactionMessages::offsetCommitError)
+                .thenAccept(response -> check(TransactionMessages.offsetCommitError(response)));
     }
 
     private CoordinatorCalls callsTo(String groupId) {
@@ -280,29 +280,29 @@ final class Transactions implements BatchScope {
                             "the transaction is being " + (commit ? "aborted; call abort" : "committed; call commit")
                                     + " again to wait for the result"));
         }
-        Optional<RuntimeException> refusal = refusal();
-        if (refusal.isPresent() && (commit || failure.isEmpty() || fatal.isPresent())) {
-            return CompletableFuture.failedFuture(refusal.get());
+        Optional<RuntimeException> rejection = rejection();
+        if (rejection.isPresent() && (commit || failure.isEmpty() || fatal.isPresent())) {
+            return CompletableFuture.failedFuture(rejection.get());
         }
-        End begun = new End(commit);
-        end = Optional.of(begun);
+        End started = new End(commit);
+        end = Optional.of(started);
         if (commit) {
-            refuseRecords(new IllegalStateException("the transaction is being committed"));
+            rejectRecords(new IllegalStateException("the transaction is being committed"));
             shared.flush();
         } else {
             abandonRecords(new ApiException("the transaction was aborted"));
         }
         sender.wake();
-        return begun.done;
+        return started.done;
     }
 
     /** Returns the reason why no transactional operation is possible, if any. */
-    private Optional<RuntimeException> refusal() {
+    private Optional<RuntimeException> rejection() {
         return fatal.or(() -> stage == Stage.OPEN ? failure : Optional.of(noTransaction()));
     }
 
     private void abandonRecords(RuntimeException reason) {
-        refuseRecords(reason);
+        rejectRecords(reason);
         sender.change(accumulator -> accumulator.abandonAll(reason, System.nanoTime()));
     }
 
@@ -311,7 +311,7 @@ final class Transactions implements BatchScope {
     @Override
     public void poll() {
         announce();
-        end.filter(now -> !now.said && mayBeSaid(now)).ifPresent(this::say);
+        end.filter(now -> !now.sent && maySendEnd(now)).ifPresent(this::sendEnd);
     }
 
     /** Adds newly written partitions to the transaction. Only the first protocol needs this. */
@@ -323,12 +323,12 @@ final class Transactions implements BatchScope {
         joined = true;
         announcements++;
         coordinator
-                .ask(
+                .submit(
                         ApiKeys.ADD_PARTITIONS_TO_TXN,
                         ADD_PARTITIONS_VERSIONS,
                         version -> messages.announce(identity, partitions),
                         TransactionMessages::announced)
-                .thenAccept(answer -> check(TransactionMessages.announced(answer)))
+                .thenAccept(response -> check(TransactionMessages.announced(response)))
                 .whenComplete((done, failed) -> {
                     announcements--;
                     if (failed == null) {
@@ -341,26 +341,26 @@ final class Transactions implements BatchScope {
     }
 
     /** Returns whether EndTxn may be sent. It must not overtake requests that are still in flight. */
-    private boolean mayBeSaid(End now) {
+    private boolean maySendEnd(End now) {
         if (!now.commit) {
-            group.ifPresent(calls -> calls.calls().giveUp());
+            group.ifPresent(calls -> calls.calls().stopRetrying());
         }
         return announcements == 0 && offsets == 0 && !shared.hasUnfinished();
     }
 
-    private void say(End now) {
-        now.said = true;
+    private void sendEnd(End now) {
+        now.sent = true;
         if (!joined && !shared.gate(TransactionGate::used)) {
             ended(now);
             return;
         }
         coordinator
-                .ask(
+                .submit(
                         ApiKeys.END_TXN,
                         epochs ? END_VERSIONS : FIRST_PROTOCOL_END,
                         version -> messages.end(identity, now.commit),
-                        answer -> Errors.forCode(((EndTxnResponseData) answer).errorCode()))
-                .thenCompose(answer -> onEnd(now, (EndTxnResponseData) answer))
+                        response -> Errors.forCode(((EndTxnResponseData) response).errorCode()))
+                .thenCompose(response -> onEnd(now, (EndTxnResponseData) response))
                 .whenComplete((done, failed) -> {
                     if (failed == null) {
                         ended(now);
@@ -370,19 +370,19 @@ final class Transactions implements BatchScope {
                 });
     }
 
-    private CompletableFuture<Void> onEnd(End now, EndTxnResponseData answer) {
-        check(Errors.forCode(answer.errorCode()));
-        if (answer.producerId() >= 0) {
-            become(answer.producerId(), answer.producerEpoch());
+    private CompletableFuture<Void> onEnd(End now, EndTxnResponseData response) {
+        check(Errors.forCode(response.errorCode()));
+        if (response.producerId() >= 0) {
+            become(response.producerId(), response.producerEpoch());
         }
-        return now.commit || epochs ? CompletableFuture.completedFuture(null) : takeIdentity(identity);
+        return now.commit || epochs ? CompletableFuture.completedFuture(null) : initProducerId(identity);
     }
 
     private void ended(End now) {
         stage = Stage.READY;
         failure = Optional.empty();
         end = Optional.empty();
-        refuseRecords(noTransaction());
+        rejectRecords(noTransaction());
         now.done.complete(null);
     }
 

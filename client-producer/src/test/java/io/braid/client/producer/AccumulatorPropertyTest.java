@@ -34,7 +34,7 @@ class AccumulatorPropertyTest {
         final SimulatedPartition[] partitions = new SimulatedPartition[PARTITIONS];
         final int[] leaders = new int[PARTITIONS];
         final List<List<Integer>> sent = new ArrayList<>();
-        final Map<Integer, Finished> ended = new HashMap<>();
+        final Map<Integer, CompletedBatch> ended = new HashMap<>();
         /** The in-flight requests per broker. They complete in order and are lost together. */
         final Map<Lane, ArrayDeque<List<Batch>>> connections = new HashMap<>();
 
@@ -127,10 +127,10 @@ class AccumulatorPropertyTest {
                 if (!calm && random.nextInt(15) == 0) {
                     lose(lane);
                 } else {
-                    answer(lane, connections.get(lane).poll());
+                    respond(lane, connections.get(lane).poll());
                 }
             }
-            for (Finished one : accumulator.takeFinished()) {
+            for (CompletedBatch one : accumulator.takeFinished()) {
                 for (int i = 0; i < one.batch().count; i++) {
                     assertThat(ended.put((Integer) one.batch().listener(i), one))
                             .isNull();
@@ -163,10 +163,10 @@ class AccumulatorPropertyTest {
                     wire.batch.producerEpoch(),
                     wire.batch.baseSequence(),
                     wire.ints(),
-                    batch.onlyAt);
+                    batch.requiredEndOffset);
         }
 
-        void answer(Lane lane, List<Batch> request) {
+        void respond(Lane lane, List<Batch> request) {
             accumulator.requestDone(lane);
             for (Batch batch : request) {
                 int chance = calm ? 100 : random.nextInt(40);
@@ -181,8 +181,8 @@ class AccumulatorPropertyTest {
                     SimulatedPartition.Outcome outcome = append(lane, batch);
                     if (outcome.error() == Errors.NONE) {
                         accumulator.succeeded(batch, outcome.baseOffset(), -1, nowNs);
-                    } else if (outcome.error() == AppendCondition.REFUSED) {
-                        accumulator.endsElsewhere(batch, outcome.baseOffset(), nowNs);
+                    } else if (outcome.error() == AppendCondition.CONFLICT) {
+                        accumulator.onAppendConflict(batch, outcome.baseOffset(), nowNs);
                     } else {
                         accumulator.failed(batch, outcome.error(), null, nowNs);
                     }
@@ -279,7 +279,7 @@ class AccumulatorPropertyTest {
                 assertThat(one.failure()).isInstanceOf(AppendConflictException.class);
                 assertThat(batch.hasCondition()).isTrue();
             } else if (batch.hasCondition()) {
-                int place = (int) batch.onlyAt + value % TOGETHER;
+                int place = (int) batch.requiredEndOffset + value % TOGETHER;
                 assertThat(world.partitions[batch.partition.partition].log.get(place))
                         .isEqualTo(value);
             }

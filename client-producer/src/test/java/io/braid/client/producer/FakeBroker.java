@@ -133,9 +133,9 @@ final class FakeBroker implements AutoCloseable {
                             .setPort(broker.server.localAddress().getPort()));
         }
         request.topics().forEach(topic -> {
-            MetadataResponseTopic answer = new MetadataResponseTopic().setName(topic.name());
+            MetadataResponseTopic reply = new MetadataResponseTopic().setName(topic.name());
             if (topic.name().equals("t")) {
-                answer.setTopicId(Tables.ID)
+                reply.setTopicId(Tables.ID)
                         .partitions()
                         .add(new MetadataResponsePartition()
                                 .setPartitionIndex(0)
@@ -144,9 +144,9 @@ final class FakeBroker implements AutoCloseable {
                                 .setReplicaNodes(List.of(0))
                                 .setIsrNodes(List.of(0)));
             } else {
-                answer.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+                reply.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             }
-            response.topics().add(answer);
+            response.topics().add(reply);
         });
         return response;
     }
@@ -179,13 +179,13 @@ final class FakeBroker implements AutoCloseable {
             ctx.replyNothing();
             return;
         }
-        var answer = new ProduceResponseData.PartitionProduceResponse()
+        var reply = new ProduceResponseData.PartitionProduceResponse()
                 .setIndex(0)
                 .setErrorCode(error.code())
                 .setBaseOffset(offset);
         ProduceResponseData response = new ProduceResponseData();
         if (error == Errors.NOT_LEADER_OR_FOLLOWER && hint >= 0) {
-            answer.currentLeader().setLeaderId(hint).setLeaderEpoch(leaderEpoch + 1);
+            reply.currentLeader().setLeaderId(hint).setLeaderEpoch(leaderEpoch + 1);
             response.nodeEndpoints()
                     .add(new ProduceResponseData.NodeEndpoint()
                             .setNodeId(hint)
@@ -195,7 +195,7 @@ final class FakeBroker implements AutoCloseable {
         var topic = new ProduceResponseData.TopicProduceResponse()
                 .setName(data.name())
                 .setTopicId(data.topicId());
-        topic.partitionResponses().add(answer);
+        topic.partitionResponses().add(reply);
         response.responses().add(topic);
         ctx.reply(response);
     }

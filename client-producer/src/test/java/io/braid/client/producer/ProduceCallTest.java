@@ -36,12 +36,14 @@ class ProduceCallTest {
 
         topic.route(new ListedTopic("t", new Uuid(3, 4), new int[] {1}, new int[] {0}));
 
-        TopicProduceResponse refused = new TopicProduceResponse()
+        TopicProduceResponse rejected = new TopicProduceResponse()
                 .setTopicId(request.topicData().iterator().next().topicId());
-        refused.partitionResponses()
+        rejected.partitionResponses()
                 .add(new PartitionProduceResponse().setIndex(0).setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
         ProduceResponseData response = new ProduceResponseData();
-        response.responses().add(refused);
-        assertThat(call.answers(response)).extracting(ProduceCall.Answer::batch).containsExactly(batch);
+        response.responses().add(rejected);
+        assertThat(call.matchResponses(response))
+                .extracting(ProduceCall.BatchResponse::batch)
+                .containsExactly(batch);
     }
 }

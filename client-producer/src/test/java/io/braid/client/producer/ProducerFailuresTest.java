@@ -257,8 +257,9 @@ class ProducerFailuresTest {
         brokers.get(0).script(request -> request == 1 ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.NONE);
         try (Producer<byte[], Integer> producer = builder().build()) {
             awaitAll(send(producer, 0, 1));
-            CompletableFuture<RecordMetadata> refused = send(producer, 100, 101).get(0);
-            assertThatThrownBy(() -> refused.get(60, TimeUnit.SECONDS))
+            CompletableFuture<RecordMetadata> rejected =
+                    send(producer, 100, 101).get(0);
+            assertThatThrownBy(() -> rejected.get(60, TimeUnit.SECONDS))
                     .cause()
                     .isInstanceOf(TopicAuthorizationException.class);
             awaitAll(send(producer, 1, 10));

@@ -49,9 +49,9 @@ class SharedAccumulatorTest {
         sender.start();
         waits.await();
         for (int i = 0; i < 1000; i++) {
-            shared.look(System.nanoTime());
+            shared.poll(System.nanoTime());
         }
-        Lane lane = shared.look(System.nanoTime()).lanes().get(0);
+        Lane lane = shared.poll(System.nanoTime()).lanes().get(0);
         List<Batch> request = shared.drain(lane, System.nanoTime());
         shared.change(accumulator -> {
             accumulator.requestDone(lane);

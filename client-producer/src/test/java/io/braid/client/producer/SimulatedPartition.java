@@ -38,7 +38,7 @@ final class SimulatedPartition {
     record Outcome(Errors error, long baseOffset) {}
 
     Outcome append(long producerId, short epoch, int sequence, List<Integer> values) {
-        return append(producerId, epoch, sequence, values, Batch.ANYWHERE);
+        return append(producerId, epoch, sequence, values, Batch.UNCONDITIONAL);
     }
 
     /** @param onlyAt the required log end offset */
@@ -67,8 +67,8 @@ final class SimulatedPartition {
                 return new Outcome(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, -1);
             }
         }
-        if (onlyAt != Batch.ANYWHERE && onlyAt != log.size()) {
-            return new Outcome(AppendCondition.REFUSED, log.size());
+        if (onlyAt != Batch.UNCONDITIONAL && onlyAt != log.size()) {
+            return new Outcome(AppendCondition.CONFLICT, log.size());
         }
         if (begins) {
             known = new Producing();

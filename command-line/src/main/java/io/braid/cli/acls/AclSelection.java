@@ -20,7 +20,7 @@ final class AclSelection {
     private String principal;
 
     @Mixin
-    private AclRights rights = new AclRights();
+    private AclOperations rights = new AclOperations();
 
     @Mixin
     private AclResources resources = new AclResources();
@@ -30,7 +30,7 @@ final class AclSelection {
 
     /** Returns one filter for each combination of selected resource and operation. */
     List<AclBindingFilter> filters() {
-        String whose = principal == null ? null : AclRights.principal(principal);
+        String principalName = principal == null ? null : AclOperations.principal(principal);
         List<ResourcePatternFilter> patterns = new ArrayList<>();
         resources.patterns().forEach(pattern -> patterns.add(pattern.toFilter()));
         if (patterns.isEmpty()) {
@@ -38,11 +38,11 @@ final class AclSelection {
         }
         List<AccessControlEntryFilter> entries = new ArrayList<>();
         for (AccessControlEntry entry : rights.entries("User:*", "*")) {
-            entries.add(new AccessControlEntryFilter(whose, host, entry.operation(), entry.permissionType()));
+            entries.add(new AccessControlEntryFilter(principalName, host, entry.operation(), entry.permissionType()));
         }
         if (entries.isEmpty()) {
             entries.add(new AccessControlEntryFilter(
-                    whose,
+                    principalName,
                     host,
                     AccessControlEntryFilter.ANY.operation(),
                     AccessControlEntryFilter.ANY.permissionType()));

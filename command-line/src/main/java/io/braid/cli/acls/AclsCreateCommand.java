@@ -29,7 +29,7 @@ final class AclsCreateCommand implements Callable<Integer> {
     private String principal;
 
     @Mixin
-    private AclRights rights = new AclRights();
+    private AclOperations rights = new AclOperations();
 
     @Mixin
     private AclResources resources = new AclResources();
@@ -53,7 +53,7 @@ final class AclsCreateCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException {
         List<AclBinding> acls = new ArrayList<>();
         for (String host : hosts.isEmpty() ? List.of("*") : hosts) {
-            for (AccessControlEntry entry : rights.entries(AclRights.principal(principal), host)) {
+            for (AccessControlEntry entry : rights.entries(AclOperations.principal(principal), host)) {
                 for (ResourcePattern pattern : resources.patterns()) {
                     acls.add(new AclBinding(pattern, entry));
                 }

@@ -59,13 +59,13 @@ final class AclsListCommand implements Callable<Integer> {
     private void print(PageClient pages) {
         List<Function<String, MergedPages.Page<AclBinding>>> filters = new ArrayList<>();
         for (AclBindingFilter filter : selection.filters()) {
-            ApiMessage question = new DescribeAclsRequest.Builder(filter)
+            ApiMessage request = new DescribeAclsRequest.Builder(filter)
                     .build(ApiKeys.DESCRIBE_ACLS.latestVersion())
                     .data();
             filters.add(after -> {
-                ListPageResponse page = pages.page(PageApis.ACLS, after, question);
+                ListPageResponse page = pages.page(PageApis.ACLS, after, request);
                 List<AclBinding> acls =
-                        DescribeAclsResponse.aclBindings(((DescribeAclsResponseData) page.answer()).resources());
+                        DescribeAclsResponse.aclBindings(((DescribeAclsResponseData) page.response()).resources());
                 return new MergedPages.Page<>(
                         acls.stream().sorted(AclLines.ORDER).toList(), page.next());
             });

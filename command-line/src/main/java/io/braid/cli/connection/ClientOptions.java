@@ -93,12 +93,12 @@ public final class ClientOptions {
         defaults.forEach((key, value) -> settings.put(key, value.toString()));
         settings.putAll(security.properties());
         settings.putAll(properties);
-        settings.keySet().removeIf(this::isOfSecurity); // setUp applies these
+        settings.keySet().removeIf(this::isSecurityKey); // setUp applies these
         settings.keySet().removeIf(Endpoint::isKey);
         return settings;
     }
 
-    private boolean isOfSecurity(String key) {
+    private boolean isSecurityKey(String key) {
         return (properties.containsKey(key) || security.properties().containsKey(key)) && ClientSecurity.isOne(key);
     }
 

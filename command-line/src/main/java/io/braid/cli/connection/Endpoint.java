@@ -1,7 +1,7 @@
 package io.braid.cli.connection;
 
 import io.braid.broker.config.HostPort;
-import io.braid.broker.config.RefusedValueException;
+import io.braid.broker.config.InvalidValueException;
 import io.braid.cli.console.CliException;
 import java.util.Arrays;
 import java.util.List;
@@ -86,7 +86,7 @@ public enum Endpoint {
             if (!address.host().isEmpty() && address.port() > 0) {
                 return address;
             }
-        } catch (RefusedValueException e) {
+        } catch (InvalidValueException e) {
             throw CliException.usage(source + "=" + text + ": " + e.getMessage());
         } catch (IllegalArgumentException e) {
             // The message below states the expected format.

@@ -54,14 +54,14 @@ public final class MergedPages {
     /**
      * Passes each entry to the consumer once, even if two sources return it because it moved during the listing.
      *
-     * @param places the sources; each returns the page after the given cursor, or the first page for ""
+     * @param pagers the sources; each returns the page after the given cursor, or the first page for ""
      */
     public static <T> void forEach(
-            Collection<? extends Function<String, Page<T>>> places, Comparator<? super T> order, Consumer<T> each) {
+            Collection<? extends Function<String, Page<T>>> pagers, Comparator<? super T> order, Consumer<T> each) {
         PriorityQueue<Source<T>> sources =
                 new PriorityQueue<>((a, b) -> order.compare(a.entries.element(), b.entries.element()));
-        for (Function<String, Page<T>> place : places) {
-            Source<T> source = new Source<>(place);
+        for (Function<String, Page<T>> pager : pagers) {
+            Source<T> source = new Source<>(pager);
             if (!source.entries.isEmpty()) {
                 sources.add(source);
             }

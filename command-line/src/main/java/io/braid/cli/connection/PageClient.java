@@ -28,32 +28,32 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class PageClient implements AutoCloseable {
     /** Errors that are returned in the page, because an immediate retry on the same broker would not help. */
-    private static final Set<Errors> FOR_CALLERS = Set.of(Errors.NOT_COORDINATOR, Errors.THROTTLING_QUOTA_EXCEEDED);
+    private static final Set<Errors> RETURNED_ERRORS = Set.of(Errors.NOT_COORDINATOR, Errors.THROTTLING_QUOTA_EXCEEDED);
 
-    private static final Duration LIST_PATIENCE = Duration.ofSeconds(60);
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(60);
 
     private final ClusterClient cluster;
-    private final Duration patience;
+    private final Duration timeout;
 
     /**
      * Connects to the cluster.
      *
-     * @param patience how long to wait for a response, including retries
+     * @param timeout how long to wait for a response, including retries
      */
-    public PageClient(ClientOptions options, Duration patience) {
-        this.patience = patience;
-        ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(patience);
+    public PageClient(ClientOptions options, Duration timeout) {
+        this.timeout = timeout;
+        ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(timeout);
         options.setUp(config);
         cluster = ClusterClient.open(config.build());
     }
 
-    public <T> T ask(String about, Function<BrokerLink, CompletableFuture<T>> question) {
-        return await(cluster.ask(about, question));
+    public <T> T request(String about, Function<BrokerLink, CompletableFuture<T>> query) {
+        return await(cluster.ask(about, query));
     }
 
-    private static <T> T await(CompletableFuture<T> answer) {
+    private static <T> T await(CompletableFuture<T> response) {
         try {
-            return answer.join();
+            return response.join();
         } catch (CompletionException e) {
             throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
         }
@@ -65,13 +65,13 @@ public final class PageClient implements AutoCloseable {
 
     /** Returns the ids of all live brokers. */
     public List<Integer> brokers() {
-        return ask("the list of brokers", link -> BrokerRequests.all(link, patience));
+        return request("the list of brokers", link -> BrokerRequests.all(link, timeout));
     }
 
     public int coordinatorOf(String group) {
-        return ask(
+        return request(
                         "the coordinator of group " + group,
-                        link -> BrokerRequests.coordinator(link, Coordinator.Kind.GROUP, group, patience))
+                        link -> BrokerRequests.coordinator(link, Coordinator.Kind.GROUP, group, timeout))
                 .id();
     }
 
@@ -79,7 +79,7 @@ public final class PageClient implements AutoCloseable {
      * Returns whether every broker supports one of the {@link PageApis}. Older Braid brokers and Apache Kafka brokers
      * do not.
      */
-    public boolean offered(short api) {
+    public boolean supports(short api) {
         return brokers().stream()
                 .allMatch(broker -> await(cluster.askBroker(
                         broker,
@@ -89,13 +89,13 @@ public final class PageClient implements AutoCloseable {
     }
 
     /** Requests a page of a Kafka list response from any broker. */
-    public ListPageResponse page(short api, String after, ApiMessage question) {
-        return page(api, new ListPageRequest(api, after, question), ListPageResponse.class);
+    public ListPageResponse page(short api, String after, ApiMessage query) {
+        return page(api, new ListPageRequest(api, after, query), ListPageResponse.class);
     }
 
     /** Requests a page of a Kafka list response from the given broker. */
-    public ListPageResponse page(int broker, short api, String after, ApiMessage question) {
-        return page(broker, api, new ListPageRequest(api, after, question), ListPageResponse.class);
+    public ListPageResponse page(int broker, short api, String after, ApiMessage query) {
+        return page(broker, api, new ListPageRequest(api, after, query), ListPageResponse.class);
     }
 
     /**
@@ -107,8 +107,8 @@ public final class PageClient implements AutoCloseable {
         if (options.hasProperties()) {
             return false;
         }
-        try (PageClient pages = new PageClient(options, LIST_PATIENCE)) {
-            boolean offered = pages.offered(api);
+        try (PageClient pages = new PageClient(options, LIST_TIMEOUT)) {
+            boolean offered = pages.supports(api);
             if (offered) {
                 listing.accept(pages);
             }
@@ -118,7 +118,7 @@ public final class PageClient implements AutoCloseable {
 
     /** Requests a page from any broker. */
     public <T extends PageResponse> T page(short api, ApiMessage request, Class<T> type) {
-        return ask("a page", link -> page(link, api, request, type));
+        return request("a page", link -> page(link, api, request, type));
     }
 
     /** Requests a page from the given broker. */
@@ -132,9 +132,9 @@ public final class PageClient implements AutoCloseable {
             throw new UnsupportedVersionException("broker " + link.node().id() + " does not support "
                     + PageApis.api(api).name());
         }
-        return link.send(api, PageApis.VERSION, request, patience).thenApply(answer -> {
-            T page = type.cast(answer);
-            if (!FOR_CALLERS.contains(page.error())) {
+        return link.send(api, PageApis.VERSION, request, timeout).thenApply(response -> {
+            T page = type.cast(response);
+            if (!RETURNED_ERRORS.contains(page.error())) {
                 page.error().maybeThrow();
             }
             return page;

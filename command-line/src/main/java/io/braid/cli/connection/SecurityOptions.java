@@ -68,44 +68,44 @@ public final class SecurityOptions {
     /**
      * Returns the security settings for Braid's own clients.
      *
-     * @param more properties that override the file
+     * @param overrides properties that override the file
      * @throws CliException if the settings are invalid
      */
-    public ClientSecurity forBraid(Map<String, String> more) {
+    public ClientSecurity forBraid(Map<String, String> overrides) {
         try {
             if (security == null) {
-                security = ClientSecurity.of(with(more));
+                security = ClientSecurity.of(with(overrides));
             }
             return security;
         } catch (IllegalArgumentException e) {
-            throw wrong(e);
+            throw usageError(e);
         }
     }
 
     /**
      * Checks whether the security settings match the listener of a reachable broker.
      *
-     * @param more properties that override the file
+     * @param overrides properties that override the file
      * @return a one-line description of the mismatch, or empty if there is none
      */
-    public Optional<String> mismatch(HostPort broker, Map<String, String> more) {
+    public Optional<String> mismatch(HostPort broker, Map<String, String> overrides) {
         try {
-            return ClientSecurity.check(with(more))
+            return ClientSecurity.check(with(overrides))
                     .mismatch(broker.host(), broker.port(), CHECK_TIMEOUT)
                     .map(Throwable::getMessage);
         } catch (IllegalArgumentException e) {
-            throw wrong(e);
+            throw usageError(e);
         }
     }
 
-    private Map<String, String> with(Map<String, String> more) {
+    private Map<String, String> with(Map<String, String> overrides) {
         Map<String, String> all = new HashMap<>(properties());
-        all.putAll(more);
+        all.putAll(overrides);
         TokenSources.allow(all);
         return all;
     }
 
-    private CliException wrong(IllegalArgumentException e) {
+    private CliException usageError(IllegalArgumentException e) {
         return CliException.usage((fileName().isEmpty() ? "" : fileName() + ": ") + e.getMessage());
     }
 

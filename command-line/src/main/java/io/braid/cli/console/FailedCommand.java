@@ -5,7 +5,7 @@ public final class FailedCommand {
 
     private FailedCommand() {}
 
-    public static int onFullHeap(Console console) {
+    public static int onOutOfMemory(Console console) {
         console.error("out of memory with a heap of " + (Runtime.getRuntime().maxMemory() >> 20)
                 + " MB; set a larger one, such as BRAID_JVM_OPTS=-Xmx1g");
         return ExitCode.FAILED;
@@ -14,7 +14,7 @@ public final class FailedCommand {
     /** Prints the failure in one line and returns the exit code. */
     public static int exitCode(Console console, Exception e) {
         if (Failure.root(e) instanceof OutOfMemoryError) {
-            return onFullHeap(console);
+            return onOutOfMemory(console);
         }
         if (e instanceof OutputClosedException) {
             return ExitCode.DONE;
@@ -24,6 +24,6 @@ public final class FailedCommand {
             return cli.exitCode();
         }
         console.error(Failure.oneLine(e));
-        return Failure.isWrongSetting(e) ? ExitCode.USAGE : ExitCode.FAILED;
+        return Failure.isConfigError(e) ? ExitCode.USAGE : ExitCode.FAILED;
     }
 }

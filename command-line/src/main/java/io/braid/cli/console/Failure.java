@@ -22,7 +22,7 @@ public final class Failure {
     }
 
     /** Returns whether the Kafka client rejected one of its properties. */
-    static boolean isWrongSetting(Throwable error) {
+    static boolean isConfigError(Throwable error) {
         Throwable root = root(error);
         return root instanceof ConfigException || root.getCause() instanceof ConfigException;
     }

@@ -17,15 +17,15 @@ public final class Progress implements AutoCloseable {
 
     private final Console console;
     private final boolean shown;
-    private final String what;
+    private final String description;
     private long nextNs = System.nanoTime() + INTERVAL_NS;
     private long count;
     private boolean written;
 
-    private Progress(Console console, boolean shown, String what) {
+    private Progress(Console console, boolean shown, String description) {
         this.console = console;
         this.shown = shown;
-        this.what = what;
+        this.description = description;
     }
 
     /**
@@ -37,8 +37,8 @@ public final class Progress implements AutoCloseable {
     }
 
     /** Creates a counter for a command that prints nothing while it works. */
-    public static Progress ofWork(Console console, String what) {
-        return new Progress(console, isTerminal(2), what);
+    public static Progress ofWork(Console console, String description) {
+        return new Progress(console, isTerminal(2), description);
     }
 
     /** Returns whether the standard stream with this descriptor is a terminal. */
@@ -52,7 +52,7 @@ public final class Progress implements AutoCloseable {
         if (shown && System.nanoTime() - nextNs >= 0) {
             nextNs = System.nanoTime() + INTERVAL_NS;
             written = true;
-            console.err().print(String.format(Locale.ROOT, "\r\u001b[K%,d %s", count, what));
+            console.err().print(String.format(Locale.ROOT, "\r\u001b[K%,d %s", count, description));
             console.err().flush();
         }
     }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 public final class ConsumeCommand implements Callable<Integer> {
 
     private static final int MAX_POLL_RECORDS = 10_000;
-    private static final int PATIENCE_MS = 15_000;
+    private static final int API_TIMEOUT_MS = 15_000;
     /**
      * Kept short because a topic with many partitions is read in chunks, and the requests for the next chunk queue
      * behind the last fetch.
@@ -126,7 +126,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
                 MAX_WAIT_MS,
                 ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-                PATIENCE_MS));
+                API_TIMEOUT_MS));
         options.warn(console, KafkaSettings.apply(settings, builder));
         return new ConsumerSource(builder);
     }

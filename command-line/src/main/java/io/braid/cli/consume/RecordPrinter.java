@@ -1,5 +1,6 @@
 package io.braid.cli.consume;
 
+import io.braid.cli.console.OutputClosedException;
 import io.braid.client.consumer.ConsumerRecord;
 
 /** Writes records to standard output. */

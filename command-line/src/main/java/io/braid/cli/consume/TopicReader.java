@@ -19,14 +19,14 @@ import org.apache.kafka.common.errors.InterruptException;
 /**
  * Reads partitions of a topic and prints their records. Confined to one thread.
  *
- * <p>Up to {@link #AT_ONCE} partitions are consumed together. A larger topic is processed in chunks of that size: the
+ * <p>Up to {@link #CHUNK_SIZE} partitions are consumed together. A larger topic is processed in chunks of that size: the
  * reader looks up the offsets of one chunk and reads it before it starts the next, so the first record appears long
  * before all end offsets are known. After that, it polls the end offsets to find partitions with new records. An idle
  * partition therefore costs only 20 bytes: its number, position and end offset.
  */
 final class TopicReader {
 
-    static final int AT_ONCE = 10_000;
+    static final int CHUNK_SIZE = 10_000;
 
     private static final Duration POLL = Duration.ofMillis(250);
 
@@ -35,7 +35,7 @@ final class TopicReader {
     private final Progress progress;
     private String topic = "";
     private StartOffset start = StartOffset.LATEST;
-    private int lookedAt; // the number of leading partitions that have a position
+    private int scanned; // the number of leading partitions that have a position
     private int[] partitions = {}; // ascending
     private long[] next = {}; // the next offset to read, per partition
     private long[] ends = {}; // the last known end offset, per partition
@@ -75,40 +75,40 @@ final class TopicReader {
         next = new long[partitions.length];
         ends = new long[partitions.length];
         start = from;
-        lookedAt = 0;
+        scanned = 0;
         mayBeView = true;
-        while (lookedAt < partitions.length && (partitions.length <= AT_ONCE || start.mayBeOutside())) {
-            lookAtMore();
+        while (scanned < partitions.length && (partitions.length <= CHUNK_SIZE || start.mayBeOutOfRange())) {
+            scanNextChunk();
         }
         progress.close();
     }
 
     /** Looks up the end offsets and start positions of the next chunk of partitions. */
-    private void lookAtMore() {
-        int from = lookedAt;
-        lookedAt = Math.min(partitions.length, from + AT_ONCE);
-        List<TopicPartition> some = names(IntStream.range(from, lookedAt));
-        Map<TopicPartition, Long> beginnings = start.needsBeginning() ? source.beginningOffsets(some) : Map.of();
-        lookForEnds(from, some);
-        for (int i = from; i < lookedAt; i++) {
-            next[i] = start(i, beginnings.getOrDefault(some.get(i - from), 0L));
+    private void scanNextChunk() {
+        int from = scanned;
+        scanned = Math.min(partitions.length, from + CHUNK_SIZE);
+        List<TopicPartition> chunk = names(IntStream.range(from, scanned));
+        Map<TopicPartition, Long> beginnings = start.needsBeginning() ? source.beginningOffsets(chunk) : Map.of();
+        fetchEndOffsets(from, chunk);
+        for (int i = from; i < scanned; i++) {
+            next[i] = start(i, beginnings.getOrDefault(chunk.get(i - from), 0L));
         }
         if (start.kind() == StartOffset.Kind.FROM_END && mayBeView) {
-            rewindInView(from, some);
+            rewindInView(from, chunk);
         }
-        progress.add(some.size());
+        progress.add(chunk.size());
     }
 
     /** A view's offsets have gaps, so subtracting from the end offset does not count its records. */
-    private void rewindInView(int from, List<TopicPartition> some) {
+    private void rewindInView(int from, List<TopicPartition> chunk) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (int i = 0; i < some.size(); i++) {
-            offsets.put(some.get(i), ends[from + i]);
+        for (int i = 0; i < chunk.size(); i++) {
+            offsets.put(chunk.get(i), ends[from + i]);
         }
         Map<TopicPartition, Long> rewound = source.rewindInViews(offsets, start.value());
         mayBeView = !rewound.isEmpty();
-        for (int i = 0; i < some.size(); i++) {
-            next[from + i] = rewound.getOrDefault(some.get(i), next[from + i]);
+        for (int i = 0; i < chunk.size(); i++) {
+            next[from + i] = rewound.getOrDefault(chunk.get(i), next[from + i]);
         }
     }
 
@@ -124,10 +124,10 @@ final class TopicReader {
         return indexes.mapToObj(i -> new TopicPartition(topic, partitions[i])).toList();
     }
 
-    private void lookForEnds(int from, List<TopicPartition> some) {
-        Map<TopicPartition, Long> found = source.endOffsets(some);
-        for (int i = 0; i < some.size(); i++) {
-            ends[from + i] = found.get(some.get(i));
+    private void fetchEndOffsets(int from, List<TopicPartition> chunk) {
+        Map<TopicPartition, Long> found = source.endOffsets(chunk);
+        for (int i = 0; i < chunk.size(); i++) {
+            ends[from + i] = found.get(chunk.get(i));
         }
     }
 
@@ -139,30 +139,30 @@ final class TopicReader {
      */
     void read(OptionalLong max, boolean exitAtEnd) {
         left = max.orElse(Long.MAX_VALUE);
-        if (partitions.length <= AT_ONCE) {
+        if (partitions.length <= CHUNK_SIZE) {
             read(IntStream.range(0, partitions.length).toArray(), exitAtEnd, exitAtEnd);
             return;
         }
-        for (int from = 0; left > 0 && from < partitions.length; from += AT_ONCE) {
-            if (from == lookedAt) {
-                lookAtMore();
+        for (int from = 0; left > 0 && from < partitions.length; from += CHUNK_SIZE) {
+            if (from == scanned) {
+                scanNextChunk();
             }
-            readNews(from, Math.min(partitions.length, from + AT_ONCE), exitAtEnd);
+            readNewRecords(from, Math.min(partitions.length, from + CHUNK_SIZE), exitAtEnd);
         }
         progress.close();
         while (left > 0 && !exitAtEnd) {
             long beganNs = System.nanoTime();
-            for (int from = 0; from < partitions.length; from += AT_ONCE) {
-                lookForEnds(from, names(IntStream.range(from, Math.min(partitions.length, from + AT_ONCE))));
+            for (int from = 0; from < partitions.length; from += CHUNK_SIZE) {
+                fetchEndOffsets(from, names(IntStream.range(from, Math.min(partitions.length, from + CHUNK_SIZE))));
             }
             long tookNs = System.nanoTime() - beganNs;
-            if (!readNews(0, partitions.length, false)) {
-                rest(tookNs); // limits the load on the brokers
+            if (!readNewRecords(0, partitions.length, false)) {
+                pause(tookNs); // limits the load on the brokers
             }
         }
     }
 
-    private static void rest(long forNs) {
+    private static void pause(long forNs) {
         try {
             TimeUnit.NANOSECONDS.sleep(forNs);
         } catch (InterruptedException e) {
@@ -173,21 +173,21 @@ final class TopicReader {
     /**
      * Reads the partitions in an index range up to their known end offsets, and returns whether any had new records.
      */
-    private boolean readNews(int from, int to, boolean notBeyond) {
+    private boolean readNewRecords(int from, int to, boolean notBeyond) {
         boolean any = false;
         int index = from;
         while (left > 0 && index < to) {
-            List<Integer> some = new ArrayList<>();
-            for (; index < to && some.size() < AT_ONCE; index++) {
+            List<Integer> chunk = new ArrayList<>();
+            for (; index < to && chunk.size() < CHUNK_SIZE; index++) {
                 if (next[index] < ends[index]) {
-                    some.add(index);
+                    chunk.add(index);
                 }
             }
-            if (!some.isEmpty()) {
+            if (!chunk.isEmpty()) {
                 any = true;
                 progress.close();
-                read(some.stream().mapToInt(i -> i).toArray(), true, notBeyond);
-                some.forEach(i -> next[i] = source.position(new TopicPartition(topic, partitions[i])));
+                read(chunk.stream().mapToInt(i -> i).toArray(), true, notBeyond);
+                chunk.forEach(i -> next[i] = source.position(new TopicPartition(topic, partitions[i])));
             }
         }
         return any;
@@ -201,14 +201,14 @@ final class TopicReader {
      * @param notBeyond whether to skip records beyond the known end offsets
      */
     private void read(int[] indexes, boolean untilEnds, boolean notBeyond) {
-        List<TopicPartition> some = names(IntStream.of(indexes));
-        source.assign(some);
+        List<TopicPartition> chunk = names(IntStream.of(indexes));
+        source.assign(chunk);
         for (int i = 0; i < indexes.length; i++) {
-            source.seek(some.get(i), next[indexes[i]]);
+            source.seek(chunk.get(i), next[indexes[i]]);
         }
         int atEnd = 0; // the number of leading partitions that have reached their end
         while (left > 0) {
-            while (untilEnds && atEnd < indexes.length && source.position(some.get(atEnd)) >= ends[indexes[atEnd]]) {
+            while (untilEnds && atEnd < indexes.length && source.position(chunk.get(atEnd)) >= ends[indexes[atEnd]]) {
                 atEnd++;
             }
             if (untilEnds && atEnd == indexes.length) {

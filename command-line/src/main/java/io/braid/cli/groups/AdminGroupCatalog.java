@@ -1,7 +1,7 @@
 package io.braid.cli.groups;
 
 import io.braid.broker.peer.HighWatermarksRequest.Partition;
-import io.braid.cli.connection.Answers;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.ExitCode;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
@@ -39,7 +39,7 @@ final class AdminGroupCatalog implements GroupCatalog {
         ListGroupsOptions filter = new ListGroupsOptions()
                 .inGroupStates(states.stream().map(GroupState::parse).collect(Collectors.toSet()))
                 .withTypes(types.stream().map(GroupType::parse).collect(Collectors.toSet()));
-        Answers.await(client.admin().listGroups(filter).all()).stream()
+        KafkaFutures.await(client.admin().listGroups(filter).all()).stream()
                 .filter(group -> group.groupId().startsWith(prefix))
                 .map(group -> new Group(
                         group.groupId(),
@@ -56,7 +56,7 @@ final class AdminGroupCatalog implements GroupCatalog {
 
     @Override
     public void describe(String id, Visitor visitor) {
-        ConsumerGroupDescription group = Answers.await(client.admin()
+        ConsumerGroupDescription group = KafkaFutures.await(client.admin()
                 .describeConsumerGroups(List.of(id))
                 .describedGroups()
                 .get(id));
@@ -91,8 +91,8 @@ final class AdminGroupCatalog implements GroupCatalog {
     public void committed(String group, Consumer<Map<TopicPartition, Long>> some) {
         List<TopicPartition> partitions = client.partitionsOf(group);
         partitions.sort(GroupPartitionTable.ORDER);
-        for (int from = 0; from < partitions.size(); from += GroupPartitionTable.AT_ONCE) {
-            int to = Math.min(partitions.size(), from + GroupPartitionTable.AT_ONCE);
+        for (int from = 0; from < partitions.size(); from += GroupPartitionTable.CHUNK_SIZE) {
+            int to = Math.min(partitions.size(), from + GroupPartitionTable.CHUNK_SIZE);
             List<TopicPartition> next = partitions.subList(from, to);
             Map<TopicPartition, Long> offsets = new TreeMap<>(GroupPartitionTable.ORDER);
             offsets.putAll(client.committed(group, next));

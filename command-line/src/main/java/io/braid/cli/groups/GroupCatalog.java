@@ -66,7 +66,7 @@ interface GroupCatalog extends AutoCloseable {
     static GroupCatalog open(Console console, ClientOptions options) {
         if (!options.hasProperties()) {
             PagedGroupCatalog paged = new PagedGroupCatalog(options);
-            if (paged.offered()) {
+            if (paged.isSupported()) {
                 return paged;
             }
             paged.close();

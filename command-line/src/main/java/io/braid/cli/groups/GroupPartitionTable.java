@@ -19,9 +19,9 @@ final class GroupPartitionTable {
     static final Comparator<TopicPartition> ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
     /** The number of partitions per request. */
-    static final int AT_ONCE = 10_000;
+    static final int CHUNK_SIZE = 10_000;
 
-    private static final int NOBODY = -1;
+    private static final int NO_OWNER = -1;
     private static final long UNKNOWN = -1;
 
     private final List<TopicPartition> partitions;
@@ -36,7 +36,7 @@ final class GroupPartitionTable {
         owners = new int[partitions.size()];
         committed = new long[partitions.size()];
         ends = new long[partitions.size()];
-        Arrays.fill(owners, NOBODY);
+        Arrays.fill(owners, NO_OWNER);
         Arrays.fill(committed, UNKNOWN);
         Arrays.fill(ends, UNKNOWN);
     }
@@ -58,8 +58,8 @@ final class GroupPartitionTable {
                 all.owners[Collections.binarySearch(all.partitions, owned, ORDER)] = member;
             }
         }
-        for (int from = 0; from < all.partitions.size(); from += AT_ONCE) {
-            int to = Math.min(all.partitions.size(), from + AT_ONCE);
+        for (int from = 0; from < all.partitions.size(); from += CHUNK_SIZE) {
+            int to = Math.min(all.partitions.size(), from + CHUNK_SIZE);
             List<TopicPartition> some = all.partitions.subList(from, to);
             Map<TopicPartition, Long> committed = client.committed(group.groupId(), some);
             Map<TopicPartition, Long> ends = client.offsets(some, OffsetLookup.LATEST);
@@ -93,7 +93,7 @@ final class GroupPartitionTable {
                 partitions.get(index),
                 committed[index] == UNKNOWN ? null : committed[index],
                 ends[index] == UNKNOWN ? null : ends[index],
-                owners[index] == NOBODY ? null : members.get(owners[index]));
+                owners[index] == NO_OWNER ? null : members.get(owners[index]));
     }
 
     /** Returns the total lag of the partitions whose committed offset and log end offset are both known. */

@@ -1,7 +1,7 @@
 package io.braid.cli.groups;
 
-import io.braid.cli.connection.Answers;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Failure;
@@ -54,7 +54,7 @@ final class GroupsClient implements AutoCloseable {
     /** Returns the partitions for which the group has a committed offset, in no particular order. */
     List<TopicPartition> partitionsOf(String group) {
         List<TopicPartition> partitions = new ArrayList<>();
-        Answers.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(group))
+        KafkaFutures.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(group))
                 .forEach((partition, offset) -> {
                     if (offset != null) {
                         partitions.add(partition);
@@ -66,7 +66,7 @@ final class GroupsClient implements AutoCloseable {
     /** Returns the group's committed offsets for the given partitions, omitting partitions without one. */
     Map<TopicPartition, Long> committed(String group, Collection<TopicPartition> partitions) {
         ListConsumerGroupOffsetsSpec some = new ListConsumerGroupOffsetsSpec().topicPartitions(partitions);
-        Map<TopicPartition, OffsetAndMetadata> found = Answers.await(
+        Map<TopicPartition, OffsetAndMetadata> found = KafkaFutures.await(
                 admin.listConsumerGroupOffsets(Map.of(group, some)).partitionsToOffsetAndMetadata(group));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         found.forEach((partition, offset) -> {
@@ -78,7 +78,7 @@ final class GroupsClient implements AutoCloseable {
     }
 
     void commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        Answers.await(admin.alterConsumerGroupOffsets(group, offsets).all());
+        KafkaFutures.await(admin.alterConsumerGroupOffsets(group, offsets).all());
     }
 
     /**
@@ -103,15 +103,15 @@ final class GroupsClient implements AutoCloseable {
         return logs;
     }
 
-    void onFailure(String what, Throwable error) {
+    void onFailure(String description, Throwable error) {
         failed = true;
-        console.error(failure(what, error));
+        console.error(failure(description, error));
     }
 
     /** Returns a one-line error message. */
-    static String failure(String what, Throwable error) {
+    static String failure(String description, Throwable error) {
         boolean missing = Failure.root(error) instanceof GroupIdNotFoundException;
-        return missing ? what + " does not exist" : what + ": " + Failure.oneLine(error);
+        return missing ? description + " does not exist" : description + ": " + Failure.oneLine(error);
     }
 
     int exitCode() {

@@ -99,10 +99,10 @@ final class GroupsResetCommand implements Callable<Integer> {
                 }
                 return client.exitCode();
             }
-            List<TopicPartition> partitions = named();
+            List<TopicPartition> partitions = selectedPartitions();
             partitions.sort(GroupPartitionTable.ORDER);
-            for (int from = 0; from < partitions.size(); from += GroupPartitionTable.AT_ONCE) {
-                int to = Math.min(partitions.size(), from + GroupPartitionTable.AT_ONCE);
+            for (int from = 0; from < partitions.size(); from += GroupPartitionTable.CHUNK_SIZE) {
+                int to = Math.min(partitions.size(), from + GroupPartitionTable.CHUNK_SIZE);
                 List<TopicPartition> some = partitions.subList(from, to);
                 reset(client, some, client.committed(group, some), timeMs);
                 progress.add(to - from);
@@ -165,7 +165,7 @@ final class GroupsResetCommand implements Callable<Integer> {
     }
 
     /** Returns the partitions that {@code --topic} selects, without duplicates. */
-    private List<TopicPartition> named() {
+    private List<TopicPartition> selectedPartitions() {
         PartitionSet.Builder named = PartitionSet.builder();
         List<String> whole = new ArrayList<>();
         for (String text : topics) {

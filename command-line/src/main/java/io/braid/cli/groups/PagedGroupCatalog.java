@@ -14,7 +14,7 @@ import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PageResponse;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,17 +31,17 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** A catalog based on Braid's paged APIs. Holds at most one page per broker in memory. */
 final class PagedGroupCatalog implements GroupCatalog {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int NONE = GroupPartitionsResponse.NONE;
 
     private final PageClient pages;
 
     PagedGroupCatalog(ClientOptions options) {
-        pages = new PageClient(options, PATIENCE);
+        pages = new PageClient(options, TIMEOUT);
     }
 
-    boolean offered() {
-        return pages.offered(PageApis.GROUPS);
+    boolean isSupported() {
+        return pages.supports(PageApis.GROUPS);
     }
 
     @Override
@@ -61,17 +61,17 @@ final class PagedGroupCatalog implements GroupCatalog {
     }
 
     /** Sends requests to a group's coordinator, and follows the coordinator if it moves. */
-    private final class OneGroup {
+    private final class CoordinatorClient {
         private final String id;
         private int coordinator;
 
-        OneGroup(String id) {
+        CoordinatorClient(String id) {
             this.id = id;
             this.coordinator = pages.coordinatorOf(id);
         }
 
-        <T extends PageResponse> T ask(short api, ApiMessage request, Class<T> type) {
-            long endNs = System.nanoTime() + PATIENCE.toNanos();
+        <T extends PageResponse> T request(short api, ApiMessage request, Class<T> type) {
+            long endNs = System.nanoTime() + TIMEOUT.toNanos();
             while (true) {
                 T page = pages.page(coordinator, api, request, type);
                 if (page.error() != Errors.NOT_COORDINATOR || System.nanoTime() - endNs >= 0) {
@@ -83,11 +83,11 @@ final class PagedGroupCatalog implements GroupCatalog {
         }
 
         GroupMembersResponse members(int from) {
-            return ask(PageApis.GROUP_MEMBERS, new GroupMembersRequest(id, from), GroupMembersResponse.class);
+            return request(PageApis.GROUP_MEMBERS, new GroupMembersRequest(id, from), GroupMembersResponse.class);
         }
 
-        GroupPartitionsResponse partitions(TopicPlace from, boolean sumsOnly) {
-            return ask(
+        GroupPartitionsResponse partitions(PartitionCursor from, boolean sumsOnly) {
+            return request(
                     PageApis.GROUP_PARTITIONS,
                     new GroupPartitionsRequest(id, from, sumsOnly),
                     GroupPartitionsResponse.class);
@@ -96,7 +96,7 @@ final class PagedGroupCatalog implements GroupCatalog {
         /** Returns the total lag of the group, fetching only the sums of the pages after the first. */
         long lag(GroupPartitionsResponse first) {
             long lag = first.lag();
-            for (TopicPlace next = first.next(); !next.isStart(); ) {
+            for (PartitionCursor next = first.next(); !next.isStart(); ) {
                 GroupPartitionsResponse page = partitions(next, true);
                 lag += page.lag();
                 next = page.next();
@@ -107,9 +107,9 @@ final class PagedGroupCatalog implements GroupCatalog {
 
     @Override
     public void describe(String id, Visitor visitor) {
-        OneGroup group = new OneGroup(id);
+        CoordinatorClient group = new CoordinatorClient(id);
         GroupMembersResponse members = group.members(0);
-        GroupPartitionsResponse partitions = group.partitions(TopicPlace.START, false);
+        GroupPartitionsResponse partitions = group.partitions(PartitionCursor.START, false);
         GroupMembersResponse.Summary summary = members.group();
         visitor.onGroup(new Summary(
                 id,
@@ -119,22 +119,22 @@ final class PagedGroupCatalog implements GroupCatalog {
                 group.coordinator,
                 summary.members(),
                 group.lag(partitions)));
-        for (int told = 0; !members.members().isEmpty(); members = group.members(told)) {
+        for (int visited = 0; !members.members().isEmpty(); members = group.members(visited)) {
             members.members().forEach(visitor::onMember);
-            told += members.members().size();
-            if (told >= members.group().members()) {
+            visited += members.members().size();
+            if (visited >= members.group().members()) {
                 break;
             }
         }
-        tell(partitions, visitor);
+        visitPartitions(partitions, visitor);
         while (!partitions.next().isStart()) {
             partitions = group.partitions(partitions.next(), false);
-            tell(partitions, visitor);
+            visitPartitions(partitions, visitor);
         }
         visitor.onEnd();
     }
 
-    private static void tell(GroupPartitionsResponse page, Visitor visitor) {
+    private static void visitPartitions(GroupPartitionsResponse page, Visitor visitor) {
         for (GroupPartitionsResponse.Topic topic : page.topics()) {
             for (GroupPartitionsResponse.Partition one : topic.partitions()) {
                 visitor.onPartition(new Partition(
@@ -155,8 +155,8 @@ final class PagedGroupCatalog implements GroupCatalog {
 
     @Override
     public void committed(String id, Consumer<Map<TopicPartition, Long>> some) {
-        OneGroup group = new OneGroup(id);
-        TopicPlace next = TopicPlace.START;
+        CoordinatorClient group = new CoordinatorClient(id);
+        PartitionCursor next = PartitionCursor.START;
         do {
             GroupPartitionsResponse page = group.partitions(next, false);
             Map<TopicPartition, Long> offsets = new LinkedHashMap<>();

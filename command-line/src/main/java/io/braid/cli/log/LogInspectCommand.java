@@ -69,7 +69,7 @@ final class LogInspectCommand implements Callable<Integer> {
                 line.put("shard", directory.getFileName().toString());
                 line.put("directory", directory.toString());
                 lines.print("shard", line);
-                LogInspection.inspect(directory, new Printing());
+                LogInspection.inspect(directory, new PrintingVisitor());
             }
         });
         return ExitCode.DONE;
@@ -97,7 +97,7 @@ final class LogInspectCommand implements Callable<Integer> {
     }
 
     /** Prints the items that match the filters. */
-    private final class Printing implements LogVisitor {
+    private final class PrintingVisitor implements LogVisitor {
         @Override
         public void onCheckpoint(InspectedCheckpoint checkpoint) {
             Map<String, Object> line = new LinkedHashMap<>();

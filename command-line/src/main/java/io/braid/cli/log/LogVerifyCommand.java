@@ -51,7 +51,7 @@ final class LogVerifyCommand implements Callable<Integer> {
             }
             for (Path directory : directories) {
                 shards++;
-                LogInspection.inspect(directory, new Counting());
+                LogInspection.inspect(directory, new CountingVisitor());
             }
         });
         printTotals();
@@ -95,7 +95,7 @@ final class LogVerifyCommand implements Callable<Integer> {
     }
 
     /** Counts segments and prints problems. */
-    private final class Counting implements LogVisitor {
+    private final class CountingVisitor implements LogVisitor {
         @Override
         public void onSegment(InspectedSegment segment) {
             segments++;

@@ -1,6 +1,7 @@
 package io.braid.cli.node;
 
 import io.braid.broker.config.NodeConfig;
+import io.braid.cli.console.CliException;
 import java.util.Optional;
 
 /** Starts a node in this process. */

@@ -32,22 +32,22 @@ public final class NodeProcess {
         if (config == null) {
             return ExitCode.USAGE;
         }
-        AtomicBoolean told = new AtomicBoolean();
+        AtomicBoolean stopRequested = new AtomicBoolean();
         Thread main = Thread.currentThread();
         StopSignals.onStop(() -> {
-            told.set(true);
+            stopRequested.set(true);
             main.interrupt();
         });
         try (NodeLauncher.Running node = launcher.start(config)) {
             console.line(node.readyLine(ManagementFactory.getRuntimeMXBean().getStartTime()));
             console.flush();
-            ServiceManager.tellReady(System.getenv(), console);
+            ServiceManager.notifyReady(System.getenv(), console);
             Optional<String> reason = node.awaitStopped();
             if (reason.isPresent()) {
                 throw CliException.failed("the node had to stop: " + reason.get());
             }
         } catch (InterruptedException | CliException e) {
-            if (!told.get()) {
+            if (!stopRequested.get()) {
                 throw e;
             }
         }

@@ -13,16 +13,16 @@ final class ServiceManager {
 
     private ServiceManager() {}
 
-    static void tellReady(Map<String, String> environment, Console console) {
+    static void notifyReady(Map<String, String> environment, Console console) {
         if (!environment.containsKey(SOCKET)) {
             return;
         }
         try {
-            Process telling = new ProcessBuilder("systemd-notify", "--ready")
+            Process notifier = new ProcessBuilder("systemd-notify", "--ready")
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            var unused = telling.onExit().thenAccept(ended -> {
+            var unused = notifier.onExit().thenAccept(ended -> {
                 if (ended.exitValue() != 0) {
                     console.error("cannot notify systemd that the node is ready: systemd-notify failed");
                 }

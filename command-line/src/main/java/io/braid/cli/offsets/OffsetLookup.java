@@ -1,7 +1,7 @@
 package io.braid.cli.offsets;
 
-import io.braid.cli.connection.Answers;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.Failure;
 import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
@@ -34,7 +34,7 @@ public final class OffsetLookup implements AutoCloseable {
     public static final long LATEST = -1;
     public static final long EARLIEST = -2;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Admin admin; // null if Braid's client is used; otherwise cluster and consumer are null
     private final ClusterClient cluster;
@@ -52,7 +52,7 @@ public final class OffsetLookup implements AutoCloseable {
             return new OffsetLookup(admin, null, null);
         }
         String bootstrap = options.reachable();
-        ClientConfig.Builder config = ClientConfig.builder(bootstrap).requestTimeout(PATIENCE);
+        ClientConfig.Builder config = ClientConfig.builder(bootstrap).requestTimeout(TIMEOUT);
         options.setUp(config);
         return new OffsetLookup(
                 null,
@@ -60,7 +60,7 @@ public final class OffsetLookup implements AutoCloseable {
                 Consumer.builder(bootstrap, Deserializer.bytes(), Deserializer.bytes())
                         .client(options::setUp)
                         .offsetReset(OffsetReset.none())
-                        .apiTimeout(PATIENCE)
+                        .apiTimeout(TIMEOUT)
                         .build());
     }
 
@@ -77,15 +77,15 @@ public final class OffsetLookup implements AutoCloseable {
         if (admin != null) {
             return byAdmin(partitions, at, failed);
         }
-        List<TopicPartition> there = existing(partitions, failed);
+        List<TopicPartition> existingPartitions = existing(partitions, failed);
         if (at == EARLIEST) {
-            return consumer.beginningOffsets(there);
+            return consumer.beginningOffsets(existingPartitions);
         }
         if (at == LATEST) {
-            return consumer.endOffsets(there);
+            return consumer.endOffsets(existingPartitions);
         }
         Map<TopicPartition, Long> times = new HashMap<>();
-        there.forEach(partition -> times.put(partition, at));
+        existingPartitions.forEach(partition -> times.put(partition, at));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         consumer.offsetsForTimes(times).forEach((partition, found) -> offsets.put(partition, found.offset()));
         return offsets;
@@ -99,14 +99,14 @@ public final class OffsetLookup implements AutoCloseable {
     /** Filters out missing partitions, because the client would wait for their topics to be created. */
     private List<TopicPartition> existing(
             Collection<TopicPartition> partitions, BiConsumer<TopicPartition, Throwable> failed) {
-        Map<String, CompletableFuture<OptionalInt>> asked = new HashMap<>();
+        Map<String, CompletableFuture<OptionalInt>> requested = new HashMap<>();
         for (TopicPartition partition : partitions) {
             if (!partitionCounts.containsKey(partition.topic())) {
-                asked.computeIfAbsent(partition.topic(), cluster::countPartitions);
+                requested.computeIfAbsent(partition.topic(), cluster::countPartitions);
             }
         }
         try {
-            asked.forEach((topic, count) -> partitionCounts.put(topic, count.join()));
+            requested.forEach((topic, count) -> partitionCounts.put(topic, count.join()));
         } catch (CompletionException e) {
             throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
         }
@@ -126,15 +126,15 @@ public final class OffsetLookup implements AutoCloseable {
         OffsetSpec spec = at == LATEST
                 ? OffsetSpec.latest()
                 : at == EARLIEST ? OffsetSpec.earliest() : OffsetSpec.forTimestamp(at);
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, spec));
-        var answers = admin.listOffsets(asked);
+        Map<TopicPartition, OffsetSpec> requested = new HashMap<>();
+        partitions.forEach(partition -> requested.put(partition, spec));
+        var responses = admin.listOffsets(requested);
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (TopicPartition partition : asked.keySet()) {
+        for (TopicPartition partition : requested.keySet()) {
             try {
                 offsets.put(
                         partition,
-                        Answers.await(answers.partitionResult(partition)).offset());
+                        KafkaFutures.await(responses.partitionResult(partition)).offset());
             } catch (InterruptException e) {
                 throw e;
             } catch (RuntimeException e) {

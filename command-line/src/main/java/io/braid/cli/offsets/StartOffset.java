@@ -45,7 +45,7 @@ public record StartOffset(Kind kind, long value) {
     }
 
     /** Returns whether this position can be out of range. */
-    public boolean mayBeOutside() {
+    public boolean mayBeOutOfRange() {
         return kind == Kind.ABSOLUTE;
     }
 

@@ -52,7 +52,7 @@ public final class OperatorClient implements AutoCloseable {
     private final ClientSecurity security;
     private final List<HostPort> brokers;
     private int next; // the index of the next broker to connect to
-    private ProtocolClient atHand;
+    private ProtocolClient current;
     private final Map<Integer, ProtocolClient> byBroker = new HashMap<>();
 
     private OperatorClient(EventLoopGroup group, Duration timeout, ClientSecurity security, List<HostPort> brokers) {
@@ -86,7 +86,7 @@ public final class OperatorClient implements AutoCloseable {
             HostPort broker = brokers.get(next);
             next = (next + 1) % brokers.size();
             try {
-                atHand = connect(broker.host(), broker.port());
+                current = connect(broker.host(), broker.port());
                 return;
             } catch (IOException e) {
                 // The network layer appends the address, which the message already contains.
@@ -118,7 +118,7 @@ public final class OperatorClient implements AutoCloseable {
      */
     public DescribeShardsResponse describe(String topic) throws IOException, InterruptedException {
         return checked(
-                ask(OperatorApis.DESCRIBE_SHARDS, new DescribeShardsRequest(topic), DescribeShardsResponse.class));
+                request(OperatorApis.DESCRIBE_SHARDS, new DescribeShardsRequest(topic), DescribeShardsResponse.class));
     }
 
     /**
@@ -144,17 +144,17 @@ public final class OperatorClient implements AutoCloseable {
 
     private Optional<Map<Integer, ShardStatus>> statsThroughGateway(int broker) throws InterruptedException {
         try {
-            ShardStatsResponse answer =
-                    checked(ask(OperatorApis.SHARD_STATS, new ShardStatsRequest(broker), ShardStatsResponse.class));
-            return answer.brokerId() == broker ? Optional.of(byShard(answer)) : Optional.empty();
+            ShardStatsResponse response =
+                    checked(request(OperatorApis.SHARD_STATS, new ShardStatsRequest(broker), ShardStatsResponse.class));
+            return response.brokerId() == broker ? Optional.of(byShard(response)) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty(); // the broker may have just stopped
         }
     }
 
-    private static Map<Integer, ShardStatus> byShard(ShardStatsResponse answer) {
+    private static Map<Integer, ShardStatus> byShard(ShardStatsResponse response) {
         Map<Integer, ShardStatus> shards = new TreeMap<>();
-        answer.shards().forEach(shard -> shards.put(shard.shardId(), shard));
+        response.shards().forEach(shard -> shards.put(shard.shardId(), shard));
         return shards;
     }
 
@@ -165,9 +165,9 @@ public final class OperatorClient implements AutoCloseable {
                 client = connect(at.host(), at.port());
                 byBroker.put(broker, client);
             }
-            ShardStatsResponse answer =
-                    checked(ask(client, OperatorApis.SHARD_STATS, new ShardStatsRequest(), ShardStatsResponse.class));
-            return Optional.of(byShard(answer));
+            ShardStatsResponse response = checked(
+                    request(client, OperatorApis.SHARD_STATS, new ShardStatsRequest(), ShardStatsResponse.class));
+            return Optional.of(byShard(response));
         } catch (IOException e) {
             // The broker may have just stopped, so its replicas are shown as unknown. Drop the connection: the host
             // may come back without closing it.
@@ -178,7 +178,8 @@ public final class OperatorClient implements AutoCloseable {
 
     /** Returns the reasons why a broker cannot be stopped safely now. */
     public List<RestartCheck.Reason> restartCheck(int brokerId) throws IOException, InterruptedException {
-        return checked(ask(OperatorApis.RESTART_CHECK, new RestartCheckRequest(brokerId), RestartCheckResponse.class))
+        return checked(request(
+                        OperatorApis.RESTART_CHECK, new RestartCheckRequest(brokerId), RestartCheckResponse.class))
                 .reasons();
     }
 
@@ -189,7 +190,7 @@ public final class OperatorClient implements AutoCloseable {
      */
     public CommandResult submit(Command command) throws IOException, InterruptedException {
         byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
-        CommandResult result = ask(
+        CommandResult result = request(
                         OperatorApis.SUBMIT_COMMAND, new SubmitCommandRequest(bytes), SubmitCommandResponse.class)
                 .result();
         if (!result.ok()) {
@@ -198,40 +199,41 @@ public final class OperatorClient implements AutoCloseable {
         return result;
     }
 
-    private static <T extends OperatorResponse> T checked(T answer) throws IOException {
-        if (answer.error() != Errors.NONE) {
-            throw new IOException(answer.message());
+    private static <T extends OperatorResponse> T checked(T response) throws IOException {
+        if (response.error() != Errors.NONE) {
+            throw new IOException(response.message());
         }
-        return answer;
+        return response;
     }
 
     /**
      * Sends a request to the current broker, and fails over to the others if it does not respond. Commands are
      * idempotent, so a retry is safe.
      */
-    private <T extends ApiMessage> T ask(short api, ApiMessage request, Class<T> type)
+    private <T extends ApiMessage> T request(short api, ApiMessage request, Class<T> type)
             throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {
             try {
-                return ask(atHand, api, request, type);
+                return request(current, api, request, type);
             } catch (IOException e) {
                 if (tries == brokers.size()) {
                     throw e;
                 }
-                atHand.close();
+                current.close();
                 connectToNext();
             }
         }
     }
 
-    private <T extends ApiMessage> T ask(ProtocolClient client, short api, ApiMessage request, Class<T> type)
+    private <T extends ApiMessage> T request(ProtocolClient client, short api, ApiMessage request, Class<T> type)
             throws IOException, InterruptedException {
         return type.cast(await(client.send(api, VERSION, request, timeout), timeout));
     }
 
-    private static <T> T await(CompletableFuture<T> answer, Duration timeout) throws IOException, InterruptedException {
+    private static <T> T await(CompletableFuture<T> response, Duration timeout)
+            throws IOException, InterruptedException {
         try {
-            return answer.get(timeout.toMillis() + 500, TimeUnit.MILLISECONDS);
+            return response.get(timeout.toMillis() + 500, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException(Failure.oneLine(e), e);
         } catch (TimeoutException e) {
@@ -242,7 +244,7 @@ public final class OperatorClient implements AutoCloseable {
     @Override
     public void close() {
         byBroker.values().forEach(ProtocolClient::close);
-        atHand.close();
+        current.close();
         shutDown(group);
     }
 

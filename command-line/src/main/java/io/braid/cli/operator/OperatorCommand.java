@@ -70,14 +70,14 @@ public abstract class OperatorCommand implements Callable<Integer> {
     }
 
     /** Prints the outcome of a change to a broker. */
-    protected void outcome(String what, int broker) {
+    protected void outcome(String description, int broker) {
         if (json()) {
             Map<String, Object> line = new LinkedHashMap<>();
             line.put("broker", broker);
-            line.put("outcome", what);
+            line.put("outcome", description);
             print(line);
         } else {
-            text(what + " broker " + broker);
+            text(description + " broker " + broker);
         }
     }
 

@@ -17,7 +17,7 @@ record KeyedLine(byte[] key, byte[] value) {
      * @param separator empty if the entire line is the value
      * @throws IllegalArgumentException if the line does not contain the separator
      */
-    static KeyedLine cut(byte[] line, byte[] separator) {
+    static KeyedLine split(byte[] line, byte[] separator) {
         if (separator.length == 0) {
             return new KeyedLine(null, line);
         }

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class LineProducer {
 
-    private record Refusal(long line, Exception error) {}
+    private record SendFailure(long line, Exception error) {}
 
     private record Range(long first, long last) {}
 
@@ -29,7 +29,7 @@ final class LineProducer {
     private final String topic;
     private final OptionalInt partition;
     private final byte[] separator;
-    private final AtomicReference<Refusal> refusal = new AtomicReference<>();
+    private final AtomicReference<SendFailure> firstFailure = new AtomicReference<>();
     private final Map<Integer, Range> acknowledged = new TreeMap<>(); // owned by the client's thread until the flush
     private long records;
     private long bytes;
@@ -56,10 +56,10 @@ final class LineProducer {
     void sendAll(LineReader lines) throws IOException {
         for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
             send(line.get());
-            failIfRefused();
+            throwIfFailed();
         }
         flush.run();
-        failIfRefused();
+        throwIfFailed();
     }
 
     private void send(byte[] line) {
@@ -67,7 +67,7 @@ final class LineProducer {
         bytes += line.length;
         KeyedLine record;
         try {
-            record = KeyedLine.cut(line, separator);
+            record = KeyedLine.split(line, separator);
         } catch (IllegalArgumentException e) {
             throw CliException.failed("line " + number + " " + e.getMessage(), e);
         }
@@ -75,15 +75,15 @@ final class LineProducer {
             sender.send(
                     new ProducerRecord<>(
                             topic, partition, OptionalLong.empty(), record.key(), record.value(), List.of()),
-                    (metadata, error) -> onAnswer(number, metadata, error));
+                    (metadata, error) -> onCompletion(number, metadata, error));
         } catch (RuntimeException e) {
             throw CliException.failed("line " + number + ": " + Failure.oneLine(e), e);
         }
     }
 
-    private void onAnswer(long number, RecordMetadata metadata, Exception error) {
+    private void onCompletion(long number, RecordMetadata metadata, Exception error) {
         if (error != null) {
-            refusal.compareAndSet(null, new Refusal(number, error));
+            firstFailure.compareAndSet(null, new SendFailure(number, error));
         } else if (metadata.offset() != RecordMetadata.UNKNOWN_OFFSET) {
             long offset = metadata.offset();
             acknowledged.merge(
@@ -93,11 +93,11 @@ final class LineProducer {
         }
     }
 
-    private void failIfRefused() {
-        Refusal refused = refusal.get();
-        if (refused != null) {
+    private void throwIfFailed() {
+        SendFailure rejected = firstFailure.get();
+        if (rejected != null) {
             throw CliException.failed(
-                    "line " + refused.line() + ": " + Failure.oneLine(refused.error()), refused.error());
+                    "line " + rejected.line() + ": " + Failure.oneLine(rejected.error()), rejected.error());
         }
     }
 

@@ -101,8 +101,8 @@ public final class ProduceCommand implements Callable<Integer> {
             throw CliException.usage("--if-end-is requires a non-negative offset and --acks all");
         }
         try (Producer<byte[], byte[]> producer = producer()) {
-            Optional<TogetherSender> together =
-                    end.map(offset -> new TogetherSender(producer, offset, MAX_REQUEST_BYTES));
+            Optional<ConditionalAppendSender> together =
+                    end.map(offset -> new ConditionalAppendSender(producer, offset, MAX_REQUEST_BYTES));
             LineProducer sender = new LineProducer(
                     together.<RecordSender>map(all -> all).orElse(producer::send),
                     together.<Runnable>map(all -> all::flush).orElse(producer::flush),

@@ -1,7 +1,7 @@
 package io.braid.cli.quorum;
 
+import io.braid.broker.config.InvalidValueException;
 import io.braid.broker.config.QuorumVoter;
-import io.braid.broker.config.RefusedValueException;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
@@ -28,12 +28,12 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
     }
 
     int change(AlterQuorumRequest request, String outcome, String next) throws InterruptedException {
-        AlterQuorumResponse answer = options.call(console, client -> client.alter(request));
+        AlterQuorumResponse response = options.call(console, client -> client.alter(request));
         if (options.json()) {
             Map<String, Object> line = new LinkedHashMap<>();
             line.put("controller", request.nodeId());
             line.put("outcome", outcome);
-            line.put("generation", answer.generation());
+            line.put("generation", response.generation());
             console.line(Json.of(line));
         } else {
             console.line(outcome + " controller " + request.nodeId() + next);
@@ -45,7 +45,7 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
     static QuorumVoter address(String text) {
         try {
             return QuorumVoter.parse(text);
-        } catch (RefusedValueException e) {
+        } catch (InvalidValueException e) {
             throw CliException.usage(text + ": " + e.getMessage());
         } catch (IllegalArgumentException e) {
             throw CliException.usage("must be ID@HOST:PORT or ID@HOST:PORT:RAFT-PORT, not " + text);

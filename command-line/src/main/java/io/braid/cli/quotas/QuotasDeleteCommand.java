@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 final class QuotasDeleteCommand implements Callable<Integer> {
 
     @Mixin
-    private QuotaHolder holder = new QuotaHolder();
+    private QuotaEntityOptions holder = new QuotaEntityOptions();
 
     @Mixin
     private ClientOptions options = new ClientOptions();
@@ -42,7 +42,7 @@ final class QuotasDeleteCommand implements Callable<Integer> {
                     .get()
                     .get(entity);
             if (quotas == null) {
-                throw CliException.failed(QuotaHolder.text(entity) + " has no quota");
+                throw CliException.failed(QuotaEntityOptions.text(entity) + " has no quota");
             }
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
                             entity,
@@ -51,7 +51,7 @@ final class QuotasDeleteCommand implements Callable<Integer> {
                                     .toList())))
                     .all()
                     .get();
-            console.line("deleted " + QuotaHolder.text(entity));
+            console.line("deleted " + QuotaEntityOptions.text(entity));
             return ExitCode.DONE;
         }
     }

@@ -44,7 +44,7 @@ final class QuotasListCommand implements Callable<Integer> {
             admin.describeClientQuotas(ClientQuotaFilter.all())
                     .entities()
                     .get()
-                    .forEach((entity, quotas) -> sorted.put(QuotaHolder.text(entity), new TreeMap<>(quotas)));
+                    .forEach((entity, quotas) -> sorted.put(QuotaEntityOptions.text(entity), new TreeMap<>(quotas)));
             sorted.forEach(this::print);
             return ExitCode.DONE;
         }
@@ -54,12 +54,12 @@ final class QuotasListCommand implements Callable<Integer> {
         String next = "";
         do {
             ListPageResponse page = pages.page(PageApis.QUOTAS, next, new DescribeClientQuotasRequestData());
-            for (EntryData entry : ((DescribeClientQuotasResponseData) page.answer()).entries()) {
+            for (EntryData entry : ((DescribeClientQuotasResponseData) page.response()).entries()) {
                 Map<String, String> names = new HashMap<>();
                 entry.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
                 Map<String, Double> quotas = new TreeMap<>();
                 entry.values().forEach(value -> quotas.put(value.key(), value.value()));
-                print(QuotaHolder.text(new ClientQuotaEntity(names)), quotas);
+                print(QuotaEntityOptions.text(new ClientQuotaEntity(names)), quotas);
             }
             next = page.next();
         } while (!next.isEmpty());
@@ -73,6 +73,6 @@ final class QuotasListCommand implements Callable<Integer> {
             console.line(Json.of(line));
             return;
         }
-        console.line(QuotaHolder.line(holder, quotas));
+        console.line(QuotaEntityOptions.line(holder, quotas));
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 final class QuotasSetCommand implements Callable<Integer> {
 
     @Mixin
-    private QuotaHolder holder = new QuotaHolder();
+    private QuotaEntityOptions holder = new QuotaEntityOptions();
 
     @Option(names = "--produce", paramLabel = "BYTES", description = "The produce rate, in bytes per second.")
     private Double produce;
@@ -98,7 +98,7 @@ final class QuotasSetCommand implements Callable<Integer> {
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
                     .all()
                     .get();
-            console.line(QuotaHolder.line(QuotaHolder.text(entity), quotas));
+            console.line(QuotaEntityOptions.line(QuotaEntityOptions.text(entity), quotas));
             return ExitCode.DONE;
         }
     }

@@ -57,12 +57,12 @@ public final class RehearseCommand implements Callable<Integer> {
             List.of("topics", "alter", TOPIC, "--config", "retention.ms=1000"),
             List.of("topics", "delete", TOPIC));
 
-    private static final List<List<String>> COMMANDS_AFTER_A_RESTART = List.of(
+    private static final List<List<String>> COMMANDS_AFTER_RESTART = List.of(
             List.of("shards", "elect", "--all"),
             List.of("produce", TOPIC),
             List.of("consume", TOPIC, "--from-beginning", "--exit-at-end"));
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Option(
             names = "--load",
@@ -131,12 +131,12 @@ public final class RehearseCommand implements Callable<Integer> {
             }
             load(bootstrap);
             cluster.restart(1);
-            long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+            long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
             while (run(List.of("brokers", "restart-check", "2"), bootstrap) != ExitCode.DONE
                     && System.nanoTime() < deadlineNs) {
                 Thread.onSpinWait();
             }
-            COMMANDS_AFTER_A_RESTART.forEach(command -> run(command, bootstrap));
+            COMMANDS_AFTER_RESTART.forEach(command -> run(command, bootstrap));
         }
     }
 
@@ -156,7 +156,7 @@ public final class RehearseCommand implements Callable<Integer> {
         ByteArrayDeserializer bytes = new ByteArrayDeserializer();
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(config, bytes, bytes)) {
             consumer.subscribe(List.of(TOPIC));
-            long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+            long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
             while (consumer.poll(Duration.ofMillis(100)).isEmpty() && System.nanoTime() < deadlineNs) {
                 Thread.onSpinWait();
             }

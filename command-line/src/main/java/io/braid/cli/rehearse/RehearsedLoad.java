@@ -17,18 +17,18 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  */
 final class RehearsedLoad {
     private static final int RECORD_BYTES = 1024;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Alternates between batch sizes so that the profiles cover all code paths. */
-    private static final List<Turn> TURNS =
-            List.of(new Turn(0, 2_000), new Turn(16 << 10, 4_000), new Turn(128 << 10, 8_000));
+    private static final List<Phase> PHASES =
+            List.of(new Phase(0, 2_000), new Phase(16 << 10, 4_000), new Phase(128 << 10, 8_000));
 
     /**
      * One phase of a round.
      *
      * @param batchBytes the batch size, or 0 for one batch per record
      */
-    private record Turn(int batchBytes, int records) {}
+    private record Phase(int batchBytes, int records) {}
 
     private final String bootstrap;
     private final String topic;
@@ -53,22 +53,22 @@ final class RehearsedLoad {
     int run() {
         CompletableFuture<Integer> read =
                 CompletableFuture.supplyAsync(this::read, task -> new Thread(task, "rehearsal").start());
-        for (int turn = 0; turn < rounds * TURNS.size() && !failed; turn++) {
-            write(TURNS.get(turn % TURNS.size()));
+        for (int turn = 0; turn < rounds * PHASES.size() && !failed; turn++) {
+            write(PHASES.get(turn % PHASES.size()));
         }
         return read.join();
     }
 
-    private void write(Turn turn) {
+    private void write(Phase turn) {
         Map<String, Object> config = Map.of(
                 "bootstrap.servers",
                 bootstrap,
                 "request.timeout.ms",
-                (int) PATIENCE.toMillis() / 2,
+                (int) TIMEOUT.toMillis() / 2,
                 "delivery.timeout.ms",
-                (int) PATIENCE.toMillis(),
+                (int) TIMEOUT.toMillis(),
                 "max.block.ms",
-                PATIENCE.toMillis(),
+                TIMEOUT.toMillis(),
                 "batch.size",
                 turn.batchBytes(),
                 "linger.ms",
@@ -77,7 +77,7 @@ final class RehearsedLoad {
         byte[] value = new byte[RECORD_BYTES];
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(config, bytes, bytes)) {
             for (int i = 0; i < turn.records() && !failed; i++) {
-                var unused = producer.send(new ProducerRecord<>(topic, value), this::onAnswer);
+                var unused = producer.send(new ProducerRecord<>(topic, value), this::onCompletion);
                 if (turn.batchBytes() == 0 && i % 2 == 0) {
                     producer.flush();
                 }
@@ -85,14 +85,14 @@ final class RehearsedLoad {
         }
     }
 
-    private void onAnswer(RecordMetadata stored, Exception failure) {
+    private void onCompletion(RecordMetadata stored, Exception failure) {
         if (failure != null) {
             failed = true;
         }
     }
 
     private int read() {
-        int wanted = rounds * TURNS.stream().mapToInt(Turn::records).sum();
+        int wanted = rounds * PHASES.stream().mapToInt(Phase::records).sum();
         Map<String, Object> config = Map.of(
                 "bootstrap.servers",
                 bootstrap,
@@ -107,7 +107,7 @@ final class RehearsedLoad {
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(config, bytes, bytes)) {
             consumer.subscribe(List.of(topic));
             for (int more = 1; read < wanted && more > 0; read += more) {
-                more = consumer.poll(PATIENCE).count();
+                more = consumer.poll(TIMEOUT).count();
             }
         }
         return read;

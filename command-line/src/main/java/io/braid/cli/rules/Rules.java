@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Reads and alters prefix rules through Kafka's config APIs. Confined to one thread; methods block. */
 final class Rules implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
     /** The number of rules per request. */
     private static final int PAGE = 500;
 
@@ -91,7 +91,7 @@ final class Rules implements AutoCloseable {
                 ? admin.listConfigResources(Set.of(ConfigResource.Type.TOPIC), new ListConfigResourcesOptions())
                         .all()
                         .get()
-                : askForRules();
+                : listRuleResources();
         return all.stream()
                 .flatMap(resource -> RuleName.prefix(resource).stream())
                 .toList();
@@ -101,22 +101,22 @@ final class Rules implements AutoCloseable {
      * Lists the rules with Braid's own client, because Kafka's admin client can only list them together with all
      * topics.
      */
-    private List<ConfigResource> askForRules() {
-        ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(PATIENCE);
+    private List<ConfigResource> listRuleResources() {
+        ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(TIMEOUT);
         options.setUp(config);
         ListConfigResourcesRequestData request =
                 new ListConfigResourcesRequestData().setResourceTypes(List.of(ClusterImage.PREFIX_RULE_RESOURCE));
         try (ClusterClient cluster = ClusterClient.open(config.build())) {
-            ListConfigResourcesResponseData answer = cluster.ask("the list of rules", link -> link.send(
+            ListConfigResourcesResponseData response = cluster.ask("the list of rules", link -> link.send(
                                     ApiKeys.LIST_CONFIG_RESOURCES.id,
                                     link.versions()
                                             .version(ApiKeys.LIST_CONFIG_RESOURCES, LIST_CONFIG_RESOURCES_VERSIONS),
                                     request,
-                                    PATIENCE)
+                                    TIMEOUT)
                             .thenApply(ListConfigResourcesResponseData.class::cast))
                     .join();
-            Errors.forCode(answer.errorCode()).maybeThrow();
-            return answer.configResources().stream()
+            Errors.forCode(response.errorCode()).maybeThrow();
+            return response.configResources().stream()
                     .map(resource -> new ConfigResource(
                             ConfigResource.Type.forId(resource.resourceType()), resource.resourceName()))
                     .toList();

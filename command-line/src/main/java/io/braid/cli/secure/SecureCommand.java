@@ -38,9 +38,9 @@ import picocli.CommandLine.Parameters;
         },
         sortOptions = false)
 public final class SecureCommand implements Callable<Integer> {
-    private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
-    private static final Duration CERTIFICATE_LIFE = Duration.ofDays(825); // some clients reject a longer validity
-    private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
+    private static final Duration CA_VALIDITY = Duration.ofDays(3650);
+    private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(825); // some clients reject a longer validity
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
 
     @Parameters(
@@ -93,10 +93,10 @@ public final class SecureCommand implements Callable<Integer> {
         CertificateAuthority clients = authority("authority");
         CertificateAuthority cluster = authority("cluster-authority");
         if (fresh) {
-            makeAdministrator(clients.identity());
+            createAdministrator(clients.identity());
         }
         for (int i = 0; i < hosts.size(); i++) {
-            makeNode(i + 1, hosts.get(i), clients, cluster);
+            createNodeFiles(i + 1, hosts.get(i), clients, cluster);
         }
         explain(fresh);
         return ExitCode.DONE;
@@ -108,16 +108,16 @@ public final class SecureCommand implements Callable<Integer> {
         if (Files.exists(key)) {
             return CertificateAuthority.of(Identity.read(Files.readString(key), Files.readString(certificate)));
         }
-        CertificateAuthority made = CertificateAuthority.create(
+        CertificateAuthority created = CertificateAuthority.create(
                 "braid " + name + " " + Integer.toUnsignedString(new SecureRandom().nextInt(), 36),
                 from(),
-                AUTHORITY_LIFE);
-        SecretFile.write(key, made.identity().keyPem());
-        Files.writeString(certificate, made.identity().certificatePem());
-        return made;
+                CA_VALIDITY);
+        SecretFile.write(key, created.identity().keyPem());
+        Files.writeString(certificate, created.identity().certificatePem());
+        return created;
     }
 
-    private void makeAdministrator(Identity authority) throws IOException, GeneralSecurityException {
+    private void createAdministrator(Identity authority) throws IOException, GeneralSecurityException {
         String password = SecretFile.newPassword();
         String credential = ScramCredentialUtils.credentialToString(
                 new ScramFormatter(MECHANISM).generateCredential(password, MECHANISM.minIterations()));
@@ -139,7 +139,7 @@ public final class SecureCommand implements Callable<Integer> {
                                 authority.certificatePem().strip().replace("\n", " ")));
     }
 
-    private void makeNode(int id, String host, CertificateAuthority clients, CertificateAuthority cluster)
+    private void createNodeFiles(int id, String host, CertificateAuthority clients, CertificateAuthority cluster)
             throws IOException, GeneralSecurityException {
         Path own = Files.createDirectories(directory.resolve(host));
         // Clients on the same machine may know the node by these names too.
@@ -147,8 +147,8 @@ public final class SecureCommand implements Callable<Integer> {
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
-        Identity forClients = clients.issue(host, all, from(), CERTIFICATE_LIFE);
-        Identity forNodes = cluster.issue(host, all, from(), CERTIFICATE_LIFE);
+        Identity forClients = clients.issue(host, all, from(), CERTIFICATE_VALIDITY);
+        Identity forNodes = cluster.issue(host, all, from(), CERTIFICATE_VALIDITY);
         SecretFile.write(own.resolve("clients.pem"), forClients.keyPem() + forClients.certificatePem());
         SecretFile.write(own.resolve("node.key"), forNodes.keyPem());
         Files.writeString(own.resolve("node.pem"), forNodes.certificatePem());
@@ -230,6 +230,6 @@ public final class SecureCommand implements Callable<Integer> {
     }
 
     private static Instant from() {
-        return Instant.now().minus(CLOCKS_DIFFER);
+        return Instant.now().minus(MAX_CLOCK_SKEW);
     }
 }

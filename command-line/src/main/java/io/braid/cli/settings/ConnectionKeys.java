@@ -21,8 +21,8 @@ final class ConnectionKeys {
     }
 
     void applyTo(ClientConfig.Builder client) {
-        settings.refuse("config.providers", "config providers are not supported");
-        settings.refuse(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG, "interceptors are not supported");
+        settings.rejectIfSet("config.providers", "config providers are not supported");
+        settings.rejectIfSet(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG, "interceptors are not supported");
         String security = settings.takeOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, String.class);
         if (!security.equalsIgnoreCase(CommonClientConfigs.DEFAULT_SECURITY_PROTOCOL)) {
             throw new ConfigException(

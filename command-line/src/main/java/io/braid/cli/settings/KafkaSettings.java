@@ -20,15 +20,15 @@ import org.apache.kafka.common.config.ConfigException;
  * thread.
  */
 public final class KafkaSettings {
-    private static final Duration LONGEST_PAUSE = Duration.ofDays(7);
+    private static final Duration MAX_DURATION = Duration.ofDays(7);
 
     private final ConfigDef definitions;
-    private final Map<String, String> left;
+    private final Map<String, String> unused;
     private final Map<String, String> warnings = new TreeMap<>();
 
     private KafkaSettings(ConfigDef definitions, Map<String, String> given) {
         this.definitions = definitions;
-        this.left = new TreeMap<>(given);
+        this.unused = new TreeMap<>(given);
     }
 
     /**
@@ -51,21 +51,21 @@ public final class KafkaSettings {
     }
 
     private Map<String, String> warnings() {
-        left.keySet().forEach(key -> warnings.put(key, "has no effect on this command"));
+        unused.keySet().forEach(key -> warnings.put(key, "has no effect on this command"));
         return warnings;
     }
 
     boolean has(String key) {
-        return left.containsKey(key);
+        return unused.containsKey(key);
     }
 
     /** Returns the value given for a key, and marks the key as used. */
     <T> Optional<T> take(String key, Class<T> type) {
-        if (!left.containsKey(key)) {
+        if (!unused.containsKey(key)) {
             return Optional.empty();
         }
         ConfigDef.ConfigKey definition = definitions.configKeys().get(key);
-        Object value = ConfigDef.parseType(key, left.remove(key), definition.type);
+        Object value = ConfigDef.parseType(key, unused.remove(key), definition.type);
         if (definition.validator != null) {
             definition.validator.ensureValid(key, value);
         }
@@ -83,17 +83,17 @@ public final class KafkaSettings {
      * leaves the key unused.
      */
     List<String> takeClasses(String key, Set<String> known) {
-        List<String> names = List.of(left.getOrDefault(key, "").trim().split(" *, *"));
+        List<String> names = List.of(unused.getOrDefault(key, "").trim().split(" *, *"));
         if (!known.containsAll(names)) {
             return List.of();
         }
-        left.remove(key);
+        unused.remove(key);
         return names;
     }
 
     /** Throws a {@link ConfigException} with the given reason if the key is set. */
-    void refuse(String key, String reason) {
-        if (!left.getOrDefault(key, "").isBlank()) {
+    void rejectIfSet(String key, String reason) {
+        if (!unused.getOrDefault(key, "").isBlank()) {
             throw new ConfigException(key + " cannot be used here: " + reason);
         }
     }
@@ -123,7 +123,7 @@ public final class KafkaSettings {
     }
 
     Duration takeTimeOrDefault(String key) {
-        return takeTimeOrDefault(key, LONGEST_PAUSE);
+        return takeTimeOrDefault(key, MAX_DURATION);
     }
 
     Duration takeTimeOrDefault(String key, Duration max) {

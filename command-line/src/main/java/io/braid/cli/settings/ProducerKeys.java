@@ -30,7 +30,7 @@ final class ProducerKeys {
     }
 
     void applyTo(ProducerBuilder<?, ?> producer) {
-        settings.refuse(ProducerConfig.TRANSACTIONAL_ID_CONFIG, "transactions are not supported");
+        settings.rejectIfSet(ProducerConfig.TRANSACTIONAL_ID_CONFIG, "transactions are not supported");
         producer.client(connection::applyTo);
         delivery(producer);
         settings.take(ProducerConfig.COMPRESSION_TYPE_CONFIG, String.class)
@@ -106,6 +106,7 @@ final class ProducerKeys {
                 .isEmpty()) {
             producer.partitioner(Partitioner.roundRobin());
         }
-        settings.refuse(ProducerConfig.PARTITIONER_CLASS_CONFIG, "the only supported partitioner is " + roundRobin);
+        settings.rejectIfSet(
+                ProducerConfig.PARTITIONER_CLASS_CONFIG, "the only supported partitioner is " + roundRobin);
     }
 }

@@ -31,7 +31,7 @@ abstract class PlanCommand extends OperatorCommand {
         return dryRun;
     }
 
-    int carryOut(OperatorClient client, ShardView view, BalancePlan plan) throws IOException, InterruptedException {
+    int execute(OperatorClient client, ShardView view, BalancePlan plan) throws IOException, InterruptedException {
         for (ShardMove move : plan.moves()) {
             Map<String, Object> line = new LinkedHashMap<>();
             line.put("shard", move.shardId());

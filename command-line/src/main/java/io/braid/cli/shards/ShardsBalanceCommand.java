@@ -55,6 +55,6 @@ final class ShardsBalanceCommand extends PlanCommand {
     @Override
     protected int run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, goal == Goal.RATE ? Math.max(1, sampleSeconds) * 1000L : 0);
-        return carryOut(client, view, Balancer.balance(view.image(), view.loads(), goal, tolerancePercent / 100.0));
+        return execute(client, view, Balancer.balance(view.image(), view.loads(), goal, tolerancePercent / 100.0));
     }
 }

@@ -32,6 +32,6 @@ final class ShardsDrainCommand extends PlanCommand {
         if (view.image().broker(broker).isEmpty()) {
             throw CliException.failed("broker " + broker + " is not registered");
         }
-        return carryOut(client, view, Balancer.drain(view.image(), view.loads(), broker));
+        return execute(client, view, Balancer.drain(view.image(), view.loads(), broker));
     }
 }

@@ -55,9 +55,9 @@ final class ShardsElectCommand extends OperatorCommand {
         for (CommandResult.Item item : result.items()) {
             Map<String, Object> line = new LinkedHashMap<>();
             line.put("shard", Integer.parseInt(item.name()));
-            line.put("outcome", item.ok() ? "elected" : needed(item) ? "refused" : "not-needed");
+            line.put("outcome", item.ok() ? "elected" : wasNeeded(item) ? "refused" : "not-needed");
             print(line);
-            if (!item.ok() && needed(item)) {
+            if (!item.ok() && wasNeeded(item)) {
                 problem(item.message());
                 code = ExitCode.FAILED;
             }
@@ -65,7 +65,7 @@ final class ShardsElectCommand extends OperatorCommand {
         return code;
     }
 
-    private static boolean needed(CommandResult.Item item) {
+    private static boolean wasNeeded(CommandResult.Item item) {
         return item.error() != Errors.ELECTION_NOT_NEEDED;
     }
 }

@@ -39,7 +39,7 @@ final class ShardsThrottleCommand implements Callable<Integer> {
     /** The key that Kafka's tools set. The lower of the two rates applies. */
     private static final String TOOLS_RATE = ReplicationKeys.FOLLOWER_THROTTLED_RATE.name();
 
-    private static final String AT_ONCE = ReplicationKeys.MOVE_MAX_CONCURRENT.name();
+    private static final String MAX_CONCURRENT = ReplicationKeys.MOVE_MAX_CONCURRENT.name();
 
     @Option(
             names = "--rate",
@@ -101,11 +101,11 @@ final class ShardsThrottleCommand implements Callable<Integer> {
             operations.add(set(RATE, value));
             operations.add(unset(TOOLS_RATE));
         });
-        atOnce.ifPresent(value -> operations.add(set(AT_ONCE, value)));
+        atOnce.ifPresent(value -> operations.add(set(MAX_CONCURRENT, value)));
         if (reset) {
             operations.add(unset(RATE));
             operations.add(unset(TOOLS_RATE));
-            operations.add(unset(AT_ONCE));
+            operations.add(unset(MAX_CONCURRENT));
         }
         return operations;
     }
@@ -150,7 +150,7 @@ final class ShardsThrottleCommand implements Callable<Integer> {
             Map<String, Object> line = new LinkedHashMap<>();
             line.put("broker", Integer.parseInt(resource.name()));
             line.put("bytes-per-second", rate(config));
-            line.put("at-once", Integer.parseInt(config.get(AT_ONCE).value()));
+            line.put("at-once", Integer.parseInt(config.get(MAX_CONCURRENT).value()));
             console.line(
                     options.json()
                             ? Json.of(line)
@@ -164,7 +164,7 @@ final class ShardsThrottleCommand implements Callable<Integer> {
         ConfigEntry ofTools = config.get(TOOLS_RATE);
         return ofTools == null
                 ? rate
-                : Math.min(rate, Math.max(ReplicationKeys.LEAST_BYTES_PER_SECOND, Long.parseLong(ofTools.value())));
+                : Math.min(rate, Math.max(ReplicationKeys.MIN_BYTES_PER_SECOND, Long.parseLong(ofTools.value())));
     }
 
     private static String text(long rate) {

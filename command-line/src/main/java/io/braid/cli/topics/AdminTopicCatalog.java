@@ -1,8 +1,8 @@
 package io.braid.cli.topics;
 
 import io.braid.broker.config.RuleName;
-import io.braid.cli.connection.Answers;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.TopicsClient;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Progress;
@@ -35,7 +35,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * topic is fetched in full.
  */
 final class AdminTopicCatalog implements TopicCatalog {
-    private static final int DELETED_AT_ONCE = 2000;
+    private static final int DELETE_BATCH_SIZE = 2000;
 
     private final Admin admin;
 
@@ -45,7 +45,7 @@ final class AdminTopicCatalog implements TopicCatalog {
 
     @Override
     public void list(String prefix, Consumer<Listing> each) {
-        Answers.await(admin.listTopics(new ListTopicsOptions().listInternal(true))
+        KafkaFutures.await(admin.listTopics(new ListTopicsOptions().listInternal(true))
                         .listings())
                 .stream()
                 .filter(topic -> topic.name().startsWith(prefix))
@@ -56,8 +56,8 @@ final class AdminTopicCatalog implements TopicCatalog {
 
     @Override
     public void describe(Collection<String> names, String prefix, boolean allSettings, Visitor visitor) {
-        Collection<String> topics =
-                new TreeSet<>(names.isEmpty() ? Answers.await(admin.listTopics().names()) : names);
+        Collection<String> topics = new TreeSet<>(
+                names.isEmpty() ? KafkaFutures.await(admin.listTopics().names()) : names);
         if (names.isEmpty()) {
             topics.removeIf(name -> !name.startsWith(prefix));
         }
@@ -66,9 +66,9 @@ final class AdminTopicCatalog implements TopicCatalog {
             Config settings;
             try {
                 ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-                description = Answers.await(
+                description = KafkaFutures.await(
                         admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
-                settings = Answers.await(
+                settings = KafkaFutures.await(
                         admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().includeSynonyms(true))
                                 .values()
                                 .get(resource));
@@ -76,7 +76,7 @@ final class AdminTopicCatalog implements TopicCatalog {
                 visitor.onFailure(topic, e);
                 continue;
             }
-            tell(description, settings(settings, allSettings), visitor);
+            visitTopic(description, settings(settings, allSettings), visitor);
         }
     }
 
@@ -96,12 +96,12 @@ final class AdminTopicCatalog implements TopicCatalog {
             }
         });
         long deleted = 0;
-        for (int from = 0; from < names.size(); from += DELETED_AT_ONCE) {
-            List<String> some = names.subList(from, Math.min(names.size(), from + DELETED_AT_ONCE));
+        for (int from = 0; from < names.size(); from += DELETE_BATCH_SIZE) {
+            List<String> some = names.subList(from, Math.min(names.size(), from + DELETE_BATCH_SIZE));
             for (Map.Entry<String, KafkaFuture<Void>> outcome :
                     admin.deleteTopics(some).topicNameValues().entrySet()) {
                 try {
-                    Answers.await(outcome.getValue());
+                    KafkaFutures.await(outcome.getValue());
                     deleted++;
                 } catch (UnknownTopicOrPartitionException e) {
                     // The topic was deleted concurrently.
@@ -117,7 +117,7 @@ final class AdminTopicCatalog implements TopicCatalog {
     @Override
     public int partitionCount(String topic) {
         try {
-            return Answers.await(admin.describeTopics(List.of(topic))
+            return KafkaFutures.await(admin.describeTopics(List.of(topic))
                             .topicNameValues()
                             .get(topic))
                     .partitions()
@@ -133,7 +133,7 @@ final class AdminTopicCatalog implements TopicCatalog {
             String place = entry.synonyms().isEmpty()
                     ? entry.name()
                     : entry.synonyms().get(0).name();
-            if (RuleName.isOfRule(place)) {
+            if (RuleName.isFromRule(place)) {
                 settings.put(place, String.valueOf(entry.value()));
             } else if (all || entry.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG) {
                 settings.put(entry.name(), String.valueOf(entry.value()));
@@ -142,7 +142,7 @@ final class AdminTopicCatalog implements TopicCatalog {
         return settings;
     }
 
-    private static void tell(TopicDescription topic, Map<String, String> settings, Visitor visitor) {
+    private static void visitTopic(TopicDescription topic, Map<String, String> settings, Visitor visitor) {
         Listing listing = new Listing(topic.name(), topic.topicId(), topic.isInternal(), Optional.empty());
         List<TopicPartitionInfo> partitions = topic.partitions();
         visitor.onTopic(new Summary(

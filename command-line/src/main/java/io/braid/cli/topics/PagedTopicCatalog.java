@@ -38,17 +38,17 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** A catalog based on paged requests. Holds only one page in memory. */
 final class PagedTopicCatalog implements TopicCatalog {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int PAGE_PARTITIONS = 2000;
     /** The time limit of one delete request, so that the command can report progress. */
     private static final int DELETION_MS = 1000;
     /** The number of topic names per request. The request for each page repeats them. */
-    private static final int NAMES_AT_ONCE = 500;
+    private static final int NAMES_PER_REQUEST = 500;
     /**
      * Sorts before every character that is legal in a topic name, so appending it to a name gives a lower bound for the
      * next name.
      */
-    private static final String BEHIND = "!";
+    private static final String SUCCESSOR_SUFFIX = "!";
 
     private static final int DESCRIBE_CONFIGS_VERSIONS = 4;
     /** The wire id of {@link org.apache.kafka.clients.admin.ConfigEntry.ConfigSource#DYNAMIC_TOPIC_CONFIG}. */
@@ -59,21 +59,20 @@ final class PagedTopicCatalog implements TopicCatalog {
     private final PageClient pages;
 
     PagedTopicCatalog(ClientOptions options) {
-        pages = new PageClient(options, PATIENCE);
+        pages = new PageClient(options, TIMEOUT);
     }
 
-    boolean offered() {
-        return pages.ask("its API versions", link -> CompletableFuture.completedFuture(TopicPages.offered(link)));
+    boolean isSupported() {
+        return pages.request("its API versions", link -> CompletableFuture.completedFuture(TopicPages.offered(link)));
     }
 
-    boolean deletes() {
-        return pages.offered(PageApis.DELETE_TOPICS);
+    boolean supportsDeletion() {
+        return pages.supports(PageApis.DELETE_TOPICS);
     }
 
     private DescribeTopicPartitionsResponseData page(Collection<String> names, String topic, int partition) {
-        return pages.ask(
-                "the list of topics",
-                link -> TopicPages.page(link, names, topic, partition, PAGE_PARTITIONS, PATIENCE));
+        return pages.request(
+                "the list of topics", link -> TopicPages.page(link, names, topic, partition, PAGE_PARTITIONS, TIMEOUT));
     }
 
     @Override
@@ -87,7 +86,7 @@ final class PagedTopicCatalog implements TopicCatalog {
                     return;
                 }
                 each.accept(listing(topic));
-                from = topic.name() + BEHIND;
+                from = topic.name() + SUCCESSOR_SUFFIX;
             }
             more = page.nextCursor() != null && !page.topics().isEmpty();
         }
@@ -100,13 +99,13 @@ final class PagedTopicCatalog implements TopicCatalog {
     @Override
     public void describe(Collection<String> names, String prefix, boolean allSettings, Visitor visitor) {
         if (names.isEmpty()) {
-            new Walk(List.of(), prefix, allSettings, visitor).go();
+            new Walk(List.of(), prefix, allSettings, visitor).run();
             return;
         }
         List<String> sorted = List.copyOf(new TreeSet<>(names));
-        for (int from = 0; from < sorted.size(); from += NAMES_AT_ONCE) {
-            List<String> some = sorted.subList(from, Math.min(sorted.size(), from + NAMES_AT_ONCE));
-            new Walk(some, "", allSettings, visitor).go();
+        for (int from = 0; from < sorted.size(); from += NAMES_PER_REQUEST) {
+            List<String> some = sorted.subList(from, Math.min(sorted.size(), from + NAMES_PER_REQUEST));
+            new Walk(some, "", allSettings, visitor).run();
         }
     }
 
@@ -124,7 +123,7 @@ final class PagedTopicCatalog implements TopicCatalog {
             this.visitor = visitor;
         }
 
-        void go() {
+        void run() {
             String topic = prefix;
             int partition = 0;
             do {
@@ -135,7 +134,7 @@ final class PagedTopicCatalog implements TopicCatalog {
                 DescribeTopicPartitionsResponseData page = page(left, topic, partition);
                 boolean more = page.nextCursor() != null;
                 String next = more ? page.nextCursor().topicName() : "";
-                tell(
+                visitPage(
                         page,
                         partition > 0 ? topic : "",
                         next,
@@ -148,20 +147,22 @@ final class PagedTopicCatalog implements TopicCatalog {
         /**
          * Passes the contents of a page to the visitor.
          *
-         * @param begun the topic that the previous page left unfinished
+         * @param started the topic that the previous page left unfinished
          * @param next the topic at which the next page starts, at {@code nextPartition}
          */
-        private void tell(DescribeTopicPartitionsResponseData page, String begun, String next, int nextPartition) {
-            List<String> news = new ArrayList<>();
+        private void visitPage(
+                DescribeTopicPartitionsResponseData page, String started, String next, int nextPartition) {
+            List<String> newTopics = new ArrayList<>();
             List<DescribeTopicPartitionsResponseTopic> wanted = page.topics().stream()
                     .filter(topic -> topic.name().startsWith(prefix))
                     .toList();
             for (DescribeTopicPartitionsResponseTopic topic : wanted) {
-                if (topic.errorCode() == Errors.NONE.code() && !topic.name().equals(begun)) {
-                    news.add(topic.name());
+                if (topic.errorCode() == Errors.NONE.code() && !topic.name().equals(started)) {
+                    newTopics.add(topic.name());
                 }
             }
-            Map<String, Map<String, String>> settings = news.isEmpty() ? Map.of() : settings(news, allSettings);
+            Map<String, Map<String, String>> settings =
+                    newTopics.isEmpty() ? Map.of() : settings(newTopics, allSettings);
             for (DescribeTopicPartitionsResponseTopic topic : wanted) {
                 boolean unfinished = topic.name().equals(next) && nextPartition > 0;
                 if (topic.errorCode() != Errors.NONE.code()) {
@@ -169,7 +170,7 @@ final class PagedTopicCatalog implements TopicCatalog {
                             topic.name(), Errors.forCode(topic.errorCode()).exception());
                     continue;
                 }
-                if (!topic.name().equals(begun)) {
+                if (!topic.name().equals(started)) {
                     visitor.onTopic(summary(topic, unfinished, settings.getOrDefault(topic.name(), Map.of())));
                 }
                 for (DescribeTopicPartitionsResponsePartition one : topic.partitions()) {
@@ -227,7 +228,7 @@ final class PagedTopicCatalog implements TopicCatalog {
 
     private static void nameRule(Map<String, String> ofTopic, DescribeConfigsResourceResult one) {
         String place = one.synonyms().isEmpty() ? "" : one.synonyms().get(0).name();
-        if (RuleName.isOfRule(place)) {
+        if (RuleName.isFromRule(place)) {
             ofTopic.remove(one.name());
             ofTopic.put(place, String.valueOf(one.value()));
         }
@@ -245,19 +246,19 @@ final class PagedTopicCatalog implements TopicCatalog {
                         .setResourceType(ConfigResource.Type.TOPIC.id())
                         .setResourceName(name)
                         .setConfigurationKeys(keys.get(name))));
-        DescribeConfigsResponseData answer = pages.ask("the topic configs", link -> link.send(
+        DescribeConfigsResponseData response = pages.request("the topic configs", link -> link.send(
                         ApiKeys.DESCRIBE_CONFIGS.id,
                         link.versions().version(ApiKeys.DESCRIBE_CONFIGS, DESCRIBE_CONFIGS_VERSIONS),
                         request,
-                        PATIENCE)
+                        TIMEOUT)
                 .thenApply(DescribeConfigsResponseData.class::cast));
-        for (DescribeConfigsResult result : answer.results()) {
+        for (DescribeConfigsResult result : response.results()) {
             Errors error = Errors.forCode(result.errorCode());
             if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) { // the topic was just deleted
                 error.maybeThrow();
             }
         }
-        return answer.results();
+        return response.results();
     }
 
     @Override
@@ -270,7 +271,7 @@ final class PagedTopicCatalog implements TopicCatalog {
     @Override
     public long delete(String prefix, Progress progress, BiConsumer<String, Throwable> failed) {
         long deleted = 0;
-        long refused = 0;
+        long rejected = 0;
         String after = "";
         boolean done = false;
         while (!done) {
@@ -279,23 +280,23 @@ final class PagedTopicCatalog implements TopicCatalog {
                     new DeletePrefixRequest(prefix, after, DELETION_MS),
                     DeletePrefixResponse.class);
             if (page.error() == Errors.THROTTLING_QUOTA_EXCEEDED) {
-                rest();
+                backOff();
                 continue;
             }
             deleted += page.deleted();
-            refused += page.refused();
+            rejected += page.denied();
             progress.add(page.deleted());
             after = page.next();
             done = after.isEmpty();
         }
-        if (refused > 0) {
-            failed.accept(prefix, new TopicAuthorizationException("not authorized to delete " + refused + " topics"));
+        if (rejected > 0) {
+            failed.accept(prefix, new TopicAuthorizationException("not authorized to delete " + rejected + " topics"));
         }
         return deleted;
     }
 
     /** Backs off while the controller mutation quota is exhausted. */
-    private static void rest() {
+    private static void backOff() {
         try {
             TimeUnit.SECONDS.sleep(1);
         } catch (InterruptedException e) {

@@ -42,9 +42,9 @@ final class PrefixDeletion {
     }
 
     /** Deletes the topics and returns the exit code. */
-    int run(boolean withoutAsking) {
+    int run(boolean unconfirmed) {
         try (TopicCatalog topics = TopicCatalog.openToDelete(options)) {
-            if (!withoutAsking && !agreed(count(topics))) {
+            if (!unconfirmed && !confirmed(count(topics))) {
                 console.error("nothing was deleted");
                 return ExitCode.FAILED;
             }
@@ -60,9 +60,9 @@ final class PrefixDeletion {
         }
     }
 
-    private void onFailure(String what, Throwable reason) {
+    private void onFailure(String description, Throwable reason) {
         failed = true;
-        console.error(TopicsClient.failure(what, reason));
+        console.error(TopicsClient.failure(description, reason));
     }
 
     private long count(TopicCatalog topics) {
@@ -80,7 +80,7 @@ final class PrefixDeletion {
      *
      * @throws CliException if standard input is not a terminal
      */
-    private boolean agreed(long count) {
+    private boolean confirmed(long count) {
         if (count == 0) {
             return true;
         }
@@ -91,13 +91,13 @@ final class PrefixDeletion {
         console.err().print(found + ". Delete them and all their records? Type yes to confirm: ");
         console.err().flush();
         try {
-            StringBuilder answer = new StringBuilder();
+            StringBuilder response = new StringBuilder();
             for (int next = console.in().read();
                     next >= 0 && next != '\n';
                     next = console.in().read()) {
-                answer.append(new String(new byte[] {(byte) next}, StandardCharsets.ISO_8859_1));
+                response.append(new String(new byte[] {(byte) next}, StandardCharsets.ISO_8859_1));
             }
-            return answer.toString().trim().equalsIgnoreCase("yes");
+            return response.toString().trim().equalsIgnoreCase("yes");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

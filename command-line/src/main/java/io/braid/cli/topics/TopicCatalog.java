@@ -1,6 +1,7 @@
 package io.braid.cli.topics;
 
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
 import io.braid.cli.console.Progress;
 import java.util.Collection;
 import java.util.List;
@@ -82,12 +83,12 @@ public interface TopicCatalog extends AutoCloseable {
      * not support paging.
      */
     static TopicCatalog open(ClientOptions options) {
-        return open(options, PagedTopicCatalog::offered);
+        return open(options, PagedTopicCatalog::isSupported);
     }
 
     /** Opens a catalog for {@link #count} and {@link #delete}, which run on the brokers if they support it. */
     static TopicCatalog openToDelete(ClientOptions options) {
-        return open(options, PagedTopicCatalog::deletes);
+        return open(options, PagedTopicCatalog::supportsDeletion);
     }
 
     private static TopicCatalog open(ClientOptions options, Predicate<PagedTopicCatalog> fits) {

@@ -3,7 +3,7 @@ package io.braid.cli.topics;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Progress;
 import io.braid.protocol.page.PageApis;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.page.TopicSumsResponse;
@@ -44,9 +44,9 @@ final class TopicUsage {
      */
     void forEach(Consumer<TopicSum> each, Progress progress) {
         List<Integer> brokers = pages.brokers();
-        TopicPlace from = TopicPlace.START;
+        PartitionCursor from = PartitionCursor.START;
         do {
-            TopicSumsResponse first = ask(brokers.get(0), from, TopicPlace.START);
+            TopicSumsResponse first = request(brokers.get(0), from, PartitionCursor.START);
             TreeMap<String, TopicSum> sums = new TreeMap<>();
             first.sums().forEach(sum -> sums.put(sum.prefix(), sum));
             if (stored) {
@@ -55,7 +55,7 @@ final class TopicUsage {
                 }
             }
             for (TopicSum sum : sums.values()) {
-                tell(sum, each);
+                accumulate(sum, each);
                 progress.add(sum.topics());
             }
             from = first.next();
@@ -65,7 +65,7 @@ final class TopicUsage {
         }
     }
 
-    private TopicSumsResponse ask(int broker, TopicPlace from, TopicPlace end) {
+    private TopicSumsResponse request(int broker, PartitionCursor from, PartitionCursor end) {
         return pages.page(
                 broker,
                 PageApis.TOPIC_SUMS,
@@ -77,10 +77,10 @@ final class TopicUsage {
      * Adds the records and bytes that another broker stores for the same range. The first broker has already counted
      * the topics and partitions.
      */
-    private void addStored(int broker, TopicPlace from, TopicPlace end, Map<String, TopicSum> sums) {
-        TopicPlace next = from;
+    private void addStored(int broker, PartitionCursor from, PartitionCursor end, Map<String, TopicSum> sums) {
+        PartitionCursor next = from;
         do {
-            TopicSumsResponse page = ask(broker, next, end);
+            TopicSumsResponse page = request(broker, next, end);
             for (TopicSum sum : page.sums()) {
                 TopicSum there = new TopicSum(sum.prefix(), 0, 0, sum.records(), sum.bytes(), sum.written());
                 sums.merge(sum.prefix(), there, TopicSum::plus);
@@ -89,7 +89,7 @@ final class TopicUsage {
         } while (!next.isStart() && (end.isStart() || next.compareTo(end) < 0));
     }
 
-    private void tell(TopicSum sum, Consumer<TopicSum> each) {
+    private void accumulate(TopicSum sum, Consumer<TopicSum> each) {
         if (sum.prefix().equals(open.prefix())) {
             open = open.plus(sum);
             return;

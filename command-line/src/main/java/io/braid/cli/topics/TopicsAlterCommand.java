@@ -60,7 +60,7 @@ final class TopicsAlterCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions options = new ClientOptions();
 
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
     private final Console console;
 
@@ -112,10 +112,10 @@ final class TopicsAlterCommand implements Callable<Integer> {
     private boolean alterPool() throws InterruptedException {
         if (altersPool()) {
             try (OperatorClient operator =
-                    OperatorClient.connect(options.brokers(), ANSWER_TIMEOUT, options.security())) {
+                    OperatorClient.connect(options.brokers(), RESPONSE_TIMEOUT, options.security())) {
                 for (PoolTopics pool : operator.describe(name).topics()) {
                     operator.submit(new AlterPool(pool.poolId(), replicationFactor.orElse(0), uncleanElection));
-                    tellOthers(pool);
+                    printAffectedTopics(pool);
                 }
             } catch (IOException e) {
                 throw CliException.failed("topic " + name + ": " + e.getMessage(), e);
@@ -125,7 +125,7 @@ final class TopicsAlterCommand implements Callable<Integer> {
     }
 
     /** Prints the other topics that the change affects, because they share the pool's shards. */
-    private void tellOthers(PoolTopics pool) {
+    private void printAffectedTopics(PoolTopics pool) {
         List<String> others =
                 pool.names().stream().filter(other -> !other.equals(name)).toList();
         String more = pool.count() - 1 > others.size() ? ", ..." : "";
@@ -136,13 +136,13 @@ final class TopicsAlterCommand implements Callable<Integer> {
                 + (pool.count() - 1) + " other topics" + (others.isEmpty() ? "" : ": " + String.join(", ", others))
                 + more;
         if (options.json()) {
-            Map<String, Object> told = new LinkedHashMap<>();
-            told.put("pool", pool.poolId());
-            replicationFactor.ifPresent(factor -> told.put("replication-factor", factor));
-            uncleanElection.ifPresent(unclean -> told.put("unclean-election", unclean));
-            told.put("other-topics", pool.count() - 1);
-            told.put("names", others);
-            console.line(Json.of(told));
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("pool", pool.poolId());
+            replicationFactor.ifPresent(factor -> fields.put("replication-factor", factor));
+            uncleanElection.ifPresent(unclean -> fields.put("unclean-election", unclean));
+            fields.put("other-topics", pool.count() - 1);
+            fields.put("names", others);
+            console.line(Json.of(fields));
         } else {
             console.line(line);
         }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         },
         sortOptions = false)
 final class TopicsUsageCommand implements Callable<Integer> {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** The maximum number of sums to keep between the two samples. */
     private static final int MAX_SAMPLED = 100_000;
 
@@ -72,24 +72,24 @@ final class TopicsUsageCommand implements Callable<Integer> {
             throw CliException.usage(
                     "this command does not support --property, or properties that only Kafka's clients have");
         }
-        try (PageClient pages = new PageClient(options, PATIENCE)) {
-            if (!pages.offered(PageApis.TOPIC_SUMS)) {
+        try (PageClient pages = new PageClient(options, TIMEOUT)) {
+            if (!pages.supports(PageApis.TOPIC_SUMS)) {
                 throw CliException.failed(
                         "not all brokers can report topic usage: some run an older release, or are not Braid brokers");
             }
             Map<String, TopicSum> before = new HashMap<>();
             long beganNs = System.nanoTime();
             if (sampleSeconds > 0) {
-                look(pages, sum -> remember(before, sum));
+                sample(pages, sum -> remember(before, sum));
                 TimeUnit.SECONDS.sleep(sampleSeconds);
             }
             double seconds = (System.nanoTime() - beganNs) / 1e9;
-            look(pages, sum -> print(sum, before.getOrDefault(sum.prefix(), sum), seconds));
+            sample(pages, sum -> print(sum, before.getOrDefault(sum.prefix(), sum), seconds));
             return ExitCode.DONE;
         }
     }
 
-    private void look(PageClient pages, Consumer<TopicSum> each) {
+    private void sample(PageClient pages, Consumer<TopicSum> each) {
         try (Progress progress = Progress.ofOutput(console, "topics")) {
             new TopicUsage(pages, prefix, byLevel ? separator : "", true).forEach(each, progress);
         }

@@ -78,15 +78,15 @@ final class TransactionsListCommand implements Callable<Integer> {
     }
 
     private void print(PageClient pages, Set<TransactionState> wanted) {
-        ListTransactionsRequestData question = new ListTransactionsRequestData()
+        ListTransactionsRequestData request = new ListTransactionsRequestData()
                 .setStateFilters(wanted.stream().map(TransactionState::toString).toList())
                 .setDurationFilter(openForS < 0 ? -1 : openForS * 1000);
         List<Function<String, MergedPages.Page<TransactionListing>>> brokers = new ArrayList<>();
         for (int broker : pages.brokers()) {
             brokers.add(after -> {
-                ListPageResponse page = pages.page(broker, PageApis.TRANSACTIONS, after, question);
+                ListPageResponse page = pages.page(broker, PageApis.TRANSACTIONS, after, request);
                 return new MergedPages.Page<>(
-                        ((ListTransactionsResponseData) page.answer())
+                        ((ListTransactionsResponseData) page.response())
                                 .transactionStates().stream()
                                         .map(one -> new TransactionListing(
                                                 one.transactionalId(),

@@ -14,7 +14,7 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /** Generates the properties file of a Kafka client that authenticates with a password. */
 final class ClientFile {
-    private static final String USUAL_MECHANISM = "SCRAM-SHA-512";
+    private static final String DEFAULT_MECHANISM = "SCRAM-SHA-512";
     private static final String PLAIN = "PLAIN";
 
     private ClientFile() {}
@@ -31,9 +31,9 @@ final class ClientFile {
             throw CliException.usage("--generate requires a SASL listener, but this command uses "
                     + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG + "=" + protocol);
         }
-        String mechanism = own.getOrDefault(SaslConfigs.SASL_MECHANISM, USUAL_MECHANISM);
+        String mechanism = own.getOrDefault(SaslConfigs.SASL_MECHANISM, DEFAULT_MECHANISM);
         if (!mechanism.equals(PLAIN) && !mechanism.startsWith("SCRAM-")) {
-            mechanism = USUAL_MECHANISM;
+            mechanism = DEFAULT_MECHANISM;
         }
         Map<String, String> lines = new LinkedHashMap<>();
         if (own.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)) {

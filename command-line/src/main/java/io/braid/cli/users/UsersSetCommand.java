@@ -99,13 +99,13 @@ final class UsersSetCommand implements Callable<Integer> {
             if (!Arrays.equals(typed, terminal.get().readPassword("Repeat the password: "))) {
                 throw CliException.usage("the passwords do not match");
             }
-            return given(typed == null ? "" : new String(typed));
+            return requireNonEmpty(typed == null ? "" : new String(typed));
         }
         String line = new BufferedReader(new InputStreamReader(console.in(), StandardCharsets.UTF_8)).readLine();
-        return given(line == null ? "" : line);
+        return requireNonEmpty(line == null ? "" : line);
     }
 
-    private static String given(String password) {
+    private static String requireNonEmpty(String password) {
         if (password.isEmpty()) {
             throw CliException.usage("the password is empty");
         }

@@ -40,7 +40,7 @@ class RollingRestartTest {
                 TestCluster.inThisJvm(data, 3, "shards.per.pool", "6", "offsets.topic.num.partitions", "4")) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 3);
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             List<Follower> followers = List.of(
                     new Follower(cluster.bootstrap(), "classic"), new Follower(cluster.bootstrap(), "consumer"));
             followers.forEach(Thread::start);

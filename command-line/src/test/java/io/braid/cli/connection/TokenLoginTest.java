@@ -120,10 +120,10 @@ class TokenLoginTest {
     private static void giveToken(HttpExchange request) throws IOException {
         String robot = Base64.getEncoder().encodeToString("robot:oil".getBytes(StandardCharsets.UTF_8));
         boolean known = ("Basic " + robot).equals(request.getRequestHeaders().getFirst("Authorization"));
-        byte[] answer = ("{\"access_token\":\"" + token() + "\"}").getBytes(StandardCharsets.UTF_8);
-        request.sendResponseHeaders(known ? 200 : 401, known ? answer.length : -1);
+        byte[] response = ("{\"access_token\":\"" + token() + "\"}").getBytes(StandardCharsets.UTF_8);
+        request.sendResponseHeaders(known ? 200 : 401, known ? response.length : -1);
         if (known) {
-            request.getResponseBody().write(answer);
+            request.getResponseBody().write(response);
         }
         request.close();
     }

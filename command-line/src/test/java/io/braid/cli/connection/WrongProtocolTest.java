@@ -78,16 +78,16 @@ class WrongProtocolTest {
                 "SASL_SSL | PLAINTEXT | does not use TLS, but this client does: security.protocol must be PLAINTEXT",
                 "SASL_SSL | SASL_PLAINTEXT | does not use TLS, but this client does: security.protocol must be SASL_PLAINTEXT",
             })
-    void errorNamesTheMismatch(String client, String listener, String what) throws Exception {
+    void errorNamesTheMismatch(String client, String listener, String description) throws Exception {
         String at = node.bootstrap(PROTOCOLS.indexOf(listener));
         Map<String, String> settings = settings(client);
 
         CommandLineRun run = run(settings, "topics", "list", "--bootstrap", at);
-        assertThat(run.err()).contains(at + " " + what);
+        assertThat(run.err()).contains(at + " " + description);
         assertThat(run.code()).isEqualTo(ExitCode.FAILED);
         assertThat(run(settings, "brokers", "list", "--timeout", "20", "--bootstrap", at)
                         .err())
-                .contains(at + " " + what);
+                .contains(at + " " + description);
 
         try (ClientSecurity security = ClientSecurity.of(settings);
                 Producer<String, String> producer = Producer.builder(at, Serializer.string(), Serializer.string())

@@ -99,7 +99,7 @@ class TopicReaderTest {
     private static final class Wide implements RecordSource {
         private final int partitions;
         private final Map<TopicPartition, Long> positions = new HashMap<>();
-        private int lookedAt;
+        private int scanned;
 
         Wide(int partitions) {
             this.partitions = partitions;
@@ -122,7 +122,7 @@ class TopicReaderTest {
 
         @Override
         public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> some) {
-            lookedAt += some.size();
+            scanned += some.size();
             return some.stream().collect(Collectors.toMap(p -> p, p -> 20L));
         }
 
@@ -166,7 +166,7 @@ class TopicReaderTest {
 
     @Test
     void readsMorePartitionsThanOneChunk() {
-        int partitions = TopicReader.AT_ONCE + 2;
+        int partitions = TopicReader.CHUNK_SIZE + 2;
 
         TestConsole console = readFromOneBeforeTheEnd(new Wide(partitions), OptionalLong.empty());
 
@@ -179,12 +179,12 @@ class TopicReaderTest {
 
     @Test
     void readsFirstChunkBeforeScanningTheRest() {
-        Wide topic = new Wide(3 * TopicReader.AT_ONCE);
+        Wide topic = new Wide(3 * TopicReader.CHUNK_SIZE);
 
         TestConsole console = readFromOneBeforeTheEnd(topic, OptionalLong.of(5));
 
         assertThat(console.out().lines()).hasSize(5);
-        assertThat(topic.lookedAt).isEqualTo(TopicReader.AT_ONCE);
+        assertThat(topic.scanned).isEqualTo(TopicReader.CHUNK_SIZE);
     }
 
     @Test

@@ -127,12 +127,12 @@ class LogCommandTest {
     void rejectsDirectoryInUseUnlessForced() throws Exception {
         write().close();
         try (LogDirectory used = LogDirectory.open(data, LogConfig.defaults().withMinFreeBytes(0), LogListener.NONE)) {
-            CommandLineRun refused = CommandLineRun.of("log", "verify", data.toString());
+            CommandLineRun rejected = CommandLineRun.of("log", "verify", data.toString());
             CommandLineRun forced = CommandLineRun.of("log", "verify", data.toString(), "--force");
 
             assertThat(used.failed()).isFalse();
-            assertThat(refused.code()).isEqualTo(1);
-            assertThat(refused.err()).contains(" is in use by a node").hasLineCount(1);
+            assertThat(rejected.code()).isEqualTo(1);
+            assertThat(rejected.err()).contains(" is in use by a node").hasLineCount(1);
             assertThat(forced.code()).isZero();
         }
     }

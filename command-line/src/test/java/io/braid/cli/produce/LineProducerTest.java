@@ -80,7 +80,7 @@ class LineProducerTest {
             })
     void firstSeparatorEndsTheKey(String line, String separator, String key, String value) {
         KeyedLine record =
-                KeyedLine.cut(line.getBytes(StandardCharsets.UTF_8), separator.getBytes(StandardCharsets.UTF_8));
+                KeyedLine.split(line.getBytes(StandardCharsets.UTF_8), separator.getBytes(StandardCharsets.UTF_8));
 
         assertThat(new String(record.key(), StandardCharsets.UTF_8)).isEqualTo(key);
         assertThat(new String(record.value(), StandardCharsets.UTF_8)).isEqualTo(value);

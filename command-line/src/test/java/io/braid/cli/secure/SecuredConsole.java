@@ -20,9 +20,9 @@ final class SecuredConsole {
     private final String address;
     private final Path made;
 
-    SecuredConsole(TestNode node, Path made) {
+    SecuredConsole(TestNode node, Path created) {
         this.address = node.adminAddress().replaceAll(".*:", "localhost:");
-        this.made = made;
+        this.made = created;
     }
 
     /** Returns the HTTP status of a request that the administrator sends over TLS. */

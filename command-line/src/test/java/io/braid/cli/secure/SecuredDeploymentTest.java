@@ -34,11 +34,11 @@ class SecuredDeploymentTest {
     @ParameterizedTest
     @ValueSource(strings = {"docker-compose.secure.yml", "deploy/kubernetes/secure/config.yaml"})
     void securedNodeAdmitsOnlyAdministrator(String file) throws Exception {
-        Path made = directory.resolve("secure");
+        Path created = directory.resolve("secure");
         assertThat(CommandLineRun.of(
                                 "secure",
                                 "--directory",
-                                made.toString(),
+                                created.toString(),
                                 "--installed",
                                 INSTALLED,
                                 "braid",
@@ -46,7 +46,7 @@ class SecuredDeploymentTest {
                                 "--name=braid-1.braid-nodes.default.svc")
                         .code())
                 .isZero();
-        Path own = made.resolve("braid");
+        Path own = created.resolve("braid");
         assertThat(names(own.resolve("clients.pem"))).contains("braid", "braid-1.braid-nodes.default.svc");
         assertThat(names(own.resolve("node.pem"))).contains("braid-1.braid-nodes");
 
@@ -55,7 +55,7 @@ class SecuredDeploymentTest {
                 .flatMap(setting -> Stream.of(setting.getKey(), setting.getValue()))
                 .toArray(String[]::new);
         try (TestNode node = TestNode.start(directory.resolve("data"), given)) {
-            String administrator = made.resolve("client.properties").toString();
+            String administrator = created.resolve("client.properties").toString();
             CommandLineRun known = CommandLineRun.of(
                     "topics", "create", "t", "--bootstrap", node.bootstrap(), "--command-config", administrator);
             assertThat(known.err()).isEmpty();
@@ -63,7 +63,7 @@ class SecuredDeploymentTest {
             assertThat(stranger.code()).isEqualTo(ExitCode.FAILED);
             assertThat(stranger.err()).contains("uses TLS");
 
-            SecuredConsole web = new SecuredConsole(node, made);
+            SecuredConsole web = new SecuredConsole(node, created);
             assertThat(web.asAdministrator("/v1/topics/t")).isEqualTo(200);
             assertThat(web.asStranger("/v1/topics/t")).isEqualTo(401);
             assertThat(web.withoutTls("/readyz")).isEqualTo(200);

@@ -82,7 +82,7 @@ class ShardMovesTest {
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 2);
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 1)) {
                 records.start();
                 records.awaitAcks(500);
@@ -121,7 +121,7 @@ class ShardMovesTest {
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 2);
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 10, 1000)) {
                 records.start();
                 records.awaitAcks(2_000);
@@ -166,7 +166,7 @@ class ShardMovesTest {
             assertThat(done("shards", "throttle")).contains("broker=1 bytes-per-second=unlimited at-once=4");
             assertThat(braid("shards", "throttle", "--rate", "0").err()).contains("replica.catch.up.bytes.per.second");
             done("shards", "throttle", "--rate", "65536");
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 0, 1000)) {
                 records.start();
                 records.awaitAcks(8_000);
@@ -196,7 +196,7 @@ class ShardMovesTest {
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of());
             cluster.createTopic("other", 1, Map.of());
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 1)) {
                 records.start();
                 records.awaitAcks(500);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestNode;
-import io.braid.broker.node.ViewedRecords;
+import io.braid.broker.node.ViewWorkload;
 import io.braid.cli.CommandLineRun;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ class ViewMovesTest {
                 "group.initial.rebalance.delay.ms",
                 "0")) {
             braid(cluster, "brokers", "cordon", "3");
-            try (ViewedRecords records = new ViewedRecords(cluster, "all", "devices.")) {
+            try (ViewWorkload records = new ViewWorkload(cluster, "all", "devices.")) {
                 records.write(
                         1,
                         IntStream.range(0, TOPICS).mapToObj(t -> "devices." + t).toList());

@@ -62,8 +62,8 @@ class UsersCommandTest {
     void generatedFileAuthenticatesUntilUserIsDeleted() throws Exception {
         Path file = directory.resolve("a \"shop\".properties");
         String name = "a \"shop\" of Bob\\n";
-        CommandLineRun made = as(administrator, "", "users", "set", name, "--generate", file.toString());
-        assertThat(made.err()).isEmpty();
+        CommandLineRun created = as(administrator, "", "users", "set", name, "--generate", file.toString());
+        assertThat(created.err()).isEmpty();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         assertThat(as(file, "", "topics", "list").err()).isEmpty();

@@ -37,7 +37,7 @@ public final class Balancer {
         Map<Integer, BrokerLoad> before = layout.brokerLoads();
         Balancer balancer = new Balancer(layout, goal, tolerance);
         long bound = 0;
-        if (goal != Goal.LEADERS && layout.takers().size() > 1) {
+        if (goal != Goal.LEADERS && layout.eligibleBrokers().size() > 1) {
             Map<Integer, List<Integer>> held = balancer.held();
             balancer.weigh();
             Map<Integer, Double> first = Map.copyOf(balancer.weights);
@@ -83,7 +83,7 @@ public final class Balancer {
      */
     private boolean leave(int shard, int from) {
         int best = -1;
-        for (int to : layout.takers()) {
+        for (int to : layout.eligibleBrokers()) {
             if (to == from || layout.on(shard, to)) {
                 continue;
             }
@@ -103,7 +103,7 @@ public final class Balancer {
     // ---- balancing
 
     private void weigh() {
-        layout.takers().forEach(broker -> weights.put(broker, 0.0));
+        layout.eligibleBrokers().forEach(broker -> weights.put(broker, 0.0));
         for (int shard : layout.shards()) {
             double weight = goal.weight(layout.load(shard));
             for (int broker : layout.replicas(shard)) {
@@ -126,7 +126,7 @@ public final class Balancer {
      * Moves the replica that helps most. Returns false if no move helps, or if all brokers are within the tolerance.
      */
     private boolean moveOne(boolean overshoot) {
-        List<Integer> byWeight = new ArrayList<>(layout.takers());
+        List<Integer> byWeight = new ArrayList<>(layout.eligibleBrokers());
         byWeight.sort(
                 Comparator.comparingDouble((Integer id) -> -weights.get(id)).thenComparingInt(id -> id));
         double heaviest = weights.get(byWeight.get(0));

@@ -21,7 +21,7 @@ final class Layout {
     private final Map<Integer, List<Integer>> replicas = new TreeMap<>();
     private final Map<Integer, String> racks = new TreeMap<>();
     private final Set<Integer> fixed = new HashSet<>();
-    private final List<Integer> takers;
+    private final List<Integer> eligibleBrokers;
 
     Layout(ClusterImage image, Map<Integer, ShardLoad> loads) {
         this.loads = loads;
@@ -35,15 +35,15 @@ final class Layout {
         for (BrokerImage broker : image.brokers()) {
             racks.put(broker.id(), broker.rack().orElse("broker " + broker.id()));
         }
-        this.takers = image.brokers().stream()
-                .filter(BrokerImage::takesReplicas)
+        this.eligibleBrokers = image.brokers().stream()
+                .filter(BrokerImage::acceptsReplicas)
                 .map(BrokerImage::id)
                 .toList();
     }
 
     /** Returns the sorted ids of the brokers that may receive replicas. */
-    List<Integer> takers() {
-        return takers;
+    List<Integer> eligibleBrokers() {
+        return eligibleBrokers;
     }
 
     Set<Integer> shards() {

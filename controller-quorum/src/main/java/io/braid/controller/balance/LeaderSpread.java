@@ -21,7 +21,7 @@ final class LeaderSpread {
 
     LeaderSpread(Layout layout) {
         this.layout = layout;
-        layout.takers().forEach(broker -> preferred.put(broker, new ArrayList<>()));
+        layout.eligibleBrokers().forEach(broker -> preferred.put(broker, new ArrayList<>()));
         for (int shard : layout.shards()) {
             List<Integer> leads = preferred.get(layout.replicas(shard).get(0));
             if (leads != null && layout.movable(shard)) {

@@ -7,7 +7,7 @@ import io.braid.protocol.message.VendorMessage;
 /** Reports that a broker is alive, and its desired state. Sent to every controller. */
 public final class BrokerHeartbeatRequest extends VendorMessage {
     /** The desired state of a broker. */
-    public enum Wish {
+    public enum DesiredState {
         /** Registered only, while it recovers its logs. */
         STAY_FENCED,
         /** Unfenced and eligible for leadership. */
@@ -19,7 +19,7 @@ public final class BrokerHeartbeatRequest extends VendorMessage {
     private int brokerId;
     private long brokerEpoch;
     private long version;
-    private Wish wish = Wish.STAY_FENCED;
+    private DesiredState desiredState = DesiredState.STAY_FENCED;
 
     public BrokerHeartbeatRequest() {
         super(VendorApis.BROKER_HEARTBEAT);
@@ -30,12 +30,12 @@ public final class BrokerHeartbeatRequest extends VendorMessage {
      *
      * @param version the metadata version that the broker has
      */
-    public BrokerHeartbeatRequest(int brokerId, long brokerEpoch, long version, Wish wish) {
+    public BrokerHeartbeatRequest(int brokerId, long brokerEpoch, long version, DesiredState desiredState) {
         this();
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.version = version;
-        this.wish = wish;
+        this.desiredState = desiredState;
     }
 
     public int brokerId() {
@@ -50,8 +50,8 @@ public final class BrokerHeartbeatRequest extends VendorMessage {
         return version;
     }
 
-    public Wish wish() {
-        return wish;
+    public DesiredState desiredState() {
+        return desiredState;
     }
 
     @Override
@@ -59,7 +59,7 @@ public final class BrokerHeartbeatRequest extends VendorMessage {
         out.writeVarint(brokerId);
         out.writeVarlong(brokerEpoch);
         out.writeVarlong(version);
-        out.writeByte(wish == Wish.SERVE ? 1 : wish == Wish.LEAVE ? 2 : 0);
+        out.writeByte(desiredState == DesiredState.SERVE ? 1 : desiredState == DesiredState.LEAVE ? 2 : 0);
     }
 
     @Override
@@ -68,6 +68,6 @@ public final class BrokerHeartbeatRequest extends VendorMessage {
         brokerEpoch = in.readVarlong();
         version = in.readVarlong();
         int value = in.readByte();
-        wish = value == 1 ? Wish.SERVE : value == 2 ? Wish.LEAVE : Wish.STAY_FENCED;
+        desiredState = value == 1 ? DesiredState.SERVE : value == 2 ? DesiredState.LEAVE : DesiredState.STAY_FENCED;
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.log.compact;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import java.io.IOException;
 
 /**
@@ -13,7 +13,7 @@ public interface CompactionScan {
      *
      * @param policy the topic settings
      * @param nowMs the wall-clock time
-     * @throws SegmentGoneException if the log's segments changed during the scan; the next scan retries
+     * @throws SegmentDeletedException if the log's segments changed during the scan; the next scan retries
      * @throws IOException if the pass failed; its output is deleted
      */
     CompactionResult run(CompactionPolicy policy, CompactionLimits limits, CompactionBudget budget, long nowMs)

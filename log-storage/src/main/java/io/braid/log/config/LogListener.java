@@ -23,7 +23,7 @@ public interface LogListener {
      * Called when the flushed entries {@code [fromLsn, toLsn)} are corrupt on disk. They are never served; other
      * replicas may have them.
      */
-    default void onDamage(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {}
+    default void onCorruption(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {}
 
     /** Called after an fsync of {@code bytes} newly written bytes. */
     default void onFlushed(int shard, long bytes, long nanos) {}
@@ -38,7 +38,7 @@ public interface LogListener {
     default void onRewritten(int shard, int segments, long bytesBefore, long bytesAfter) {}
 
     /** Called after a scan of a log's sealed segments, with their total size and the size of their dead batches. */
-    default void onSegmentsLookedAt(int shard, long bytes, long deadBytes) {}
+    default void onSegmentsScanned(int shard, long bytes, long deadBytes) {}
 
     /** Called when the directory stops or resumes accepting batches. */
     default void onWritable(Path directory, boolean writable, long freeBytes) {}

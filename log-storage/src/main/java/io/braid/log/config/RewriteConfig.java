@@ -3,7 +3,7 @@ package io.braid.log.config;
 /**
  * Controls when and how fast sealed segments are rewritten.
  *
- * @param logsAtOnce the number of logs per directory that are rewritten concurrently; 0 disables rewriting
+ * @param concurrentLogs the number of logs per directory that are rewritten concurrently; 0 disables rewriting
  * @param bytesPerSecond the read rate limit per directory
  * @param minDeadRatio the minimum fraction of a segment's file that a rewrite must free
  * @param maxDeadAgeMs the age of dead bytes at which a segment is rewritten regardless of the ratio
@@ -12,7 +12,7 @@ package io.braid.log.config;
  * @param intervalMs the minimum time between two scans of a log for segments to rewrite
  */
 public record RewriteConfig(
-        int logsAtOnce,
+        int concurrentLogs,
         long bytesPerSecond,
         double minDeadRatio,
         long maxDeadAgeMs,
@@ -20,7 +20,7 @@ public record RewriteConfig(
         int mergeSegments,
         long intervalMs) {
     public RewriteConfig {
-        if (logsAtOnce < 0 || bytesPerSecond <= 0 || maxDeadAgeMs <= 0 || sortAfterMs <= 0 || intervalMs <= 0) {
+        if (concurrentLogs < 0 || bytesPerSecond <= 0 || maxDeadAgeMs <= 0 || sortAfterMs <= 0 || intervalMs <= 0) {
             throw new IllegalArgumentException("rates, ages and intervals must be positive");
         }
         if (!(minDeadRatio > 0 && minDeadRatio <= 1) || mergeSegments < 2) {

@@ -1,7 +1,7 @@
 package io.braid.log.copy;
 
 import io.braid.log.disk.RangeReader;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogFiles;
 import io.braid.log.segment.FilePins;
 import io.braid.log.segment.Segment;
@@ -38,7 +38,7 @@ public final class LogSnapshot implements AutoCloseable {
     private final long endLsn;
     private final long commitLsn;
     /** Whether the files contain every entry since LSN 0. */
-    private final boolean whole;
+    private final boolean hasAllEntries;
 
     private final SegmentManifest named;
     private final List<Segment> segments = new ArrayList<>();
@@ -68,7 +68,7 @@ public final class LogSnapshot implements AutoCloseable {
         this.pins = pins;
         this.endLsn = endLsn;
         this.commitLsn = Math.min(commitLsn, endLsn);
-        this.whole = all.startLsn(endLsn) == 0;
+        this.hasAllEntries = all.startLsn(endLsn) == 0;
         all.compacted().members().forEach(member -> runs.put(member.segment(), member.run()));
         pins.pin();
         for (Segment segment : all.withCompacted()) {
@@ -88,7 +88,7 @@ public final class LogSnapshot implements AutoCloseable {
      * Returns the list of files. The first call reads every file to compute its CRC, so do not call this on a shard
      * thread.
      *
-     * @throws SegmentGoneException if the log was truncated or a segment was deleted; take a new snapshot
+     * @throws SegmentDeletedException if the log was truncated or a segment was deleted; take a new snapshot
      */
     public synchronized SnapshotManifest manifest() throws IOException {
         checkOpen();
@@ -107,7 +107,7 @@ public final class LogSnapshot implements AutoCloseable {
                     addSegment(segments.get(i), lengths.get(i), found);
                 }
             } catch (NoSuchFileException e) {
-                throw new SegmentGoneException(e.getFile() + " was deleted");
+                throw new SegmentDeletedException(e.getFile() + " was deleted");
             }
             manifest = new SnapshotManifest(endLsn, found);
         }
@@ -126,7 +126,9 @@ public final class LogSnapshot implements AutoCloseable {
                 return Optional.of(path);
             }
         }
-        return whole || newestFirst.isEmpty() ? Optional.empty() : Optional.of(newestFirst.get(newestFirst.size() - 1));
+        return hasAllEntries || newestFirst.isEmpty()
+                ? Optional.empty()
+                : Optional.of(newestFirst.get(newestFirst.size() - 1));
     }
 
     /** Adds the manifest of sorted segments as of the snapshot. The log's own manifest may be newer. */
@@ -232,7 +234,7 @@ public final class LogSnapshot implements AutoCloseable {
 
     private static void readFully(Source source, ByteBuffer target, long position) throws IOException {
         if (!source.read(target, position)) {
-            throw new SegmentGoneException("the log was truncated");
+            throw new SegmentDeletedException("the log was truncated");
         }
     }
 
@@ -241,7 +243,7 @@ public final class LogSnapshot implements AutoCloseable {
      *
      * @return the number of bytes read, or 0 at the end of the file
      * @throws IllegalArgumentException if the file is unknown or the position is out of range
-     * @throws SegmentGoneException if the log was truncated or a segment was deleted; take a new snapshot
+     * @throws SegmentDeletedException if the log was truncated or a segment was deleted; take a new snapshot
      */
     public int read(String file, long position, ByteBuffer target) throws IOException {
         SnapshotFile described = manifest().files().stream()
@@ -260,7 +262,7 @@ public final class LogSnapshot implements AutoCloseable {
                 readFully(source(file), target, position);
             }
         } catch (NoSuchFileException | EOFException e) {
-            throw new SegmentGoneException(file + " was deleted");
+            throw new SegmentDeletedException(file + " was deleted");
         } finally {
             target.limit(limit);
         }
@@ -272,9 +274,9 @@ public final class LogSnapshot implements AutoCloseable {
         return sources.get(file);
     }
 
-    private void checkOpen() throws SegmentGoneException {
+    private void checkOpen() throws SegmentDeletedException {
         if (closed) {
-            throw new SegmentGoneException("the snapshot is closed");
+            throw new SegmentDeletedException("the snapshot is closed");
         }
     }
 

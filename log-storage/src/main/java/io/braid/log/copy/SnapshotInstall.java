@@ -29,7 +29,7 @@ import java.util.zip.CRC32C;
 public final class SnapshotInstall implements AutoCloseable {
     private static final String PART_SUFFIX = ".part";
 
-    private final SnapshotSwitch place;
+    private final SnapshotSwitch snapshotSwitch;
     private final Runnable checkNotOpen;
     private final FileStep step;
     private final Deque<SnapshotFile> missing = new ArrayDeque<>();
@@ -45,19 +45,19 @@ public final class SnapshotInstall implements AutoCloseable {
      */
     public SnapshotInstall(
             DirectoryState directory,
-            SnapshotSwitch place,
+            SnapshotSwitch snapshotSwitch,
             SnapshotManifest manifest,
             Runnable checkNotOpen,
             FileStep step)
             throws IOException {
         this.checkNotOpen = checkNotOpen;
-        this.place = place;
+        this.snapshotSwitch = snapshotSwitch;
         this.step = step;
-        if (!Files.isDirectory(place.copy())) {
-            Files.createDirectory(place.copy());
+        if (!Files.isDirectory(snapshotSwitch.copy())) {
+            Files.createDirectory(snapshotSwitch.copy());
             step.done();
         }
-        takeOver(manifest);
+        reuseCompleteFiles(manifest);
         long bytes = missingBytes();
         if (!directory.hasSpace(bytes)) {
             throw new LogFullException("log directory " + directory.path() + " has no space for the remaining " + bytes
@@ -66,10 +66,10 @@ public final class SnapshotInstall implements AutoCloseable {
     }
 
     /** Keeps the complete files and deletes all others. */
-    private void takeOver(SnapshotManifest manifest) throws IOException {
-        List<Path> stale = new ArrayList<>(DurableFiles.list(place.copy()));
+    private void reuseCompleteFiles(SnapshotManifest manifest) throws IOException {
+        List<Path> stale = new ArrayList<>(DurableFiles.list(snapshotSwitch.copy()));
         for (SnapshotFile file : manifest.files()) {
-            Path path = place.copy().resolve(file.name());
+            Path path = snapshotSwitch.copy().resolve(file.name());
             if (stale.contains(path) && isComplete(path, file)) {
                 stale.remove(path);
             } else {
@@ -139,7 +139,7 @@ public final class SnapshotInstall implements AutoCloseable {
     }
 
     private Path partOf(SnapshotFile file) {
-        return place.copy().resolve(file.name() + PART_SUFFIX);
+        return snapshotSwitch.copy().resolve(file.name() + PART_SUFFIX);
     }
 
     private void abandonPart() throws IOException {
@@ -160,7 +160,7 @@ public final class SnapshotInstall implements AutoCloseable {
         if (!good) {
             throw new CorruptRunException(file.name() + " was received with a CRC mismatch");
         }
-        Files.move(partOf(file), place.copy().resolve(file.name()), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(partOf(file), snapshotSwitch.copy().resolve(file.name()), StandardCopyOption.ATOMIC_MOVE);
         missing.remove();
         step.done();
     }
@@ -176,7 +176,7 @@ public final class SnapshotInstall implements AutoCloseable {
             throw new IllegalStateException(missing.size() + " files are missing, finished=" + finished);
         }
         checkNotOpen.run();
-        place.commit(step);
+        snapshotSwitch.commit(step);
         finished = true;
     }
 
@@ -184,7 +184,7 @@ public final class SnapshotInstall implements AutoCloseable {
     public void discard() throws IOException {
         close();
         if (!finished) {
-            SnapshotSwitch.delete(place.copy(), step);
+            SnapshotSwitch.delete(snapshotSwitch.copy(), step);
         }
     }
 

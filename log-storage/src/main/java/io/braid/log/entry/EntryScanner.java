@@ -53,7 +53,7 @@ public final class EntryScanner {
     /** A buffer for the part of a batch that does not fit in the window; allocated lazily. */
     private ByteBuffer rest;
 
-    private boolean holdsWhole;
+    private boolean buffersEntireEntries;
     private long windowStart;
     /** The next position to read: a frame header, or an entry if it is before {@link #documentEnd}. */
     private long position;
@@ -64,7 +64,7 @@ public final class EntryScanner {
 
     private long frameOfEntry = UNKNOWN;
     /** Set after a search, when frame boundaries are unknown and an entry may follow directly. */
-    private boolean loose;
+    private boolean unframed;
 
     private boolean atEndMark;
     private long entryPosition;
@@ -89,8 +89,8 @@ public final class EntryScanner {
     }
 
     /** Makes {@link #buffer} hold each entry in full, regardless of its size. */
-    public void holdWhole() {
-        holdsWhole = true;
+    public void bufferEntireEntries() {
+        buffersEntireEntries = true;
     }
 
     /** Advances to the next entry, which must have {@code expectedLsn} unless that is negative. */
@@ -103,7 +103,7 @@ public final class EntryScanner {
                 position = EntryHeader.align(documentEnd);
                 documentEnd = UNKNOWN;
             }
-            if (loose && isEntry(position, expectedLsn)) {
+            if (unframed && isEntry(position, expectedLsn)) {
                 return take(position, expectedLsn);
             }
             Step end = enterFrame();
@@ -159,7 +159,7 @@ public final class EntryScanner {
     public boolean search(long afterLsn) throws IOException {
         documentEnd = UNKNOWN;
         documentStart = UNKNOWN;
-        loose = true;
+        unframed = true;
         long zeros = 0;
         for (long at = EntryHeader.align(position); zeros < ZEROS_LIMIT; at += EntryHeader.ALIGNMENT) {
             int i = fill(at, EntryHeader.SIZE);
@@ -196,7 +196,7 @@ public final class EntryScanner {
         if (length > MAX_ENTRY_BYTES) {
             return false;
         }
-        if (length > WINDOW_BYTES && EntryHeader.type(window, i) == EntryType.BATCH && !holdsWhole) {
+        if (length > WINDOW_BYTES && EntryHeader.type(window, i) == EntryType.BATCH && !buffersEntireEntries) {
             return isLargeBatch(at, length);
         }
         i = fill(at, (int) length);
@@ -209,7 +209,7 @@ public final class EntryScanner {
     private boolean isLargeBatch(long at, long length) throws IOException {
         int headers = EntryHeader.SIZE + EntryHeader.taggedLength(window, index(at)) + BatchHeader.SIZE;
         int i = at + length > size ? -1 : fill(at, headers);
-        if (i < 0 || !EntryHeader.verifyCrc(window, i, crc) || !headersFit(i)) {
+        if (i < 0 || !EntryHeader.verifyCrc(window, i, crc) || !headersMatch(i)) {
             return false;
         }
         crc.reset();
@@ -226,7 +226,7 @@ public final class EntryScanner {
         return (int) crc.getValue() == BatchHeader.crc(window, i + headers - BatchHeader.SIZE);
     }
 
-    private boolean headersFit(int entry) {
+    private boolean headersMatch(int entry) {
         int batch = entry + EntryHeader.SIZE + EntryHeader.taggedLength(window, entry);
         return BatchHeader.sizeInBytes(window, batch) == EntryHeader.payloadLength(window, entry)
                 && BatchHeader.baseOffset(window, batch) == EntryHeader.baseOffset(window, entry);
@@ -235,7 +235,7 @@ public final class EntryScanner {
     private boolean isBatch(int entry) {
         int batch = entry + EntryHeader.SIZE + EntryHeader.taggedLength(window, entry);
         int length = EntryHeader.payloadLength(window, entry);
-        if (!headersFit(entry)) {
+        if (!headersMatch(entry)) {
             return false;
         }
         crc.reset();

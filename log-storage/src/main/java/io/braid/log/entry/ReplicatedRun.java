@@ -39,7 +39,7 @@ public final class ReplicatedRun {
      *
      * @throws CorruptRunException if the run must not be appended
      */
-    public void take(ByteBuffer run, long nextLsn, int lastEpoch, PartitionTable partitions)
+    public void load(ByteBuffer run, long nextLsn, int lastEpoch, PartitionTable partitions)
             throws CorruptRunException {
         clear();
         bytes = run.slice();

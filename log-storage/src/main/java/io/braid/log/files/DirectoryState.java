@@ -107,7 +107,7 @@ public final class DirectoryState {
         }
     }
 
-    /** Returns the number of bytes that {@link #giveReserve} would release. */
+    /** Returns the number of bytes that {@link #releaseReserve} would release. */
     public long reservedBytes() throws IOException {
         Path file = path.resolve(RESERVE_FILE);
         return Files.exists(file) ? Files.size(file) : 0;
@@ -117,7 +117,7 @@ public final class DirectoryState {
      * Releases the reserved space for appends and rewrites that free more space. Returns false if it was already
      * released.
      */
-    public synchronized boolean giveReserve() throws IOException {
+    public synchronized boolean releaseReserve() throws IOException {
         reserved = false;
         return Files.deleteIfExists(path.resolve(RESERVE_FILE));
     }

@@ -30,7 +30,7 @@ public final class LogFiles implements SegmentStore {
     public static final String MANIFEST = "manifest";
 
     /** The file in which release 83ae5b0 listed the expected compacted segments. */
-    public static final String RELEASED_COMPACTED = "compacted";
+    public static final String LEGACY_COMPACTED = "compacted";
 
     private static final String QUEUE_PREFIX = "queue-";
     private static final String VERSION = "version";
@@ -105,7 +105,7 @@ public final class LogFiles implements SegmentStore {
     public static boolean isSnapshotName(String name) {
         return name.equals(PROPERTIES)
                 || name.equals(MANIFEST)
-                || name.equals(RELEASED_COMPACTED)
+                || name.equals(LEGACY_COMPACTED)
                 || SORTED.matcher(name).matches()
                 || COMPACTED.matcher(name).matches()
                 || SEALED.matcher(name).matches()
@@ -113,7 +113,7 @@ public final class LogFiles implements SegmentStore {
                 || CHECKPOINT.matcher(name).matches();
     }
 
-    public Path forcedMark() {
+    public Path flushMark() {
         return directory.resolve("forced");
     }
 
@@ -279,7 +279,7 @@ public final class LogFiles implements SegmentStore {
      *
      * @throws IOException if the file is corrupt or has an unknown version
      */
-    public int readOrMakeTag(int shard, int newTag) throws IOException {
+    public int readOrCreateTag(int shard, int newTag) throws IOException {
         Path meta = properties();
         if (Files.exists(meta)) {
             return readTag().orElseThrow(() -> new IOException(meta + " is corrupt"));
@@ -326,7 +326,7 @@ public final class LogFiles implements SegmentStore {
      * Raises the format version so that releases without manifest support reject the log. Call this before writing a
      * manifest.
      */
-    public void refuseFirstVersion() throws IOException {
+    public void upgradeVersion() throws IOException {
         Optional<Properties> read = exists() ? CheckedProperties.read(properties()) : Optional.empty();
         if (read.isPresent() && FIRST_VERSION.equals(read.get().getProperty(VERSION))) {
             Map<String, String> values = new HashMap<>();

@@ -35,7 +35,7 @@ final class CompactedPartitionIndex extends PartitionIndex {
         Parts found = parts;
         if (found == null) {
             IndexSnapshot compacted = new IndexSnapshot(List.of(), segments);
-            List<CompactedSegments.Place> places = segments.places(key.idMsb(), key.idLsb(), key.partition());
+            List<CompactedSegments.Run> places = segments.runs(key.idMsb(), key.idLsb(), key.partition());
             PartitionIndex all = appended;
             for (int i = places.size() - 1; i >= 0; i--) {
                 PartitionIndex run =

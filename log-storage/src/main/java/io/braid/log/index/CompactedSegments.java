@@ -16,12 +16,12 @@ public interface CompactedSegments extends SegmentIndexes {
      * @param newestSegment the ordinal of the compacted segment that holds the last batch
      * @param endOffset the exclusive end offset
      */
-    record Place(int newestSegment, long endOffset) {}
+    record Run(int newestSegment, long endOffset) {}
 
     /** The instance for a shard that is never compacted. */
     CompactedSegments NONE = new CompactedSegments() {
         @Override
-        public List<Place> places(long idMsb, long idLsb, int partition) {
+        public List<Run> runs(long idMsb, long idLsb, int partition) {
             return List.of();
         }
 
@@ -38,7 +38,7 @@ public interface CompactedSegments extends SegmentIndexes {
      * Returns the runs of a partition's compacted batches by ascending end offset, or an empty list. Each run is valid
      * from the end offset of the previous one. Blocks.
      */
-    List<Place> places(long idMsb, long idLsb, int partition) throws IOException;
+    List<Run> runs(long idMsb, long idLsb, int partition) throws IOException;
 
     /**
      * Verifies that no compaction has finished since the snapshot, because it may have deleted segments that a lookup

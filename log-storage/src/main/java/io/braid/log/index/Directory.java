@@ -41,7 +41,7 @@ final class Directory {
         for (Section level : fences) {
             long pages = (below.rows() + below.rowsPerPage() - 1) / below.rowsPerPage();
             if (level.rows() != pages) {
-                throw file.damaged("has " + level.rows() + " fences for " + pages + " pages");
+                throw file.corrupt("has " + level.rows() + " fences for " + pages + " pages");
             }
             below = level;
         }
@@ -136,7 +136,7 @@ final class Directory {
                 || entry.batches() < 1
                 || entry.firstRow() < 0
                 || (long) entry.firstRow() + entry.batches() > batches) {
-            throw file.damaged("has an invalid directory entry in row " + row);
+            throw file.corrupt("has an invalid directory entry in row " + row);
         }
     }
 }

@@ -150,7 +150,7 @@ final class MemoryPart implements SegmentPart {
      * the head to the current row, and descends from its top to find the next row. Each row is pushed once.
      */
     private final class RowsForward {
-        private int[] way = new int[16];
+        private int[] path = new int[16];
         private int depth;
         /** The exclusive lower bound of the next row. */
         private int below;
@@ -166,7 +166,7 @@ final class MemoryPart implements SegmentPart {
             if (depth == 0) {
                 return NONE;
             }
-            int row = way[depth - 1];
+            int row = path[depth - 1];
             int lower = lower(row);
             while (lower != NONE) {
                 push(lower);
@@ -189,10 +189,10 @@ final class MemoryPart implements SegmentPart {
         }
 
         private void push(int row) {
-            if (depth == way.length) {
-                way = Arrays.copyOf(way, depth * 2);
+            if (depth == path.length) {
+                path = Arrays.copyOf(path, depth * 2);
             }
-            way[depth++] = row;
+            path[depth++] = row;
         }
     }
 }

@@ -50,18 +50,20 @@ final class PartitionChain {
         }
         Optional<SegmentIndex> index = segments.sealed().find(segment);
         if (index.isEmpty()) {
-            return behindLost(segment);
+            return previousBeforeLost(segment);
         }
         if (index.get().info().firstSegment() >= below) {
             throw new CorruptIndexException("segment " + below + " links to segment " + segment + ", found in "
                     + index.get().info());
         }
         Optional<DirectoryEntry> entry = index.get().find(directoryCursor(), key);
-        return entry.isPresent() ? Optional.of(new SealedPart(this, index.get(), entry.get())) : behindLost(segment);
+        return entry.isPresent()
+                ? Optional.of(new SealedPart(this, index.get(), entry.get()))
+                : previousBeforeLost(segment);
     }
 
-    private Optional<SegmentPart> behindLost(int segment) throws IOException {
-        int older = segments.sealed().behindLost(segment, key);
+    private Optional<SegmentPart> previousBeforeLost(int segment) throws IOException {
+        int older = segments.sealed().previousBeforeLost(segment, key);
         return older < 0 ? Optional.empty() : find(older, -1, segment);
     }
 
@@ -85,7 +87,7 @@ final class PartitionChain {
         PartsForward parts = new PartsForward();
         SegmentPart part = newest().orElse(null);
         while (part != null && test.holds(part)) {
-            parts.way.push(part);
+            parts.path.push(part);
             SegmentPart jump = part.jump().filter(test::holds).orElse(null);
             part = jump != null ? jump : part.previous().orElse(null);
         }
@@ -94,20 +96,20 @@ final class PartitionChain {
 
     /** Iterates from oldest to newest, in the same way as {@code MemoryPart} iterates over rows. */
     static final class PartsForward {
-        private final Deque<SegmentPart> way = new ArrayDeque<>();
+        private final Deque<SegmentPart> path = new ArrayDeque<>();
         /** The ordinal of the part returned last. */
         private int below = -1;
 
         /** Returns the next newer part. */
         Optional<SegmentPart> next() throws IOException {
-            SegmentPart part = way.peek();
+            SegmentPart part = path.peek();
             if (part == null) {
                 return Optional.empty();
             }
             if (below >= 0) {
                 descend(part);
             }
-            SegmentPart next = way.pop();
+            SegmentPart next = path.pop();
             below = next.segment();
             return Optional.of(next);
         }
@@ -122,7 +124,7 @@ final class PartitionChain {
                 if (lower == null) {
                     return;
                 }
-                way.push(lower);
+                path.push(lower);
                 part = lower;
             }
         }

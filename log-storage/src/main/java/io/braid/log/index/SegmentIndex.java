@@ -53,10 +53,10 @@ public final class SegmentIndex implements AutoCloseable {
     }
 
     /**
-     * Like {@link #open(Path)}, for a file in a store. Runs {@code onDamage} on the reading thread whenever invalid contents are found.
+     * Like {@link #open(Path)}, for a file in a store. Runs {@code onCorruption} on the reading thread whenever invalid contents are found.
      */
-    public static SegmentIndex open(SegmentStore store, Path path, Runnable onDamage) throws IOException {
-        return of(RowFile.open(store, path, IndexFormat.MAGIC, IndexFormat.KNOWN, damaged(onDamage)));
+    public static SegmentIndex open(SegmentStore store, Path path, Runnable onCorruption) throws IOException {
+        return of(RowFile.open(store, path, IndexFormat.MAGIC, IndexFormat.KNOWN, corrupt(onCorruption)));
     }
 
     /**
@@ -66,14 +66,15 @@ public final class SegmentIndex implements AutoCloseable {
      * @param start the position of the index
      * @param bytes the size of the index
      */
-    public static SegmentIndex open(Path path, RangeReader reader, long start, long bytes, Runnable onDamage)
+    public static SegmentIndex open(Path path, RangeReader reader, long start, long bytes, Runnable onCorruption)
             throws IOException {
-        return of(RowFile.open(path, reader, start, bytes, IndexFormat.MAGIC, IndexFormat.KNOWN, damaged(onDamage)));
+        return of(
+                RowFile.open(path, reader, start, bytes, IndexFormat.MAGIC, IndexFormat.KNOWN, corrupt(onCorruption)));
     }
 
-    private static Function<String, CorruptIndexException> damaged(Runnable onDamage) {
+    private static Function<String, CorruptIndexException> corrupt(Runnable onCorruption) {
         return reason -> {
-            onDamage.run();
+            onCorruption.run();
             return new CorruptIndexException(reason);
         };
     }
@@ -98,7 +99,7 @@ public final class SegmentIndex implements AutoCloseable {
                 tags.get(IndexFormat.TAG_SEALED_MS, 0),
                 (int) tags.get(IndexFormat.TAG_REWRITE, 0));
         if (info.firstSegment() < 0 || info.lastSegment() < info.firstSegment()) {
-            throw file.damaged("has no segment ordinals");
+            throw file.corrupt("has no segment ordinals");
         }
         return info;
     }

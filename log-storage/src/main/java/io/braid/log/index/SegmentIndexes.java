@@ -16,7 +16,7 @@ public interface SegmentIndexes {
      * older segment that holds the partition. Otherwise returns -1, because the partition starts after that segment.
      * Blocks.
      */
-    default int behindLost(int segment, PartitionKey key) throws IOException {
+    default int previousBeforeLost(int segment, PartitionKey key) throws IOException {
         return -1;
     }
 

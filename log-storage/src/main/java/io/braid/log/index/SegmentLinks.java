@@ -45,7 +45,7 @@ final class SegmentLinks {
         int previousSegment = linked;
         DirectoryEntry previous = find(key, previousSegment);
         if (previous == null && linked >= 0) {
-            previousSegment = older.behindLost(linked, key);
+            previousSegment = older.previousBeforeLost(linked, key);
             previous = find(key, previousSegment);
         }
         if (previous == null) {

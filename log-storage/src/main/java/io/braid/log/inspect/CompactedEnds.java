@@ -46,16 +46,16 @@ final class CompactedEnds {
      * compacted batches.
      */
     long endOffset(long idMsb, long idLsb, int partition) {
-        return endBehind(-1, idMsb, idLsb, partition);
+        return endAfter(-1, idMsb, idLsb, partition);
     }
 
     /** Returns whether a batch in a run has not been superseded by a newer run. */
-    boolean counts(int run, long idMsb, long idLsb, int partition, long lastOffset) {
-        return lastOffset >= endBehind(run, idMsb, idLsb, partition);
+    boolean isCurrent(int run, long idMsb, long idLsb, int partition, long lastOffset) {
+        return lastOffset >= endAfter(run, idMsb, idLsb, partition);
     }
 
     /** Returns the highest end offset of the partition in the runs after the given one. */
-    private long endBehind(int run, long idMsb, long idLsb, int partition) {
+    private long endAfter(int run, long idMsb, long idLsb, int partition) {
         long end = 0;
         for (Map.Entry<Integer, PartitionTable> one : runs.entrySet()) {
             int row = one.getKey() > run ? one.getValue().find(idMsb, idLsb, partition) : -1;

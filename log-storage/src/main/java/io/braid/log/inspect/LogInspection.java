@@ -90,7 +90,7 @@ public final class LogInspection {
             inspection.inspect(segment);
         }
         for (LogFiles.Sealed lost : files.lostSegments()) {
-            if (manifest.counts(lost)) {
+            if (manifest.isCurrent(lost)) {
                 inspection.inspectLost(lost);
             }
         }
@@ -129,7 +129,7 @@ public final class LogInspection {
         Optional<Checkpoint> newest = Optional.empty();
         for (Path path : files.checkpoints()) {
             Checkpoint.Loaded loaded = Checkpoint.read(path, Long.MAX_VALUE, 1);
-            loaded.damage().ifPresent(damage -> visitor.onProblem(new LogProblem(path, 0, damage)));
+            loaded.corruption().ifPresent(corruption -> visitor.onProblem(new LogProblem(path, 0, corruption)));
             if (loaded.checkpoint().isPresent()) {
                 Checkpoint read = loaded.checkpoint().get();
                 if (read.at().lsn() != LogFiles.checkpointLsn(path)) {
@@ -174,7 +174,7 @@ public final class LogInspection {
             }
         }
         for (LogFiles.Sealed sealed : files.sealedSegments()) {
-            if (!sealed.isRewritten() && manifest.counts(sealed)) {
+            if (!sealed.isRewritten() && manifest.isCurrent(sealed)) {
                 found.add(new SegmentPath(sealed.path(), SegmentPath.SEALED, sealed.segment(), 0, sealed.firstLsn()));
             }
         }

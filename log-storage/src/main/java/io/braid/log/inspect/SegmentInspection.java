@@ -12,7 +12,7 @@ import io.braid.log.files.LogFiles;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.recovery.HeldBatches;
 import io.braid.log.sorted.IndexFile;
-import io.braid.log.sorted.ReleasedCompaction;
+import io.braid.log.sorted.LegacyCompaction;
 import io.braid.log.sorted.SortedFile;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.PartitionTable;
@@ -108,18 +108,18 @@ final class SegmentInspection {
         return live[0];
     }
 
-    private void problem(SegmentTally tally, Path file, long position, String what) {
+    private void problem(SegmentTally tally, Path file, long position, String description) {
         tally.problems++;
-        visitor.onProblem(new LogProblem(file, position, what));
+        visitor.onProblem(new LogProblem(file, position, description));
     }
 
     private void appended(SegmentPath segment, SegmentTally tally) throws IOException {
         try (RangeReader reader = store.open(segment.path())) {
             EntryScanner scanner = new EntryScanner(reader, logTag);
-            scanner.holdWhole();
+            scanner.bufferEntireEntries();
             while (true) {
                 EntryScanner.Step step = scanner.next(EntryScanner.ANY_LSN);
-                if (step != EntryScanner.Step.ENTRY && !skipsDamage(segment, tally, scanner, step, reader.size())) {
+                if (step != EntryScanner.Step.ENTRY && !skipsCorruption(segment, tally, scanner, step, reader.size())) {
                     return;
                 }
                 entry(segment, tally, scanner);
@@ -128,7 +128,7 @@ final class SegmentInspection {
     }
 
     /** Reports and skips corrupt bytes. Returns false at the end of the segment. */
-    private boolean skipsDamage(
+    private boolean skipsCorruption(
             SegmentPath segment, SegmentTally tally, EntryScanner scanner, EntryScanner.Step step, long size)
             throws IOException {
         long at = scanner.position();
@@ -194,7 +194,7 @@ final class SegmentInspection {
 
     private boolean isLive(SegmentPath segment, long idMsb, long idLsb, int partition, long lastOffset) {
         boolean counts = segment.is(COMPACTED)
-                ? compacted.counts(segment.run(), idMsb, idLsb, partition, lastOffset)
+                ? compacted.isCurrent(segment.run(), idMsb, idLsb, partition, lastOffset)
                 : lastOffset >= compacted.endOffset(idMsb, idLsb, partition);
         return counts && starts.isLive(idMsb, idLsb, partition, lastOffset);
     }
@@ -227,7 +227,7 @@ final class SegmentInspection {
     }
 
     private void sorted(SegmentPath segment, SegmentTally tally) throws IOException {
-        if (!ReleasedCompaction.is(segment.path())) {
+        if (!LegacyCompaction.is(segment.path())) {
             try (SortedFile file = SortedFile.open(store, segment.path(), logTag)) {
                 if (file.info().isEmpty()) {
                     problem(tally, segment.path(), 0, "the file header is corrupt");
@@ -284,7 +284,7 @@ final class SegmentInspection {
             }
 
             @Override
-            public void onDamage(long position, String reason) {
+            public void onCorruption(long position, String reason) {
                 problem(tally, segment.path(), position, reason);
             }
         });

@@ -6,7 +6,7 @@ import io.braid.log.entry.EntryType;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.Segment;
-import io.braid.log.sorted.DamagedSegmentException;
+import io.braid.log.sorted.CorruptSegmentException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class AppendedSource implements MergeSource {
             if (next == EntryScanner.Step.ENTRY) {
                 take();
             } else if (scanner.endPosition() < segment.endPosition()) {
-                throw new DamagedSegmentException(segment.ordinal(), scanner.position(), "no valid entry");
+                throw new CorruptSegmentException(segment.ordinal(), scanner.position(), "no valid entry");
             } else {
                 scanned = true;
             }
@@ -104,7 +104,7 @@ final class AppendedSource implements MergeSource {
                 high = middle - 1;
             }
         }
-        throw new DamagedSegmentException(segment.ordinal(), position, "the index does not point to an entry");
+        throw new CorruptSegmentException(segment.ordinal(), position, "the index does not point to an entry");
     }
 
     @Override

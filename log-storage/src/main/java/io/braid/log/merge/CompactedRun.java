@@ -28,14 +28,14 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
     private final long maxFileBytes;
     private final long nowMs;
     private final CompactionBudget budget;
-    private final Taker taker;
+    private final Listener listener;
     private final List<CompactedSet.Member> done = new ArrayList<>();
 
     private PartitionKey partition;
     /** Whether the current file has batches of the current partition. */
-    private boolean begun;
+    private boolean started;
     /** The partition of the last batch written, which may continue in the next file. */
-    private PartitionKey goesOn;
+    private PartitionKey lastPartition;
 
     private SortedWriter writer;
     private int number;
@@ -43,8 +43,8 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
     private long bytes;
 
     /** Receives each segment once the manifest lists it. */
-    interface Taker {
-        void take(CompactedSet.Member made) throws IOException;
+    interface Listener {
+        void take(CompactedSet.Member created) throws IOException;
     }
 
     /**
@@ -60,20 +60,20 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
             long maxFileBytes,
             long nowMs,
             CompactionBudget budget,
-            Taker taker) {
+            Listener listener) {
         this.files = files;
         this.manifest = manifest;
         this.logTag = logTag;
         this.maxFileBytes = maxFileBytes;
         this.nowMs = nowMs;
         this.budget = budget;
-        this.taker = taker;
+        this.listener = listener;
     }
 
     @Override
     public void begin(PartitionKey next, int previousSegment) {
         partition = next;
-        begun = false;
+        started = false;
     }
 
     @Override
@@ -87,16 +87,16 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
             number = manifest.nextNumber();
             file = files.sorted(number);
             writer = new SortedWriter(file, ordinal(), logTag, List.of(), manifest.step());
-            begun = false;
+            started = false;
         }
-        if (!begun) {
-            boolean more = partition.equals(goesOn);
+        if (!started) {
+            boolean more = partition.equals(lastPartition);
             writer.begin(partition, more ? done.get(done.size() - 1).segment().ordinal() : -1);
-            begun = true;
+            started = true;
         }
         budget.spend(batch.remaining());
         writer.add(lsn, batch);
-        goesOn = partition;
+        lastPartition = partition;
         bytes += batch.remaining();
     }
 
@@ -113,9 +113,10 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
         writer = null;
         manifest.change(now -> now.with(
                 List.of(SegmentManifest.Sorted.of(info, run, file.getFileName().toString()))));
-        CompactedSet.Member made = CompactedSet.Member.of(Segment.sealed(info, SegmentFile.sealed(files, file)), run);
-        done.add(made);
-        taker.take(made);
+        CompactedSet.Member created =
+                CompactedSet.Member.of(Segment.sealed(info, SegmentFile.sealed(files, file)), run);
+        done.add(created);
+        listener.take(created);
     }
 
     /** Returns the total size of the batches written so far. */

@@ -7,7 +7,7 @@ import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.compact.LatestRecordSelector;
 import io.braid.log.compact.OffsetMap;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.IndexSnapshot;
@@ -38,17 +38,17 @@ public final class Compactor {
     private final MergeBudget budget;
     private final LiveManifest manifest;
     private final GroupFlusher flusher;
-    private final PartitionLook look = new PartitionLook();
+    private final CompactionCandidateScan candidateScan = new CompactionCandidateScan();
     private final SecureRandom random = new SecureRandom();
     private final Object scanning = new Object();
     /** Segments that the manifest lists but the shard thread has not installed yet. */
-    private final Queue<Made> made = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletedSegment> completed = new ConcurrentLinkedQueue<>();
 
     private volatile boolean stopped;
     private final AtomicInteger round = new AtomicInteger();
 
     /** A completed segment and the resulting changes in partition sizes. */
-    public record Made(CompactedSet.Member segment, List<CompactionResult.Change> changes) {}
+    public record CompletedSegment(CompactedSet.Member segment, List<CompactionResult.Change> changes) {}
 
     public Compactor(LogContext context, MergeBudget budget, LiveManifest manifest, GroupFlusher flusher) {
         this.context = context;
@@ -67,14 +67,14 @@ public final class Compactor {
         stopped = true;
         round.incrementAndGet();
         synchronized (scanning) {
-            look.forget();
+            candidateScan.reset();
         }
     }
 
     /** Returns the segments completed since the last call. Must be called on the shard thread. */
-    public List<Made> takeMade() {
-        List<Made> taken = new ArrayList<>();
-        for (Made one = made.poll(); one != null; one = made.poll()) {
+    public List<CompletedSegment> drainCompleted() {
+        List<CompletedSegment> taken = new ArrayList<>();
+        for (CompletedSegment one = completed.poll(); one != null; one = completed.poll()) {
             taken.add(one);
         }
         return taken;
@@ -89,13 +89,13 @@ public final class Compactor {
         int scheduledRound = round.get();
         return (policy, limits, allowed, nowMs) -> {
             synchronized (scanning) {
-                checkNotOver(scheduledRound);
+                checkNotCanceled(scheduledRound);
                 if (!budget.enterCompaction(context.shard())) {
-                    throw new SegmentGoneException("segments of shard " + context.shard() + " are being merged");
+                    throw new SegmentDeletedException("segments of shard " + context.shard() + " are being merged");
                 }
                 try {
                     CompactionBudget paid = bytes -> {
-                        checkNotOver(scheduledRound);
+                        checkNotCanceled(scheduledRound);
                         allowed.spend(bytes);
                     };
                     return scan(view, policy, limits, paid, nowMs);
@@ -106,9 +106,9 @@ public final class Compactor {
         };
     }
 
-    private void checkNotOver(int scheduledRound) throws SegmentGoneException {
+    private void checkNotCanceled(int scheduledRound) throws SegmentDeletedException {
         if (stopped || scheduledRound != round.get()) {
-            throw new SegmentGoneException("the log of shard " + context.shard() + " was stopped");
+            throw new SegmentDeletedException("the log of shard " + context.shard() + " was stopped");
         }
     }
 
@@ -118,20 +118,20 @@ public final class Compactor {
         view.segments().compacted().verify();
         boolean done = false;
         try {
-            PartitionLook.Found found = look.look(view, policy, nowMs);
+            CompactionCandidateScan.Result found = candidateScan.scan(view, policy, nowMs);
             CompactionResult result = compact(view, found, policy, limits, allowed, nowMs);
             done = true;
             return result;
         } finally {
             if (!done) {
-                look.forget();
+                candidateScan.reset();
             }
         }
     }
 
     private CompactionResult compact(
             CompactionView view,
-            PartitionLook.Found found,
+            CompactionCandidateScan.Result found,
             CompactionPolicy policy,
             CompactionLimits limits,
             CompactionBudget allowed,
@@ -184,7 +184,7 @@ public final class Compactor {
 
         Pass(CompactionView view, OffsetMap map, CompactionBudget allowed, long nowMs) {
             this.view = view;
-            this.segments = view.segments().standing();
+            this.segments = view.segments().unverified();
             this.index = view.index().over(segments, -1);
             this.map = map;
             this.allowed = allowed;
@@ -196,11 +196,11 @@ public final class Compactor {
                     context.config().segmentBytesMax(),
                     nowMs,
                     allowed,
-                    this::onMade);
+                    this::onCompleted);
         }
 
         /** Called when a segment takes effect. The current partition may continue in the next segment. */
-        private void onMade(CompactedSet.Member segment) throws IOException {
+        private void onCompleted(CompactedSet.Member segment) throws IOException {
             Optional<DirectoryEntry> last = segment.segment()
                     .index()
                     .find(job.key().idMsb(), job.key().idLsb(), job.key().partition());
@@ -208,7 +208,7 @@ public final class Compactor {
                 long endOffset = last.get().lastOffset() + 1;
                 shrink(batches.bytesBetween(job.fromOffset(), endOffset), endOffset);
             }
-            made.add(new Made(segment, List.copyOf(changes)));
+            completed.add(new CompletedSegment(segment, List.copyOf(changes)));
             changes.clear();
         }
 
@@ -262,7 +262,7 @@ public final class Compactor {
                 }
                 if (latest.isPartial()) {
                     again = true;
-                    look.forget();
+                    candidateScan.reset();
                 } else {
                     partitions++;
                 }
@@ -287,7 +287,7 @@ public final class Compactor {
             return newest;
         }
 
-        CompactionResult finish(PartitionLook.Found found) throws IOException {
+        CompactionResult finish(CompactionCandidateScan.Result found) throws IOException {
             run.finish();
             return new CompactionResult(
                     found.maxDirtyRatio(),

@@ -22,7 +22,7 @@ public final class MergeBudget {
     private long filledMs = Long.MIN_VALUE;
 
     public MergeBudget(RewriteConfig config) {
-        this.logsAtOnce = config.logsAtOnce();
+        this.logsAtOnce = config.concurrentLogs();
         this.bytesPerSecond = config.bytesPerSecond();
         this.available = bytesPerSecond;
         this.forCompaction = bytesPerSecond / 2.0;

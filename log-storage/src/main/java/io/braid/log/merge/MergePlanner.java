@@ -9,7 +9,7 @@ import java.util.function.IntPredicate;
 /**
  * Decides what to merge. {@link #plan} selects adjacent segments in this order of priority: the most space freed per
  * byte copied, data that has been dead for a long time, many small segments that fit into one, and old segments with
- * interleaved partitions. For compacted topics, {@link #isDue} selects the partitions and {@link #takesIn} the runs of
+ * interleaved partitions. For compacted topics, {@link #isDue} selects the partitions and {@link #shouldAbsorb} the runs of
  * compacted segments to copy with them. Pure: uses no files and no clock.
  */
 final class MergePlanner {
@@ -225,7 +225,7 @@ final class MergePlanner {
      * @param liveBytes the live bytes in the run
      * @param smallest whether this run and all newer runs are no larger than the pass's output without them
      */
-    static boolean takesIn(long bytes, long liveBytes, boolean smallest) {
+    static boolean shouldAbsorb(long bytes, long liveBytes, boolean smallest) {
         return smallest || (liveBytes > 0 && liveBytes < bytes / 2);
     }
 }

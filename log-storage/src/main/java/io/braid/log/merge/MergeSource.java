@@ -2,7 +2,7 @@ package io.braid.log.merge;
 
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
-import io.braid.log.sorted.DamagedSegmentException;
+import io.braid.log.sorted.CorruptSegmentException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -18,7 +18,7 @@ interface MergeSource {
      *
      * @param maxBytes the read limit, which may be exceeded by one entry
      * @return the number of bytes read, or 0 when preparation is complete
-     * @throws DamagedSegmentException if an entry is corrupt
+     * @throws CorruptSegmentException if an entry is corrupt
      */
     long prepare(long maxBytes) throws IOException;
 

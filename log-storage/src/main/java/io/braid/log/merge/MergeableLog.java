@@ -29,5 +29,5 @@ public interface MergeableLog {
      * Replaces segments with a merged segment. Older views use the old segments until their files are deleted, and then
      * repeat their lookups.
      */
-    void replace(List<Segment> old, Segment made);
+    void replace(List<Segment> old, Segment created);
 }

@@ -3,7 +3,7 @@ package io.braid.log.merge;
 import io.braid.log.config.RewriteConfig;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.DurableFiles;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.ActiveIndex;
@@ -11,7 +11,7 @@ import io.braid.log.index.CorruptIndexException;
 import io.braid.log.retention.ReclaimSignal;
 import io.braid.log.retention.RetentionSelector;
 import io.braid.log.segment.Segment;
-import io.braid.log.sorted.DamagedSegmentException;
+import io.braid.log.sorted.CorruptSegmentException;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.write.GroupFlusher;
 import java.io.IOException;
@@ -74,11 +74,11 @@ public final class Merger {
     private boolean changed;
 
     private long reclaimSeen;
-    private long nextLookMs;
+    private long nextScanMs;
     private long polledMs;
-    private long idleLookMs;
-    private SegmentLook pending;
-    private NeighbourMerge job;
+    private long idleScanMs;
+    private MergeCandidateScan pending;
+    private AdjacentMerge job;
     private boolean copied;
     private boolean committing;
     private long waitsForCheckpoint;
@@ -109,7 +109,7 @@ public final class Merger {
         pending = null;
         waitsForCheckpoint = 0;
         results.clear();
-        nextLookMs = 0;
+        nextScanMs = 0;
         stopped = false;
     }
 
@@ -127,7 +127,7 @@ public final class Merger {
         budget.leave(context.shard());
     }
 
-    private void drop(NeighbourMerge left) throws IOException {
+    private void drop(AdjacentMerge left) throws IOException {
         job = null;
         copied = false;
         committing = false;
@@ -137,7 +137,7 @@ public final class Merger {
     }
 
     /** Sets the LSN below which every in-sync replica has all entries, so that no follower fetches them. */
-    public void below(long lsn) {
+    public void advanceHorizon(long lsn) {
         horizonLsn = Math.max(horizonLsn, lsn);
     }
 
@@ -178,31 +178,31 @@ public final class Merger {
         if (budget.isClosed()) {
             return Optional.empty();
         }
-        if (pending == null && isLookDue(nowMs)) {
+        if (pending == null && isScanDue(nowMs)) {
             changed = false;
             waitsForLsn = Long.MAX_VALUE;
             reclaimSeen = reclaim.count();
-            idleLookMs = nowMs + IDLE_INTERVAL_MS;
-            pending = look(checkpointLsn);
+            idleScanMs = nowMs + IDLE_INTERVAL_MS;
+            pending = scan(checkpointLsn);
         }
         if (pending != null
                 && Math.max(pending.lsn(), checkpointLsn) <= log.committedLsn()
                 && budget.enter(context.shard())) {
-            SegmentLook scan = pending;
+            MergeCandidateScan scan = pending;
             pending = null;
             working = true;
-            return Optional.of(() -> inLane(() -> look(scan, nowMs)));
+            return Optional.of(() -> inLane(() -> scan(scan, nowMs)));
         }
         return Optional.empty();
     }
 
-    private boolean isLookDue(long nowMs) {
+    private boolean isScanDue(long nowMs) {
         boolean hasUpdates = changed || reclaim.count() != reclaimSeen || horizonLsn >= waitsForLsn;
-        return nowMs >= nextLookMs && replaced.isEmpty() && (hasUpdates || nowMs >= idleLookMs);
+        return nowMs >= nextScanMs && replaced.isEmpty() && (hasUpdates || nowMs >= idleScanMs);
     }
 
-    private SegmentLook look(long checkpointLsn) {
-        return new SegmentLook(
+    private MergeCandidateScan scan(long checkpointLsn) {
+        return new MergeCandidateScan(
                 log.segments().list(),
                 log.partitions(),
                 log.nextLsn(),
@@ -212,11 +212,11 @@ public final class Merger {
     }
 
     /** A background task on a log's files. */
-    public interface Piece {
+    public interface Task {
         void run() throws IOException;
     }
 
-    private void inLane(Piece piece) {
+    private void inLane(Task piece) {
         synchronized (lane) {
             try {
                 if (!stopped) {
@@ -230,7 +230,7 @@ public final class Merger {
         }
     }
 
-    private void look(SegmentLook scan, long nowMs) throws IOException {
+    private void scan(MergeCandidateScan scan, long nowMs) throws IOException {
         long started = System.nanoTime();
         boolean full = !context.directory().writable();
         long space = Math.max(0, context.directory().usableSpace() - SPACE_LEFT_BYTES);
@@ -242,34 +242,35 @@ public final class Merger {
                 config.mergeSegments(),
                 context.config().segmentBytesMax(),
                 ActiveIndex.MAX_ROWS));
-        SegmentLook.Found found = look(scan, planner, nowMs, space);
+        MergeCandidateScan.Result found = scan(scan, planner, nowMs, space);
         if (full && found.inputs().isEmpty() && found.deadBytes() > 0) {
-            found = lookWithReserve(scan, planner, nowMs, space).orElse(found);
+            found = scanWithReserve(scan, planner, nowMs, space).orElse(found);
         }
         onFound(scan, found, nowMs, started);
     }
 
     /** Scans again with the reserved space, which may be used by a merge that frees more space. */
-    private Optional<SegmentLook.Found> lookWithReserve(SegmentLook scan, MergePlanner planner, long nowMs, long space)
-            throws IOException {
-        SegmentLook.Found found =
-                look(scan, planner, nowMs, space + context.directory().reservedBytes());
-        boolean given = !found.inputs().isEmpty() && context.directory().giveReserve();
+    private Optional<MergeCandidateScan.Result> scanWithReserve(
+            MergeCandidateScan scan, MergePlanner planner, long nowMs, long space) throws IOException {
+        MergeCandidateScan.Result found =
+                scan(scan, planner, nowMs, space + context.directory().reservedBytes());
+        boolean given = !found.inputs().isEmpty() && context.directory().releaseReserve();
         return given ? Optional.of(found) : Optional.empty();
     }
 
-    private void onFound(SegmentLook scan, SegmentLook.Found found, long nowMs, long started) {
-        context.events().onSegmentsLookedAt(context.shard(), found.fileBytes(), found.deadBytes());
+    private void onFound(MergeCandidateScan scan, MergeCandidateScan.Result found, long nowMs, long started) {
+        context.events().onSegmentsScanned(context.shard(), found.fileBytes(), found.deadBytes());
         long pauseMs = Math.max(config.intervalMs(), PAUSE_RATIO * (System.nanoTime() - started) / 1_000_000);
-        results.add(() -> onLooked(scan, found, nowMs + pauseMs));
+        results.add(() -> onScanned(scan, found, nowMs + pauseMs));
     }
 
-    private SegmentLook.Found look(SegmentLook scan, MergePlanner planner, long nowMs, long space) throws IOException {
+    private MergeCandidateScan.Result scan(MergeCandidateScan scan, MergePlanner planner, long nowMs, long space)
+            throws IOException {
         usage.keySet().retainAll(scan.segments().all());
         return scan.run(usage, planner, config.sortAfterMs(), context.config().segmentBytesMin() / 2, nowMs, space);
     }
 
-    private void onLooked(SegmentLook scan, SegmentLook.Found found, long againMs) {
+    private void onScanned(MergeCandidateScan scan, MergeCandidateScan.Result found, long againMs) {
         waitsForCheckpoint = found.waitsForCheckpoint();
         waitsForLsn = found.waitsForLsn();
         if (stopped) {
@@ -281,12 +282,12 @@ public final class Merger {
         boolean there = log.segments().all().containsAll(found.inputs());
         if (found.inputs().isEmpty() || !there) {
             budget.leave(context.shard());
-            nextLookMs = againMs;
+            nextScanMs = againMs;
             changed |= !there;
             return;
         }
         found.inputs().forEach(segment -> segment.merging(true));
-        job = new NeighbourMerge(
+        job = new AdjacentMerge(
                 context.files(),
                 manifest,
                 found.inputs(),
@@ -304,11 +305,11 @@ public final class Merger {
             return Optional.empty();
         }
         working = true;
-        NeighbourMerge copying = job;
+        AdjacentMerge copying = job;
         return Optional.of(() -> inLane(() -> copy(copying, granted)));
     }
 
-    private void copy(NeighbourMerge copying, long granted) throws IOException {
+    private void copy(AdjacentMerge copying, long granted) throws IOException {
         long before = copying.bytesRead();
         try {
             if (copying.advance(granted)) {
@@ -320,13 +321,13 @@ public final class Merger {
     }
 
     /** Returns the next task that must run while nothing else changes the segments. */
-    public Optional<Piece> housekeepingDue(boolean unpinned) {
+    public Optional<Task> housekeepingDue(boolean unpinned) {
         if (stopped) {
             return Optional.empty();
         }
         if (job != null && copied && !committing && !working) {
             committing = true;
-            NeighbourMerge done = job;
+            AdjacentMerge done = job;
             return Optional.of(() -> commit(done));
         }
         if (!replaced.isEmpty() && unpinned) {
@@ -339,7 +340,7 @@ public final class Merger {
         return Optional.empty();
     }
 
-    private void commit(NeighbourMerge done) throws IOException {
+    private void commit(AdjacentMerge done) throws IOException {
         try {
             done.release();
             Optional<SegmentManifest.Sorted> entry = done.isOutdated() ? Optional.empty() : done.entry();
@@ -362,7 +363,7 @@ public final class Merger {
         }
     }
 
-    private void abandon(NeighbourMerge left) {
+    private void abandon(AdjacentMerge left) {
         if (job == left) {
             try {
                 drop(left);
@@ -372,9 +373,9 @@ public final class Merger {
         }
     }
 
-    private void onCommitted(NeighbourMerge done) {
-        Segment made = done.segment();
-        log.replace(done.inputs(), made);
+    private void onCommitted(AdjacentMerge done) {
+        Segment created = done.segment();
+        log.replace(done.inputs(), created);
         List<Segment> old = new ArrayList<>(replaced);
         old.addAll(done.inputs());
         replaced = old;
@@ -386,7 +387,7 @@ public final class Merger {
         long before = done.inputs().stream()
                 .mapToLong(segment -> segment.endPosition())
                 .sum();
-        context.events().onRewritten(context.shard(), done.inputs().size(), before, made.endPosition());
+        context.events().onRewritten(context.shard(), done.inputs().size(), before, created.endPosition());
     }
 
     /** Closes the replaced segments at a clean shutdown, and deletes their files unless a snapshot has pinned them. */
@@ -416,33 +417,33 @@ public final class Merger {
      *
      * @param newest whether they include the newest segment, without which the log would appear to end too early
      */
-    public void forget(List<Segment> dead, boolean newest) throws IOException {
-        List<Integer> gone = dead.stream().map(Segment::ordinal).toList();
+    public void removeFromManifest(List<Segment> dead, boolean newest) throws IOException {
+        List<Integer> removed = dead.stream().map(Segment::ordinal).toList();
         long endLsn = newest ? dead.get(dead.size() - 1).endLsn() : 0;
-        manifest.change(now -> now.without(gone).gone(endLsn));
+        manifest.change(now -> now.without(removed).gone(endLsn));
     }
 
     /** Handles a failed merge, which leaves the log unchanged. */
     private void onFailed(Exception cause) {
-        if (cause instanceof DamagedSegmentException damage) {
-            results.add(() -> onDamaged(damage));
+        if (cause instanceof CorruptSegmentException corruption) {
+            results.add(() -> onCorrupt(corruption));
         } else if (cause instanceof CorruptIndexException
                 || cause instanceof CorruptBatchException
                 || cause instanceof RuntimeException) {
             results.add(() -> onUnusable(cause));
-        } else if (!(cause instanceof SegmentGoneException || cause instanceof ClosedChannelException)) {
+        } else if (!(cause instanceof SegmentDeletedException || cause instanceof ClosedChannelException)) {
             context.directory().onWorkFailed(cause);
         }
         results.add(this::giveUp);
     }
 
-    private void onDamaged(DamagedSegmentException damage) {
+    private void onCorrupt(CorruptSegmentException corruption) {
         if (job == null) {
             return;
         }
         for (Segment segment : job.inputs()) {
-            if (segment.ordinal() == damage.segment()) {
-                leave(segment, damage.position(), damage);
+            if (segment.ordinal() == corruption.segment()) {
+                exclude(segment, corruption.position(), corruption);
             }
         }
     }
@@ -450,15 +451,15 @@ public final class Merger {
     /** Excludes all inputs from merging, because it is unknown which one caused the failure. */
     private void onUnusable(Exception cause) {
         if (job != null) {
-            job.inputs().forEach(segment -> leave(segment, 0, cause));
+            job.inputs().forEach(segment -> exclude(segment, 0, cause));
         }
     }
 
-    private void leave(Segment segment, long position, Exception cause) {
-        if (!segment.isDamaged()) {
-            segment.onDamaged();
+    private void exclude(Segment segment, long position, Exception cause) {
+        if (!segment.isCorrupt()) {
+            segment.onCorrupt();
             context.events()
-                    .onDamage(
+                    .onCorruption(
                             context.shard(),
                             segment.firstLsn(),
                             segment.endLsn(),
@@ -470,7 +471,7 @@ public final class Merger {
 
     private void giveUp() {
         changed = true;
-        nextLookMs = polledMs + FAILED_INTERVAL_MS;
+        nextScanMs = polledMs + FAILED_INTERVAL_MS;
         if (job != null) {
             abandon(job);
         } else {

@@ -3,7 +3,7 @@ package io.braid.log.merge;
 import io.braid.log.compact.BatchSource;
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.disk.CorruptBatchException;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
@@ -70,7 +70,7 @@ final class PartitionSource implements BatchSource, AutoCloseable {
     private final class Batches implements MergeInput, BatchSelector.Candidate {
         private final BatchCursor cursor;
         private final long endOffset;
-        private boolean begun;
+        private boolean started;
         private ByteBuffer bytes;
 
         Batches(BatchCursor cursor, long endOffset) {
@@ -80,8 +80,8 @@ final class PartitionSource implements BatchSource, AutoCloseable {
 
         @Override
         public boolean nextPartition() {
-            boolean first = !begun;
-            begun = true;
+            boolean first = !started;
+            started = true;
             return first;
         }
 
@@ -153,13 +153,13 @@ final class PartitionSource implements BatchSource, AutoCloseable {
             return read(batch);
         }
         retained = retained(batch);
-        return BatchRun.whole(retained.file(), batch.batch());
+        return BatchRun.readBatch(retained.file(), batch.batch());
     }
 
-    private Segment retained(BatchCursor batch) throws SegmentGoneException {
+    private Segment retained(BatchCursor batch) throws SegmentDeletedException {
         Segment segment = segments.get(batch.segment());
         if (segment == null || !segment.file().tryRetain()) {
-            throw new SegmentGoneException("segment " + batch.segment() + " was deleted");
+            throw new SegmentDeletedException("segment " + batch.segment() + " was deleted");
         }
         return segment;
     }

@@ -36,7 +36,7 @@ final class SegmentUsage {
     private Boolean scattered;
 
     /** Updates the usage from the segment's directory. Blocks. */
-    void look(Segment segment, PartitionTableSnapshot partitions, CompactedSet compacted, long nowMs)
+    void update(Segment segment, PartitionTableSnapshot partitions, CompactedSet compacted, long nowMs)
             throws IOException {
         keptBytes = FILE_OVERHEAD;
         keptBatches = 0;

@@ -3,7 +3,7 @@ package io.braid.log.merge;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.retention.BatchSelector;
-import io.braid.log.sorted.DamagedSegmentException;
+import io.braid.log.sorted.CorruptSegmentException;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,7 +77,7 @@ final class SourceBatch implements BatchSelector.Candidate {
         return buffer.duplicate();
     }
 
-    private void check() throws DamagedSegmentException {
+    private void check() throws CorruptSegmentException {
         boolean good = at.sizeBytes() >= BatchHeader.SIZE
                 && BatchHeader.sizeInBytes(buffer, 0) == at.sizeBytes()
                 && BatchHeader.baseOffset(buffer, 0) == at.baseOffset()
@@ -85,7 +85,7 @@ final class SourceBatch implements BatchSelector.Candidate {
                 && BatchHeader.leaderEpoch(buffer, 0) == at.leaderEpoch()
                 && BatchHeader.verifyCrc(buffer, 0, at.sizeBytes());
         if (!good) {
-            throw new DamagedSegmentException(
+            throw new CorruptSegmentException(
                     source.info().firstSegment(), at.position(), "no valid batch with base offset " + at.baseOffset());
         }
     }

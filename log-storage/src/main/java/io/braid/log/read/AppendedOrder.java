@@ -58,14 +58,14 @@ final class AppendedOrder {
     private long read(EntryView view, EntryView.Extent extent, OrderedPass pass) throws IOException {
         long endLsn = Math.min(extent.endLsn(), pass.endLsn());
         long wanted = CHUNK_BYTES;
-        while (lsn < endLsn && pass.goesOn()) {
+        while (lsn < endLsn && pass.canContinue()) {
             long left = extent.endPosition() - position;
             long length = Math.min(wanted, left);
             long from = position;
             long fromEntry = lsn;
             long needed = length <= 0 ? 0 : take(chunk(view, (int) length), endLsn, pass);
-            if (position == from && length == left && lsn < endLsn && pass.goesOn()) {
-                throw damage("no entry " + lsn + " at position " + position);
+            if (position == from && length == left && lsn < endLsn && pass.canContinue()) {
+                throw corruption("no entry " + lsn + " at position " + position);
             }
             wanted = Math.max(needed, position == from ? 2 * wanted : CHUNK_BYTES);
             pass.onRead(lsn == fromEntry ? 0 : position - from);
@@ -131,10 +131,10 @@ final class AppendedOrder {
                 lsn = EntryHeader.nextLsn(chunk, header);
             }
         } catch (CorruptRunException e) {
-            throw damage(e.getMessage());
+            throw corruption(e.getMessage());
         }
         goTo(lsn, start + walk.position(), start + walk.documentEnd());
-        return walk.hasNextHeader() ? passOver(chunk, start, pass) : 0;
+        return walk.hasNextHeader() ? skipIfUnwanted(chunk, start, pass) : 0;
     }
 
     private void lookAhead(ByteBuffer chunk, OrderedPass pass) {
@@ -160,7 +160,7 @@ final class AppendedOrder {
      * Handles an entry that extends past the chunk. Skips it if it is not wanted, regardless of its size; otherwise
      * returns its size.
      */
-    private long passOver(ByteBuffer chunk, long start, OrderedPass pass) throws IOException {
+    private long skipIfUnwanted(ByteBuffer chunk, long start, OrderedPass pass) throws IOException {
         int header = walk.position();
         boolean wanted = EntryHeader.type(chunk, header) != EntryType.BATCH
                 || pass.wants(EntryHeader.topicIdMsb(chunk, header), EntryHeader.topicIdLsb(chunk, header));
@@ -175,7 +175,7 @@ final class AppendedOrder {
     /** Verifies a header, which determines the position of the next entry. */
     private void check(ByteBuffer chunk, int header) throws IOException {
         if (!EntryHeader.verifyCrc(chunk, header, crc)) {
-            throw damage("the entry after " + lsn + " has a CRC mismatch");
+            throw corruption("the entry after " + lsn + " has a CRC mismatch");
         }
     }
 
@@ -188,14 +188,14 @@ final class AppendedOrder {
         int batch = EntryHeader.payload(chunk, header);
         int size = EntryHeader.payloadLength(chunk, header);
         if (!BatchHeader.verifyCrc(chunk, batch, size)) {
-            throw damage("the batch of entry " + EntryHeader.lsn(chunk, header) + " has a CRC mismatch");
+            throw corruption("the batch of entry " + EntryHeader.lsn(chunk, header) + " has a CRC mismatch");
         }
         return pass.offer(
                 EntryHeader.lsn(chunk, header), idMsb, idLsb, EntryHeader.partition(chunk, header), chunk, batch, size);
     }
 
     /** Discards the current position, which may be wrong, and returns the exception to throw. */
-    private CorruptBatchException damage(String reason) {
+    private CorruptBatchException corruption(String reason) {
         String file = String.valueOf(segment.file().path().getFileName());
         segment = null;
         return new CorruptBatchException(file + ": " + reason);

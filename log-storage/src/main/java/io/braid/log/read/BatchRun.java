@@ -34,7 +34,7 @@ public final class BatchRun {
     private static final int COPY_BELOW_BYTES = 4 << 10;
 
     /** The maximum range covered by one page cache residency check. */
-    private static final int LOOK_AT_ONCE_BYTES = 4 << 20;
+    private static final int RESIDENCY_CHECK_BYTES = 4 << 20;
 
     /** Reading a gap of this size is cheaper than another system call. */
     private static final int GAP_BYTES = 8 << 10;
@@ -126,7 +126,7 @@ public final class BatchRun {
             boolean resident = !mayBeCold || isResident(file);
             if (!resident) {
                 // Because of kernel read-ahead, pages found in memory from now on may have come from disk unverified.
-                file.distrust();
+                file.requireVerification();
             }
             if (resident && file.mapping().covers(start, length)) {
                 take(file, start, length, alloc, parts);
@@ -159,7 +159,7 @@ public final class BatchRun {
             int next = i;
             while (next < count
                     && positions[next] >= start
-                    && positions[next] + sizes[next] - start <= Math.max(sizes[i], LOOK_AT_ONCE_BYTES)) {
+                    && positions[next] + sizes[next] - start <= Math.max(sizes[i], RESIDENCY_CHECK_BYTES)) {
                 end = Math.max(end, positions[next] + sizes[next]);
                 next++;
             }
@@ -294,7 +294,7 @@ public final class BatchRun {
     private void readAhead(SegmentFile file) throws IOException {
         FileMapping mapping = file.mapping();
         for (int i = 0; i < count; ) {
-            int end = endOfNeighbours(i);
+            int end = endOfNearby(i);
             long length = positions[end - 1] + sizes[end - 1] - positions[i];
             if ((i > 0 || end < count) && mapping.covers(positions[i], length)) {
                 mapping.willNeed(positions[i], length);
@@ -312,7 +312,7 @@ public final class BatchRun {
     }
 
     /** Returns the first batch after {@code i} that is too large or too far from its predecessor to be read with it. */
-    private int endOfNeighbours(int i) {
+    private int endOfNearby(int i) {
         int end = i + 1;
         while (end < count
                 && sizes[end] < SEND_FROM_BYTES
@@ -327,7 +327,7 @@ public final class BatchRun {
     private int gather(
             SegmentFile file, int i, boolean mayBeCold, ByteBufAllocator alloc, List<FetchedRecords.Part> parts)
             throws IOException {
-        int end = endOfNeighbours(i);
+        int end = endOfNearby(i);
         long from = positions[i];
         int length = Math.toIntExact(positions[end - 1] + sizes[end - 1] - from);
         boolean cold = mayBeCold && !file.resident(from, length);
@@ -403,7 +403,7 @@ public final class BatchRun {
             throws CorruptBatchException {
         boolean good = isBatch(bytes, at, i);
         if (good && verifyContents) {
-            good = isStamped(bytes, at, i) && crcFits(bytes, at, sizes[i]);
+            good = isStamped(bytes, at, i) && crcMatches(bytes, at, sizes[i]);
         }
         onChecked(file, i, good, verifyContents);
     }
@@ -427,7 +427,7 @@ public final class BatchRun {
         }
     }
 
-    private static boolean crcFits(ByteBuffer bytes, int at, int size) {
+    private static boolean crcMatches(ByteBuffer bytes, int at, int size) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().limit(at + size).position(at + BatchHeader.CRC_COVERED_FROM));
         return (int) crc.getValue() == BatchHeader.crc(bytes, at);
@@ -444,7 +444,7 @@ public final class BatchRun {
      * Reads and verifies an entire batch. A large batch is not copied, so the result is valid only while the caller
      * holds a reference to the file.
      */
-    public static ByteBuffer whole(SegmentFile file, BatchLocation at) throws IOException {
+    public static ByteBuffer readBatch(SegmentFile file, BatchLocation at) throws IOException {
         BatchRun run = new BatchRun(at.segment());
         run.add(at.position(), at.sizeBytes(), at.baseOffset(), at.leaderEpoch());
         if (at.sizeBytes() > HEAP_BYTES && file.mapping().covers(at.position(), at.sizeBytes())) {

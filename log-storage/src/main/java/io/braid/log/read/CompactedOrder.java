@@ -1,7 +1,7 @@
 package io.braid.log.read;
 
 import io.braid.log.disk.CorruptBatchException;
-import io.braid.log.index.CompactedSegments.Place;
+import io.braid.log.index.CompactedSegments.Run;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
@@ -30,7 +30,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
     private final OrderedPass pass;
     private final LogOrderReader.Sink sink;
     private final PriorityQueue<Cursor> cursors = new PriorityQueue<>(Comparator.comparingLong(cursor -> cursor.lsn));
-    private final Map<PartitionKey, List<Place>> places = new HashMap<>();
+    private final Map<PartitionKey, List<Run>> places = new HashMap<>();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
     /** No batch at or after this LSN has been compacted. */
@@ -80,7 +80,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
             Cursor cursor = cursors.poll();
             if (cursor.window == null) {
                 cursor.loadWindow();
-            } else if ((!pass.goesOn() && cursor.lsn > visitedLsn) || !offer(cursor)) {
+            } else if ((!pass.canContinue() && cursor.lsn > visitedLsn) || !offer(cursor)) {
                 // Two runs can hold the same LSN. Stopping between the copies would deliver that batch twice.
                 stoppedLsn = cursor.lsn;
             } else {
@@ -123,20 +123,20 @@ final class CompactedOrder implements LogOrderReader.Sink {
 
     private static SegmentFile retain(Segment segment) throws IOException {
         if (!segment.file().tryRetain()) {
-            throw segment.gone();
+            throw segment.deleted();
         }
         return segment.file();
     }
 
     /** Returns the run that holds the current version of an offset, or {@link #NO_RUN} if that offset has not been compacted. */
     private int currentRun(PartitionKey key, long offset) throws IOException {
-        List<Place> runs = places.get(key);
+        List<Run> runs = places.get(key);
         if (runs == null) {
-            runs = view.compacted().places(key.idMsb(), key.idLsb(), key.partition());
+            runs = view.compacted().runs(key.idMsb(), key.idLsb(), key.partition());
             view.checkNotCompacted();
             places.put(key, runs);
         }
-        for (Place place : runs) {
+        for (Run place : runs) {
             if (offset < place.endOffset()) {
                 return view.compacted().run(place.newestSegment());
             }
@@ -169,7 +169,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
             } finally {
                 file.release();
             }
-            moveTo(window.firstBehind(lsn, view.offsets()));
+            moveTo(window.firstEndingAfter(lsn, view.offsets()));
         }
 
         void advance() {

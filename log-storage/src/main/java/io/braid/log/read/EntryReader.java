@@ -1,6 +1,6 @@
 package io.braid.log.read;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryRun;
@@ -31,7 +31,7 @@ public final class EntryReader {
     private static final int SEND_FROM_BYTES = 64 << 10;
 
     /** Local runs above this size are never read into a buffer, even if they are cold. */
-    private static final int HOLD_BYTES = 4 << 20;
+    private static final int MAX_BUFFERED_BYTES = 4 << 20;
 
     /** Runs below this size are copied, which is cheaper than a separate part (decision 0002). */
     private static final int COPY_BELOW_BYTES = 4 << 10;
@@ -60,8 +60,8 @@ public final class EntryReader {
      *
      * @param maxBytes the size limit; the first entry is returned even if it is larger
      * @return a run owned by the caller; empty if {@code fromLsn} is the end of the view
-     * @throws LsnGoneException if {@code fromLsn} is below the start LSN
-     * @throws SegmentGoneException if the log was truncated or a segment was deleted; retry with a new view
+     * @throws LsnDeletedException if {@code fromLsn} is below the start LSN
+     * @throws SegmentDeletedException if the log was truncated or a segment was deleted; retry with a new view
      * @throws CorruptRunException if the entries are corrupt on disk
      * @throws IllegalArgumentException if {@code fromLsn} is beyond the end of the view
      */
@@ -70,7 +70,7 @@ public final class EntryReader {
             throw new IllegalArgumentException("LSN " + fromLsn + " is beyond the log's next LSN " + view.nextLsn());
         }
         if (fromLsn < view.startLsn()) {
-            throw new LsnGoneException(fromLsn, view.startLsn());
+            throw new LsnDeletedException(fromLsn, view.startLsn());
         }
         if (fromLsn == view.nextLsn()) {
             return EntryRun.empty(fromLsn);
@@ -78,7 +78,7 @@ public final class EntryReader {
         EntryView.Extent extent = view.find(fromLsn);
         SegmentFile file = extent.segment().file();
         if (!file.tryRetain()) {
-            throw new SegmentGoneException("segment " + extent.segment().ordinal() + " was deleted");
+            throw new SegmentDeletedException("segment " + extent.segment().ordinal() + " was deleted");
         }
         try {
             EntryRun run = read(view, extent, file, fromLsn, Math.max(maxBytes, EntryHeader.SIZE), alloc);
@@ -89,10 +89,10 @@ public final class EntryReader {
         }
     }
 
-    private void checkNotTruncated(EntryView view, EntryRun run) throws SegmentGoneException {
+    private void checkNotTruncated(EntryView view, EntryRun run) throws SegmentDeletedException {
         try {
             view.checkNotTruncated();
-        } catch (SegmentGoneException e) {
+        } catch (SegmentDeletedException e) {
             segment = null;
             run.release();
             throw e;
@@ -168,7 +168,7 @@ public final class EntryReader {
      */
     private FetchedRecords bytes(SegmentFile file, int length, ByteBufAllocator alloc) throws IOException {
         boolean cold = length >= COPY_BELOW_BYTES && segment.mayBeCold(position) && !file.resident(position, length);
-        if (length < COPY_BELOW_BYTES || (cold && length <= HOLD_BYTES) || !file.isLocal()) {
+        if (length < COPY_BELOW_BYTES || (cold && length <= MAX_BUFFERED_BYTES) || !file.isLocal()) {
             return FetchedRecords.of(List.of(new FetchedRecords.Bytes(buffer(file, length, alloc))));
         }
         if (cold) {
@@ -242,7 +242,7 @@ public final class EntryReader {
                     moveTo(endLsn, at, endOfDocument > end ? position + endOfDocument - frame : 0);
                     return run;
                 }
-                if (walk.hasNextHeader() && walk.bytesNeeded() > HOLD_BYTES) {
+                if (walk.hasNextHeader() && walk.bytesNeeded() > MAX_BUFFERED_BYTES) {
                     if (walk.position() + EntryHeader.HEADERS_SIZE > read.limit()) {
                         wanted = (long) length + EntryHeader.HEADERS_SIZE;
                         continue;

@@ -1,6 +1,6 @@
 package io.braid.log.read;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.LsnMarks;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
@@ -80,7 +80,7 @@ public final class EntryView implements OrderedLog {
 
     /** Throws if the set of compacted segments has changed since this view was taken. */
     @Override
-    public void checkNotCompacted() throws SegmentGoneException {
+    public void checkNotCompacted() throws SegmentDeletedException {
         compacted.verify();
     }
 
@@ -193,10 +193,10 @@ public final class EntryView implements OrderedLog {
         return logTag;
     }
 
-    /** @throws SegmentGoneException if entries of this view may have been truncated */
-    void checkNotTruncated() throws SegmentGoneException {
+    /** @throws SegmentDeletedException if entries of this view may have been truncated */
+    void checkNotTruncated() throws SegmentDeletedException {
         if (set.truncations() != truncations) {
-            throw new SegmentGoneException("the log was truncated");
+            throw new SegmentDeletedException("the log was truncated");
         }
     }
 }

@@ -3,11 +3,11 @@ package io.braid.log.read;
 /** The partitions of the upcoming batches, in log order. Reused by the reader and confined to its thread. */
 public final class ExpectedBatches {
     /** The maximum number of batches announced at a time. */
-    public static final int MOST = 64;
+    public static final int CAPACITY = 64;
 
-    private final long[] idMsbs = new long[MOST];
-    private final long[] idLsbs = new long[MOST];
-    private final int[] partitions = new int[MOST];
+    private final long[] idMsbs = new long[CAPACITY];
+    private final long[] idLsbs = new long[CAPACITY];
+    private final int[] partitions = new int[CAPACITY];
     private int count;
 
     void clear() {
@@ -15,7 +15,7 @@ public final class ExpectedBatches {
     }
 
     boolean isFull() {
-        return count == MOST;
+        return count == CAPACITY;
     }
 
     /** Adds the next batch's partition. This object must not be full. */

@@ -1,7 +1,7 @@
 package io.braid.log.read;
 
 import io.braid.log.disk.CorruptBatchException;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
@@ -68,7 +68,7 @@ public final class LogOrderReader {
      *     batches are selected
      * @return the offset to continue from: {@code endOffset}, or a lower offset if the sink or {@code maxBytes}
      *     stopped the read
-     * @throws SegmentGoneException if the log has changed; take a new view and, if the sink received nothing, retry
+     * @throws SegmentDeletedException if the log has changed; take a new view and, if the sink received nothing, retry
      *     with the same offsets
      * @throws CorruptBatchException if the data is corrupt on disk
      */
@@ -97,7 +97,7 @@ public final class LogOrderReader {
     /** Reads the ordinary segments, and returns the LSN to continue from. */
     private long readSegments(EntryView view, long fromLsn, OrderedPass pass) throws IOException {
         long lsn = fromLsn;
-        while (lsn < pass.endLsn() && pass.goesOn()) {
+        while (lsn < pass.endLsn() && pass.canContinue()) {
             Optional<EntryView.Extent> extent = view.from(lsn);
             lsn = extent.isEmpty() ? pass.endLsn() : read(view, extent.get(), lsn, pass);
         }
@@ -160,7 +160,7 @@ public final class LogOrderReader {
     private long read(EntryView view, EntryView.Extent extent, long lsn, OrderedPass pass) throws IOException {
         SegmentFile file = extent.segment().file();
         if (!file.tryRetain()) {
-            throw extent.segment().gone();
+            throw extent.segment().deleted();
         }
         try {
             return extent.segment().isSorted()

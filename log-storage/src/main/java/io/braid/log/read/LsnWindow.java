@@ -18,7 +18,7 @@ final class LsnWindow {
     private static final int OWNER_BYTES = 20;
 
     /** The maximum heap bytes per batch, reached when it is the only batch of its partition. */
-    static final int MOST_BATCH_BYTES = BATCH_BYTES + OWNER_BYTES;
+    static final int MAX_BATCH_BYTES = BATCH_BYTES + OWNER_BYTES;
 
     private final long fromLsn;
     private final long endLsn;
@@ -106,7 +106,7 @@ final class LsnWindow {
     }
 
     /** Returns the first batch that ends after an LSN, or {@link #count} if there is none. */
-    int firstBehind(long lsn, LogOffsets offsets) {
+    int firstEndingAfter(long lsn, LogOffsets offsets) {
         int low = 0;
         int high = lsns.length;
         while (low < high) {

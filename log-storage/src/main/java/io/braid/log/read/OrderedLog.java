@@ -1,6 +1,6 @@
 package io.braid.log.read;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -21,7 +21,7 @@ public interface OrderedLog {
     Optional<SegmentSpan> spanBefore(long offset);
 
     /** Throws if compaction has changed the log since this snapshot was taken. */
-    void checkNotCompacted() throws SegmentGoneException;
+    void checkNotCompacted() throws SegmentDeletedException;
 
     /** Returns the exclusive end of the snapshot. */
     long nextLsn();

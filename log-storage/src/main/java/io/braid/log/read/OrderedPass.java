@@ -12,7 +12,7 @@ final class OrderedPass {
     private final LogOrderReader.Topics topics;
     private final LogOrderReader.Sink sink;
     private long bytesLeft;
-    private boolean refused;
+    private boolean rejected;
     private final OrderedBatch batch = new OrderedBatch();
 
     OrderedPass(
@@ -35,8 +35,8 @@ final class OrderedPass {
         return endLsn;
     }
 
-    boolean goesOn() {
-        return bytesLeft > 0 && !refused;
+    boolean canContinue() {
+        return bytesLeft > 0 && !rejected;
     }
 
     boolean wants(long idMsb, long idLsb) {
@@ -63,8 +63,8 @@ final class OrderedPass {
         long records = BatchHeader.lastOffsetDelta(bytes, at) + 1L;
         if (offset + records > fromOffset && offsets.hasRoom(lsn, records)) {
             batch.set(offset, idMsb, idLsb, partition, bytes, at, size);
-            refused = !sink.take(batch);
+            rejected = !sink.take(batch);
         }
-        return !refused;
+        return !rejected;
     }
 }

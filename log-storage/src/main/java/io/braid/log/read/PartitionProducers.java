@@ -1,6 +1,6 @@
 package io.braid.log.read;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.table.ProducerSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ public final class PartitionProducers {
     private long lastTimestampMs(int row) throws IOException {
         try {
             return view.timestampOfBatch(producers.lastOffset(row)).orElse(producers.timestampMs(row));
-        } catch (SegmentGoneException e) {
+        } catch (SegmentDeletedException e) {
             return producers.timestampMs(row);
         }
     }

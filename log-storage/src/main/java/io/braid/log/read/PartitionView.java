@@ -1,7 +1,7 @@
 package io.braid.log.read;
 
 import io.braid.log.disk.CorruptBatchException;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
@@ -22,12 +22,12 @@ import java.util.zip.CRC32C;
 
 /**
  * A snapshot of a partition. Immutable and thread-safe. Reads may block on cold data, so use a reader thread unless
- * {@link #hot} is true. Methods throw {@link SegmentGoneException} if retention has removed the data that the view
+ * {@link #hot} is true. Methods throw {@link SegmentDeletedException} if retention has removed the data that the view
  * refers to.
  */
 public final class PartitionView implements ReadableRecords {
     /** The maximum number of attempts for a lookup while segments are being rewritten. */
-    private static final int LOOKS = 4;
+    private static final int MAX_ATTEMPTS = 4;
 
     /** The number of a producer's most recent batches that are checked for a duplicate. */
     private static final int PRODUCER_BATCHES = 5;
@@ -75,39 +75,39 @@ public final class PartitionView implements ReadableRecords {
     }
 
     /** A lookup in a view, retried if segments are rewritten or deleted concurrently. */
-    private interface Look<T> {
+    private interface Lookup<T> {
         T at(PartitionView view) throws IOException;
     }
 
-    private <T> T look(Look<T> lookup) throws IOException {
+    private <T> T lookup(Lookup<T> lookup) throws IOException {
         PartitionView view = this;
         for (int i = 1; ; i++) {
             try {
                 return lookup.at(view);
-            } catch (SegmentGoneException | ClosedChannelException e) {
-                if (i == LOOKS) {
+            } catch (SegmentDeletedException | ClosedChannelException e) {
+                if (i == MAX_ATTEMPTS) {
                     throw e;
                 }
-                view = view.now();
+                view = view.refreshed();
             }
         }
     }
 
     /** Returns the same snapshot of the partition, backed by the current segments. */
-    private PartitionView now() {
+    private PartitionView refreshed() {
         SegmentList now = set.list();
         PartitionIndex moved = index.over(now, now.lastSorted());
         return new PartitionView(set, now, moved, logStartOffset, nextOffset, sizeBytes, firstAbortMarker);
     }
 
     /**
-     * Like {@link #look}, for results that are combined with the aborted transactions of this view's moment. Fails if compaction
+     * Like {@link #lookup}, for results that are combined with the aborted transactions of this view's moment. Fails if compaction
      * has since passed one of their markers: without the marker, a consumer would skip the producer's committed batches.
      */
-    private <T> T lookWithSameAborts(Look<T> lookup) throws IOException {
-        return look(view -> {
+    private <T> T lookupWithSameAborts(Lookup<T> lookup) throws IOException {
+        return lookup(view -> {
             if (view != this && view.index.compactedEnd() > firstAbortMarker) {
-                throw new SegmentGoneException("aborted transactions were compacted after the view was taken");
+                throw new SegmentDeletedException("aborted transactions were compacted after the view was taken");
             }
             return lookup.at(view);
         });
@@ -151,7 +151,7 @@ public final class PartitionView implements ReadableRecords {
      * @param atLeastOneBatch whether to return the first batch even if it exceeds {@code maxBytes}
      * @param endOffset the exclusive limit (high watermark); no batch that extends beyond it is returned
      * @return records that the caller must release or pass to a response, or {@link FetchedRecords#EMPTY}
-     * @throws SegmentGoneException if the view is stale; retry with a new view
+     * @throws SegmentDeletedException if the view is stale; retry with a new view
      * @throws CorruptBatchException if a batch is corrupt on disk
      */
     @Override
@@ -162,13 +162,13 @@ public final class PartitionView implements ReadableRecords {
         if (offset >= end || offset < logStartOffset) {
             return FetchedRecords.EMPTY;
         }
-        return lookWithSameAborts(view -> {
+        return lookupWithSameAborts(view -> {
             BatchRun run = BatchRun.collect(view.index.from(offset), maxBytes, atLeastOneBatch, end);
             if (run.isEmpty()) {
                 return FetchedRecords.EMPTY;
             }
             if (run.baseOffset() > offset && mayHaveLostItsStart()) {
-                throw new SegmentGoneException("retention deleted offset " + offset + " after the view was taken");
+                throw new SegmentDeletedException("retention deleted offset " + offset + " after the view was taken");
             }
             return view.withFile(
                     run.segment(), (segment, file) -> run.read(file, segment.mayBeCold(run.position()), alloc));
@@ -189,7 +189,7 @@ public final class PartitionView implements ReadableRecords {
      */
     @Override
     public boolean hasMoreThan(long sizeBytes, long offset, long endOffset) throws IOException {
-        return look(view -> {
+        return lookup(view -> {
             BatchCursor cursor = view.index.from(offset);
             long bytes = 0;
             while (bytes <= sizeBytes && cursor.next() && cursor.lastOffset() < endOffset) {
@@ -205,7 +205,7 @@ public final class PartitionView implements ReadableRecords {
      */
     @Override
     public long endOffsetOf(long sizeBytes, long offset) throws IOException {
-        return lookWithSameAborts(view -> {
+        return lookupWithSameAborts(view -> {
             BatchCursor cursor = view.index.from(offset);
             long end = offset;
             for (long bytes = 0; bytes < sizeBytes && cursor.next(); bytes += cursor.sizeBytes()) {
@@ -218,7 +218,7 @@ public final class PartitionView implements ReadableRecords {
     /** Returns the first record below {@code endOffset} with a timestamp of at least {@code timestampMs}. May block. */
     @Override
     public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) throws IOException {
-        return look(view -> view.offsetForTimestampHere(timestampMs, endOffset));
+        return lookup(view -> view.offsetForTimestampHere(timestampMs, endOffset));
     }
 
     private Optional<OffsetAndTimestamp> offsetForTimestampHere(long timestampMs, long endOffset) throws IOException {
@@ -241,7 +241,7 @@ public final class PartitionView implements ReadableRecords {
     /** Returns the first record below {@code endOffset} with the partition's highest timestamp. May block. */
     @Override
     public Optional<OffsetAndTimestamp> maxTimestamp(long endOffset) throws IOException {
-        return look(view -> view.maxTimestampHere(endOffset));
+        return lookup(view -> view.maxTimestampHere(endOffset));
     }
 
     private Optional<OffsetAndTimestamp> maxTimestampHere(long endOffset) throws IOException {
@@ -260,7 +260,7 @@ public final class PartitionView implements ReadableRecords {
      */
     @Override
     public EpochEnd endOfEpoch(int leaderEpoch) throws IOException {
-        return look(view -> view.endOfEpochHere(leaderEpoch));
+        return lookup(view -> view.endOfEpochHere(leaderEpoch));
     }
 
     private EpochEnd endOfEpochHere(int leaderEpoch) throws IOException {
@@ -275,7 +275,7 @@ public final class PartitionView implements ReadableRecords {
      */
     @Override
     public int leaderEpochAt(long offset) throws IOException {
-        return look(
+        return lookup(
                 view -> view.index.floor(offset).map(BatchLocation::leaderEpoch).orElse(-1));
     }
 
@@ -284,7 +284,7 @@ public final class PartitionView implements ReadableRecords {
      * none. For a segment sorted by release 83ae5b0, returns the segment's first LSN. May block.
      */
     public OptionalLong lsnOf(long offset) throws IOException {
-        return look(view -> view.lsnOfHere(offset));
+        return lookup(view -> view.lsnOfHere(offset));
     }
 
     private OptionalLong lsnOfHere(long offset) throws IOException {
@@ -319,7 +319,7 @@ public final class PartitionView implements ReadableRecords {
      * block.
      */
     public OptionalLong timestampOfBatch(long lastOffset) throws IOException {
-        Optional<BatchLocation> batch = look(view -> view.index.floor(lastOffset));
+        Optional<BatchLocation> batch = lookup(view -> view.index.floor(lastOffset));
         return batch.isPresent() && batch.get().lastOffset() == lastOffset
                 ? OptionalLong.of(batch.get().maxTimestamp())
                 : OptionalLong.empty();
@@ -336,7 +336,7 @@ public final class PartitionView implements ReadableRecords {
      */
     public OptionalLong findBatch(long producerId, short epoch, int baseSequence, int lastSequence, long newestOffset)
             throws IOException {
-        return look(view -> view.findBatchHere(producerId, epoch, baseSequence, lastSequence, newestOffset));
+        return lookup(view -> view.findBatchHere(producerId, epoch, baseSequence, lastSequence, newestOffset));
     }
 
     private OptionalLong findBatchHere(
@@ -369,7 +369,7 @@ public final class PartitionView implements ReadableRecords {
             throws IOException {
         return withFile(
                 at.segment(),
-                (segment, file) -> RecordSearch.firstAtOrAfter(BatchRun.whole(file, at), timestampMs, from, end));
+                (segment, file) -> RecordSearch.firstAtOrAfter(BatchRun.readBatch(file, at), timestampMs, from, end));
     }
 
     /** An operation on a retained segment file. */
@@ -380,7 +380,9 @@ public final class PartitionView implements ReadableRecords {
     private <T> T withFile(int ordinal, FileUse<T> use) throws IOException {
         Segment segment = segments.get(ordinal);
         if (segment == null || !segment.file().tryRetain()) {
-            throw segment == null ? new SegmentGoneException("segment " + ordinal + " was deleted") : segment.gone();
+            throw segment == null
+                    ? new SegmentDeletedException("segment " + ordinal + " was deleted")
+                    : segment.deleted();
         }
         try {
             return use.apply(segment, segment.file());

@@ -45,9 +45,9 @@ final class SortedOrder {
         segment = extent.segment();
         try {
             long lsn = Math.max(fromLsn, segment.firstLsn());
-            while (lsn < Math.min(extent.endLsn(), pass.endLsn()) && pass.goesOn()) {
+            while (lsn < Math.min(extent.endLsn(), pass.endLsn()) && pass.canContinue()) {
                 window = windows.at(view, segment, lsn);
-                next = window.firstBehind(lsn, view.offsets());
+                next = window.firstEndingAfter(lsn, view.offsets());
                 copiedTo = next;
                 lsn = read(view.offsets(), lsn, pass);
             }
@@ -65,7 +65,7 @@ final class SortedOrder {
             loadFile();
         }
         long lsn = fromLsn;
-        while (next < window.count() && pass.goesOn()) {
+        while (next < window.count() && pass.canContinue()) {
             long at = window.lsn(next);
             lsn = Math.max(lsn, Math.min(at, pass.endLsn()));
             if (at >= pass.endLsn() || !offer(pass)) {

@@ -21,8 +21,8 @@ public final class SortedWindows {
     /** The number of logs that can be read alternately without rebuilding a window. */
     private static final int READERS = 16;
 
-    private static final int LEAST_BATCHES = 1 << 12;
-    private static final int MOST_BATCHES = 1 << 18;
+    private static final int MIN_BATCHES = 1 << 12;
+    private static final int MAX_BATCHES = 1 << 18;
 
     /** The cache shared by all readers in this process. */
     static final SortedWindows SHARED = ofHeap(Runtime.getRuntime().maxMemory());
@@ -33,35 +33,35 @@ public final class SortedWindows {
         }
     }
 
-    private final int most;
+    private final int maxBatches;
     private final long maxBytes;
 
     /** Ordered from least to most recently used. */
     private final List<Held> all = new ArrayList<>();
 
     private long bytes;
-    private long made;
+    private long builtCount;
 
     /**
      * Creates a cache.
      *
-     * @param most the maximum number of batches per window, at least 2
+     * @param maxBatches the maximum number of batches per window, at least 2
      * @param maxBytes the memory limit for windows that are not in use
      */
-    public SortedWindows(int most, long maxBytes) {
-        this.most = most;
+    public SortedWindows(int maxBatches, long maxBytes) {
+        this.maxBatches = maxBatches;
         this.maxBytes = maxBytes;
     }
 
     private static SortedWindows ofHeap(long heapBytes) {
         long bytes = heapBytes / SHARE;
-        long batches = bytes / READERS / LsnWindow.MOST_BATCH_BYTES;
-        return new SortedWindows((int) Math.max(LEAST_BATCHES, Math.min(MOST_BATCHES, batches)), bytes);
+        long batches = bytes / READERS / LsnWindow.MAX_BATCH_BYTES;
+        return new SortedWindows((int) Math.max(MIN_BATCHES, Math.min(MAX_BATCHES, batches)), bytes);
     }
 
     /** Returns the number of windows that have been built. */
-    public synchronized long made() {
-        return made;
+    public synchronized long builtCount() {
+        return builtCount;
     }
 
     /** Returns the window that contains an LSN. The caller must have retained the segment's file. */
@@ -70,9 +70,9 @@ public final class SortedWindows {
         if (known.isPresent()) {
             return known.get();
         }
-        LsnWindow made = make(view, segment, lsn);
-        keep(segment, made);
-        return made;
+        LsnWindow created = build(view, segment, lsn);
+        keep(segment, created);
+        return created;
     }
 
     private synchronized Optional<LsnWindow> find(Segment segment, long lsn) {
@@ -89,11 +89,11 @@ public final class SortedWindows {
 
     private synchronized void keep(Segment segment, LsnWindow window) {
         all.removeIf(one -> {
-            boolean gone = one.segment.isDropped() || one.window.get() == null;
-            bytes -= gone ? one.bytes : 0;
-            return gone;
+            boolean removed = one.segment.isDropped() || one.window.get() == null;
+            bytes -= removed ? one.bytes : 0;
+            return removed;
         });
-        made++;
+        builtCount++;
         long size = window.heapBytes();
         all.add(new Held(segment, window.fromLsn(), window.endLsn(), size, new SoftReference<>(window)));
         bytes += size;
@@ -102,14 +102,14 @@ public final class SortedWindows {
         }
     }
 
-    private LsnWindow make(EntryView view, Segment segment, long fromLsn) throws IOException {
+    private LsnWindow build(EntryView view, Segment segment, long fromLsn) throws IOException {
         SegmentIndex index = segment.index();
         long[] lsns = index.hasLsns() ? null : lsns(segment, index, view.logTag());
         long all = Math.max(1, segment.endLsn() - segment.firstLsn());
-        long length = Math.max(1, (long) ((double) all / Math.max(1, index.batches()) * most * 3 / 4));
+        long length = Math.max(1, (long) ((double) all / Math.max(1, index.batches()) * maxBatches * 3 / 4));
         while (true) {
             long endLsn = fromLsn + Math.min(Math.min(length, Integer.MAX_VALUE), segment.endLsn() - fromLsn);
-            Optional<LsnWindow> found = LsnWindow.find(index, lsns, view.offsets(), fromLsn, endLsn, most);
+            Optional<LsnWindow> found = LsnWindow.find(index, lsns, view.offsets(), fromLsn, endLsn, maxBatches);
             if (found.isPresent()) {
                 return found.get();
             }

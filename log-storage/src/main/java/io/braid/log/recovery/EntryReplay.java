@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  * Replays unsorted segments. Applies the entries after the checkpoint to the tables, and rebuilds the in-memory index
  * of segments that have no index file.
  *
- * <p>The position of a missing entry determines its meaning. In a sealed segment, or where {@link LogEvidence} shows
+ * <p>The position of a missing entry determines its meaning. In a sealed segment, or where {@link FlushEvidence} shows
  * that the position was flushed, it is corruption: the replay reports it, skips it and continues. Anywhere else it is
  * the end of the log, because unflushed pages reach the disk in any order. Used by one thread.
  */
@@ -30,7 +30,7 @@ final class EntryReplay {
     private final int logTag;
     private final LogTables tables;
     private final Checkpoint.Position from;
-    private final LogEvidence evidence;
+    private final FlushEvidence evidence;
     private final long forcedMark;
     private final LossReport report;
 
@@ -54,7 +54,7 @@ final class EntryReplay {
             int logTag,
             LogTables tables,
             Checkpoint.Position from,
-            LogEvidence evidence,
+            FlushEvidence evidence,
             long forcedMark,
             LossReport report) {
         this.context = context;
@@ -72,7 +72,7 @@ final class EntryReplay {
         return nextLsn;
     }
 
-    void goOnAt(long lsn) {
+    void resumeAt(long lsn) {
         nextLsn = lsn;
     }
 
@@ -220,7 +220,7 @@ final class EntryReplay {
                     tables.partitions.topicIdLsb(row),
                     tables.partitions.partition(row));
             String reason = partition + " offsets " + expected + ".." + (baseOffset - 1) + " were lost";
-            report.damage(lsn, lsn, segment.file().path(), position, reason);
+            report.corruption(lsn, lsn, segment.file().path(), position, reason);
         }
     }
 }

@@ -72,16 +72,22 @@ public final class IndexRepair {
     }
 
     /** Receives the corrupt ranges of a sorted segment. */
-    interface Damage {
+    interface CorruptionListener {
         void found(long position, String reason);
     }
 
     /** Writes a separate index file for a sorted segment. It takes precedence over any embedded index. */
-    static void sorted(SegmentStore store, Path file, SegmentInfo info, SegmentIndexes older, int logTag, Damage damage)
+    static void sorted(
+            SegmentStore store,
+            Path file,
+            SegmentInfo info,
+            SegmentIndexes older,
+            int logTag,
+            CorruptionListener corruption)
             throws IOException {
         int[] previous = {-1};
         Rebuild rebuild = new Rebuild(
-                new SegmentIndexBuilder(info.firstSegment(), (msb, lsb, id) -> previous[0]), previous, damage);
+                new SegmentIndexBuilder(info.firstSegment(), (msb, lsb, id) -> previous[0]), previous, corruption);
         SortedFile.forEach(store, file, logTag, rebuild);
         rebuild.builder.write(LogFiles.index(file), info, older);
     }
@@ -93,12 +99,18 @@ public final class IndexRepair {
      * @return false if the segment has no valid batch, in which case no index is written
      */
     static boolean compacted(
-            SegmentStore store, Path file, SegmentInfo info, int run, CompactedSet set, int logTag, Damage damage)
+            SegmentStore store,
+            Path file,
+            SegmentInfo info,
+            int run,
+            CompactedSet set,
+            int logTag,
+            CorruptionListener corruption)
             throws IOException {
         int ordinal = info.firstSegment();
         SegmentIndexBuilder builder = new SegmentIndexBuilder(
                 ordinal, (msb, lsb, id) -> set.previous(run, ordinal, new PartitionKey(msb, lsb, id)));
-        Rebuild rebuild = new Rebuild(builder, new int[1], damage);
+        Rebuild rebuild = new Rebuild(builder, new int[1], corruption);
         SortedFile.forEach(store, file, logTag, rebuild);
         if (rebuild.batches > 0) {
             builder.write(LogFiles.index(file), info, set);
@@ -109,15 +121,15 @@ public final class IndexRepair {
     private static final class Rebuild implements SortedFile.Visitor {
         private final SegmentIndexBuilder builder;
         private final int[] previous;
-        private final Damage damage;
+        private final CorruptionListener corruption;
         private PartitionKey key;
         private int batches;
 
         /** @param previous receives the previous segment of the current partition */
-        Rebuild(SegmentIndexBuilder builder, int[] previous, Damage damage) {
+        Rebuild(SegmentIndexBuilder builder, int[] previous, CorruptionListener corruption) {
             this.builder = builder;
             this.previous = previous;
-            this.damage = damage;
+            this.corruption = corruption;
         }
 
         @Override
@@ -143,8 +155,8 @@ public final class IndexRepair {
         }
 
         @Override
-        public void onDamage(long position, String reason) {
-            damage.found(position, reason);
+        public void onCorruption(long position, String reason) {
+            corruption.found(position, reason);
         }
     }
 
@@ -162,14 +174,14 @@ public final class IndexRepair {
         try (SegmentIndex index = IndexFile.open(store, segment, () -> {})) {
             return Optional.of(index.info());
         } catch (CorruptIndexException e) {
-            report.damage(firstLsn, firstLsn, separate, 0, "index: " + e.getMessage());
+            report.corruption(firstLsn, firstLsn, separate, 0, "index: " + e.getMessage());
         }
         Files.deleteIfExists(separate);
         return Optional.empty();
     }
 
     /** Reports every index with a corrupt page and invalidates it, so that it is rebuilt. */
-    static void removeDamaged(LogFiles files, LossReport report) throws IOException {
+    static void removeCorrupt(LogFiles files, LossReport report) throws IOException {
         List<Path> all = new ArrayList<>(files.sortedFiles());
         files.sealedSegments().forEach(one -> all.add(one.path()));
         files.lostSegments().forEach(one -> all.add(one.path()));
@@ -179,7 +191,7 @@ public final class IndexRepair {
                     index.verify();
                 } catch (CorruptIndexException e) {
                     Path separate = LogFiles.index(segment);
-                    report.damage(0, 0, separate, 0, "index: " + e.getMessage());
+                    report.corruption(0, 0, separate, 0, "index: " + e.getMessage());
                     if (LogFiles.isSorted(segment)) {
                         Files.write(separate, new byte[0]); // takes precedence over the embedded index
                     } else {

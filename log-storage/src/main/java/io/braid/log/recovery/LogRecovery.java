@@ -20,7 +20,7 @@ import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionTable;
-import io.braid.log.write.ForcedMark;
+import io.braid.log.write.FlushMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +76,7 @@ public final class LogRecovery {
         this.files = context.files();
         this.logTag = logTag;
         this.producerSeed = producerSeed;
-        this.forcedMark = ForcedMark.read(files.forcedMark());
+        this.forcedMark = FlushMark.read(files.flushMark());
         this.report = new LossReport(context);
         this.sealed = new SealedSegments(files, segments, logTag, report);
     }
@@ -89,7 +89,7 @@ public final class LogRecovery {
         try {
             return new LogRecovery(context, logTag, producerSeed).run();
         } catch (CorruptIndexException e) {
-            IndexRepair.removeDamaged(context.files(), new LossReport(context));
+            IndexRepair.removeCorrupt(context.files(), new LossReport(context));
             return new LogRecovery(context, logTag, producerSeed).run();
         }
     }
@@ -117,7 +117,7 @@ public final class LogRecovery {
         loadCheckpoint();
         List<LogFiles.Unsealed> unsealed = files.unsealedSegments();
         List<Path> paths = unsealed.stream().map(LogFiles.Unsealed::path).toList();
-        LogEvidence evidence = new LogEvidence(files, forcedMark, paths, logTag);
+        FlushEvidence evidence = new FlushEvidence(files, forcedMark, paths, logTag);
         replay = new EntryReplay(context, logTag, tables, from, evidence, forcedMark, report);
         sealed.compacted(manifest);
         boolean replaysAll = from.lsn() == 0;
@@ -125,14 +125,14 @@ public final class LogRecovery {
             SortedReplay.replayCompacted(files, segments.compacted(), tables, false, logTag);
         }
         segments.lost(manifest.lost());
-        takeSealed();
+        loadSealed();
         if (!manifest.lost().containsAll(sealed.incomplete())) {
-            manifest = manifest.losing(sealed.incomplete());
+            manifest = manifest.withLost(sealed.incomplete());
             ManifestFile.write(files, manifest, FileStep.NONE);
             segments.lost(manifest.lost());
         }
-        takeUnsealed(unsealed);
-        sealed.judgeMissing(tables);
+        loadUnsealed(unsealed);
+        sealed.classifyMissing(tables);
         long nextLsn = replay.nextLsn();
         if (nextLsn < from.lsn()) {
             if (nextLsn != EntryReplay.ANY_LSN && manifest.goneLsn() < from.lsn()) {
@@ -181,7 +181,7 @@ public final class LogRecovery {
                 from = checkpoint.at();
                 return;
             }
-            loaded.damage().ifPresent(reason -> report.damage(0, 0, path, 0, "checkpoint: " + reason));
+            loaded.corruption().ifPresent(reason -> report.corruption(0, 0, path, 0, "checkpoint: " + reason));
             Files.deleteIfExists(path);
         }
         tables = LogTables.empty(maxBytes, producerSeed);
@@ -189,39 +189,39 @@ public final class LogRecovery {
     }
 
     /** The step that loads one segment, to be run in ordinal order. */
-    private record Turn(int ordinal, Take take) {
-        interface Take {
+    private record LoadStep(int ordinal, Action action) {
+        interface Action {
             void run() throws IOException;
         }
     }
 
     /** Loads the segments that are or should be sealed, in log order. */
-    private void takeSealed() throws IOException {
-        List<Turn> turns = new ArrayList<>();
+    private void loadSealed() throws IOException {
+        List<LoadStep> turns = new ArrayList<>();
         List<LogFiles.Sealed> missing = sealed.missing(manifest);
         for (LogFiles.Sealed one : missing) {
             lastIndexed = Math.max(lastIndexed, one.segment());
-            turns.add(new Turn(one.segment(), () -> takeMissing(one)));
+            turns.add(new LoadStep(one.segment(), () -> loadMissing(one)));
         }
         for (LogFiles.Sealed one : files.sealedSegments()) {
             if (!one.isRewritten()) {
                 lastIndexed = IndexFile.exists(one.path()) ? Math.max(lastIndexed, one.segment()) : lastIndexed;
-                turns.add(new Turn(one.segment(), () -> takeAppended(one)));
+                turns.add(new LoadStep(one.segment(), () -> loadAppended(one)));
             }
         }
         for (SegmentManifest.Sorted one : manifest.segments()) {
             if (!one.isCompacted() && Files.exists(files.directory().resolve(one.file()))) {
                 lastIndexed = Math.max(lastIndexed, one.firstOrdinal());
-                turns.add(new Turn(one.firstOrdinal(), () -> takeSorted(one)));
+                turns.add(new LoadStep(one.firstOrdinal(), () -> loadSorted(one)));
             }
         }
-        turns.sort(Comparator.comparingInt(Turn::ordinal));
-        for (Turn turn : turns) {
-            turn.take().run();
+        turns.sort(Comparator.comparingInt(LoadStep::ordinal));
+        for (LoadStep turn : turns) {
+            turn.action().run();
         }
     }
 
-    private void takeAppended(LogFiles.Sealed one) throws IOException {
+    private void loadAppended(LogFiles.Sealed one) throws IOException {
         Optional<SegmentInfo> info = IndexRepair.read(files, one.path(), one.firstLsn(), report);
         if (info.isEmpty() && one.segment() < Math.max(from.firstUnindexedSegment(), lastIndexed)) {
             info = Optional.of(IndexRepair.rebuild(files, one, segments, logTag));
@@ -235,7 +235,7 @@ public final class LogRecovery {
         Optional<LostEntries> before = report.lost();
         if (behind || !indexed) {
             onGapBefore(segment);
-            replay.goOnAt(segment.firstLsn());
+            replay.resumeAt(segment.firstLsn());
             replay.replay(segment, true);
         }
         if (!indexed) {
@@ -243,7 +243,7 @@ public final class LogRecovery {
             return;
         }
         sealed.checkLength(segment, behind ? replay.nextLsn() : -1);
-        replay.goOnAt(segment.endLsn());
+        replay.resumeAt(segment.endLsn());
         if (behind && !report.lost().equals(before)) {
             SealedSegments.adoptOffsets(segment, tables);
         }
@@ -252,7 +252,7 @@ public final class LogRecovery {
         }
     }
 
-    private void takeMissing(LogFiles.Sealed one) throws IOException {
+    private void loadMissing(LogFiles.Sealed one) throws IOException {
         Optional<Segment> found = sealed.withoutFile(one);
         if (found.isPresent()) {
             Segment segment = found.get();
@@ -261,25 +261,25 @@ public final class LogRecovery {
             if (segment.lastOrdinal() >= from.segment()) {
                 SealedSegments.adoptOffsets(segment, tables);
             }
-            replay.goOnAt(segment.endLsn());
+            replay.resumeAt(segment.endLsn());
         }
     }
 
     /** Loads a sorted segment. It is normally below the checkpoint; without a checkpoint, its batches are replayed. */
-    private void takeSorted(SegmentManifest.Sorted one) throws IOException {
+    private void loadSorted(SegmentManifest.Sorted one) throws IOException {
         Segment segment = sealed.sorted(one);
         segments.add(segment);
         sealed.checkLength(segment, -1);
         if (segment.endLsn() > from.lsn()) {
             onGapBefore(segment);
-            long entries =
-                    SortedReplay.replay(files, segment.file().path(), segment.info(), tables, logTag, report::damage);
+            long entries = SortedReplay.replay(
+                    files, segment.file().path(), segment.info(), tables, logTag, report::corruption);
             replay.onReplayed(entries, segment.endPosition());
         }
         if (segment.lastOrdinal() >= from.firstUnindexedSegment()) {
             SealedSegments.setNewest(segment, tables);
         }
-        replay.goOnAt(segment.endLsn());
+        replay.resumeAt(segment.endLsn());
     }
 
     private void onGapBefore(Segment segment) {
@@ -291,7 +291,7 @@ public final class LogRecovery {
     }
 
     /** Replays Chronicle's files in order until the log ends, and converts each into a sealed segment file. */
-    private void takeUnsealed(List<LogFiles.Unsealed> unsealed) throws IOException {
+    private void loadUnsealed(List<LogFiles.Unsealed> unsealed) throws IOException {
         List<Segment> taken = new ArrayList<>();
         boolean ended = false;
         for (LogFiles.Unsealed next : unsealed) {
@@ -310,7 +310,7 @@ public final class LogRecovery {
             if (firstLsn == EntryReplay.ANY_LSN) {
                 continue;
             }
-            replay.goOnAt(firstLsn);
+            replay.resumeAt(firstLsn);
             Segment segment = Segment.unindexed(next.segment(), firstLsn, SegmentFile.active(files, next.path()));
             ended = replay.replay(segment, false) && !isTruncatedHere(unsealed, next);
             if (segment.endPosition() == 0) {

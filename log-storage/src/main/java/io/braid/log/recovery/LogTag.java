@@ -41,7 +41,7 @@ public final class LogTag {
             OptionalInt found = tagOf(files, segment);
             if (found.isPresent()) {
                 context.events()
-                        .onDamage(
+                        .onCorruption(
                                 context.shard(),
                                 0,
                                 0,

@@ -15,8 +15,8 @@ final class LossReport {
     }
 
     /** Reports corruption that caused no data loss. */
-    void damage(long fromLsn, long toLsn, Path file, long position, String reason) {
-        context.events().onDamage(context.shard(), fromLsn, toLsn, file, position, reason);
+    void corruption(long fromLsn, long toLsn, Path file, long position, String reason) {
+        context.events().onCorruption(context.shard(), fromLsn, toLsn, file, position, reason);
     }
 
     /** Reports flushed entries that are missing. */
@@ -24,7 +24,7 @@ final class LossReport {
         lost = lost == null
                 ? new LostEntries(fromLsn, toLsn, reason)
                 : new LostEntries(Math.min(lost.fromLsn(), fromLsn), Math.max(lost.toLsn(), toLsn), lost.reason());
-        damage(fromLsn, toLsn, file, position, reason);
+        corruption(fromLsn, toLsn, file, position, reason);
     }
 
     Optional<LostEntries> lost() {

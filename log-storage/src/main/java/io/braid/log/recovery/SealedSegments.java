@@ -46,14 +46,14 @@ final class SealedSegments {
         if (read.isEmpty()) {
             IndexRepair.sorted(files, file, info, segments, logTag, (position, reason) -> {
                 incomplete.add(new SegmentManifest.Lost(named.firstOrdinal(), named.lastOrdinal()));
-                report.damage(named.firstLsn(), named.endLsn(), file, position, reason);
+                report.corruption(named.firstLsn(), named.endLsn(), file, position, reason);
             });
         }
         return Segment.sealed(info, SegmentFile.sealed(files, file));
     }
 
-    private IndexRepair.Damage damage(SegmentManifest.Sorted named, Path file) {
-        return (position, reason) -> report.damage(named.firstLsn(), named.endLsn(), file, position, reason);
+    private IndexRepair.CorruptionListener corruption(SegmentManifest.Sorted named, Path file) {
+        return (position, reason) -> report.corruption(named.firstLsn(), named.endLsn(), file, position, reason);
     }
 
     /** Returns the opened segments that lost batches and have no index to identify them. */
@@ -70,14 +70,14 @@ final class SealedSegments {
                 SegmentInfo info = read.orElse(named.info(System.currentTimeMillis()));
                 boolean usable = read.isPresent()
                         || IndexRepair.compacted(
-                                files, file, info, named.run(), segments.compacted(), logTag, damage(named, file));
+                                files, file, info, named.run(), segments.compacted(), logTag, corruption(named, file));
                 if (!usable) {
-                    report.damage(
+                    report.corruption(
                             named.firstLsn(), named.endLsn(), file, 0, "a compacted segment holds no valid batch");
                     continue;
                 }
                 if (Files.size(file) < info.endPosition()) {
-                    report.damage(
+                    report.corruption(
                             named.firstLsn(),
                             named.endLsn(),
                             file,
@@ -97,7 +97,7 @@ final class SealedSegments {
     List<LogFiles.Sealed> missing(SegmentManifest manifest) throws IOException {
         List<LogFiles.Sealed> found = new ArrayList<>();
         for (LogFiles.Sealed one : files.lostSegments()) {
-            if (manifest.counts(one)) {
+            if (manifest.isCurrent(one)) {
                 found.add(one);
             } else {
                 Files.deleteIfExists(LogFiles.index(one.path()));
@@ -119,7 +119,7 @@ final class SealedSegments {
      * Classifies the segments without a file. Those with only dead batches were being deleted; the others are reported
      * as lost.
      */
-    void judgeMissing(LogTables tables) throws IOException {
+    void classifyMissing(LogTables tables) throws IOException {
         for (Segment segment : segments.all()) {
             if (!segment.file().isMissing()) {
                 continue;
@@ -155,7 +155,7 @@ final class SealedSegments {
         if (bytes < segment.endPosition()) {
             String held = HeldBatches.describe(segment.index(), bytes, Long.MAX_VALUE);
             report.lost(
-                    replayedTo >= 0 ? replayedTo : endOfWhole(segment),
+                    replayedTo >= 0 ? replayedTo : endOfIntact(segment),
                     segment.endLsn(),
                     segment.file().path(),
                     bytes,
@@ -163,7 +163,7 @@ final class SealedSegments {
         }
     }
 
-    private long endOfWhole(Segment segment) throws IOException {
+    private long endOfIntact(Segment segment) throws IOException {
         if (segment.isSorted()) {
             return segment.firstLsn();
         }

@@ -20,8 +20,8 @@ import java.util.zip.CRC32C;
 public final class SortedReplay {
     private SortedReplay() {}
 
-    /** Receives corruption reports; see {@link io.braid.log.config.LogListener#onDamage}. */
-    public interface Damage {
+    /** Receives corruption reports; see {@link io.braid.log.config.LogListener#onCorruption}. */
+    public interface CorruptionListener {
         void found(long fromLsn, long toLsn, Path file, long position, String reason);
     }
 
@@ -30,9 +30,14 @@ public final class SortedReplay {
      * entries.
      */
     public static long replay(
-            SegmentStore store, Path file, SegmentInfo info, LogTables tables, int logTag, Damage damage)
+            SegmentStore store,
+            Path file,
+            SegmentInfo info,
+            LogTables tables,
+            int logTag,
+            CorruptionListener corruption)
             throws IOException {
-        Replay replay = new Replay(file, info, damage, tables);
+        Replay replay = new Replay(file, info, corruption, tables);
         SortedFile.forEach(store, file, logTag, replay);
         replay.finish();
         return replay.entries;
@@ -41,7 +46,7 @@ public final class SortedReplay {
     private static final class Replay implements SortedFile.Visitor {
         private final Path file;
         private final SegmentInfo info;
-        private final Damage damage;
+        private final CorruptionListener corruption;
         private final LogTables tables;
         private final List<ByteBuffer> controls = new ArrayList<>();
         /** The first LSN of each leader epoch. */
@@ -51,10 +56,10 @@ public final class SortedReplay {
         private int row;
         private long entries;
 
-        Replay(Path file, SegmentInfo info, Damage damage, LogTables tables) {
+        Replay(Path file, SegmentInfo info, CorruptionListener corruption, LogTables tables) {
             this.file = file;
             this.info = info;
-            this.damage = damage;
+            this.corruption = corruption;
             this.tables = tables;
         }
 
@@ -67,7 +72,7 @@ public final class SortedReplay {
                 epochs.merge(EntryHeader.leaderEpoch(copy, 0), EntryHeader.lsn(copy, 0), Math::min);
                 entries++;
             } else {
-                onDamage(0, "an entry has a CRC mismatch");
+                onCorruption(0, "an entry has a CRC mismatch");
             }
         }
 
@@ -84,8 +89,8 @@ public final class SortedReplay {
         }
 
         @Override
-        public void onDamage(long position, String reason) {
-            damage.found(info.firstLsn(), info.endLsn(), file, position, reason);
+        public void onCorruption(long position, String reason) {
+            corruption.found(info.firstLsn(), info.endLsn(), file, position, reason);
         }
 
         void finish() {

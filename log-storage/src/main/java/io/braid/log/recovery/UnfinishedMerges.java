@@ -7,8 +7,8 @@ import io.braid.log.index.CorruptIndexException;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.sorted.IndexFile;
+import io.braid.log.sorted.LegacyCompaction;
 import io.braid.log.sorted.ManifestFile;
-import io.braid.log.sorted.ReleasedCompaction;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedFile;
 import java.io.IOException;
@@ -41,26 +41,26 @@ final class UnfinishedMerges {
         boolean there = Files.exists(files.manifest());
         List<Path> sorted = sortedFiles();
         Optional<SegmentManifest> read = ManifestFile.read(files);
-        boolean usable = read.isPresent() && (there || sorted.stream().allMatch(ReleasedCompaction::is));
+        boolean usable = read.isPresent() && (there || sorted.stream().allMatch(LegacyCompaction::is));
         if (usable && !there && read.get().segments().isEmpty()) {
             return SegmentManifest.EMPTY;
         }
         SegmentManifest manifest = usable ? withoutMissing(read.get()) : fromFiles(sorted);
         if (!usable) {
-            report.damage(0, 0, files.manifest(), 0, there ? "manifest: corrupt" : "manifest: missing");
+            report.corruption(0, 0, files.manifest(), 0, there ? "manifest: corrupt" : "manifest: missing");
         }
-        Path released = files.directory().resolve(LogFiles.RELEASED_COMPACTED);
+        Path released = files.directory().resolve(LogFiles.LEGACY_COMPACTED);
         if (!usable || !there || !manifest.equals(read.get()) || Files.exists(released)) {
             ManifestFile.write(files, manifest, FileStep.NONE);
             Files.deleteIfExists(released);
         }
         for (LogFiles.Sealed one : files.sealedSegments()) {
-            if (!manifest.counts(one)) {
+            if (!manifest.isCurrent(one)) {
                 remove(one.path());
             }
         }
         for (Path one : sorted) {
-            if (!manifest.names(one.getFileName().toString())) {
+            if (!manifest.lists(one.getFileName().toString())) {
                 remove(one);
             }
         }
@@ -80,7 +80,7 @@ final class UnfinishedMerges {
         List<Path> found = new ArrayList<>(files.sortedFiles());
         files.sealedSegments().stream().filter(LogFiles.Sealed::isRewritten).forEach(one -> found.add(one.path()));
         DurableFiles.list(files.directory()).stream()
-                .filter(ReleasedCompaction::is)
+                .filter(LegacyCompaction::is)
                 .forEach(found::add);
         return found;
     }
@@ -105,7 +105,7 @@ final class UnfinishedMerges {
                         one.isCompacted() ? "a compacted segment is missing" : "a sorted segment is missing");
             }
         }
-        return missing.isEmpty() ? manifest : manifest.without(missing).losing(lost);
+        return missing.isEmpty() ? manifest : manifest.without(missing).withLost(lost);
     }
 
     /**
@@ -115,12 +115,12 @@ final class UnfinishedMerges {
     private SegmentManifest fromFiles(List<Path> sorted) throws IOException {
         List<SegmentManifest.Sorted> all = new ArrayList<>();
         for (Path file : sorted) {
-            if (!ReleasedCompaction.is(file)) {
+            if (!LegacyCompaction.is(file)) {
                 Optional<SegmentManifest.Sorted> found = describe(file);
                 found.ifPresentOrElse(all::add, () -> unknown.add(file));
             }
         }
-        all.addAll(ReleasedCompaction.addTo(SegmentManifest.EMPTY, files).segments());
+        all.addAll(LegacyCompaction.addTo(SegmentManifest.EMPTY, files).segments());
         all.sort(Comparator.comparingInt(SegmentManifest.Sorted::number).reversed());
         List<SegmentManifest.Sorted> counting = new ArrayList<>();
         for (SegmentManifest.Sorted one : all) {

@@ -61,7 +61,7 @@ public final class DeadSegments {
         List<Segment> dead = new ArrayList<>();
         for (CompactedSet.Member member : set.members()) {
             if (!member.segment().isDropped()
-                    && !member.segment().holdsLive(entry -> isKept(entry) && set.counts(member, entry))) {
+                    && !member.segment().holdsLive(entry -> isKept(entry) && set.isCurrent(member, entry))) {
                 dead.add(member.segment());
             }
         }

@@ -1,6 +1,6 @@
 package io.braid.log.retention;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.PartitionTableSnapshot;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
  * transaction that is open in the snapshot. Used by one thread.
  */
 public final class PartitionRetention implements RetentionScan {
-    private static final int TOGETHER = 64;
+    private static final int GROUP_SIZE = 64;
 
     private final PartitionTableSnapshot partitions;
     private final TransactionSnapshot transactions;
@@ -58,12 +58,12 @@ public final class PartitionRetention implements RetentionScan {
     @Override
     public List<LogStartAdvance> run(RetentionPolicy policy, long nowMs) throws IOException {
         List<LogStartAdvance> advances = new ArrayList<>();
-        Together rows = new Together(policy);
+        RowGroup rows = new RowGroup(policy);
         long referenceMs = policy.referenceTimeMs(nowMs);
         try {
             partitions.forEach(row -> {
                 rows.add(row);
-                if (rows.count == TOGETHER) {
+                if (rows.count == GROUP_SIZE) {
                     advance(rows, referenceMs, advances);
                 }
             });
@@ -78,14 +78,14 @@ public final class PartitionRetention implements RetentionScan {
     /**
      * A group of rows whose topic settings are looked up together. With a million topics, each lookup is a cache miss.
      */
-    private final class Together {
+    private final class RowGroup {
         private final RetentionPolicy policy;
-        private final int[] rows = new int[TOGETHER];
-        private final Uuid[] topics = new Uuid[TOGETHER];
-        private final Retention[] found = new Retention[TOGETHER];
+        private final int[] rows = new int[GROUP_SIZE];
+        private final Uuid[] topics = new Uuid[GROUP_SIZE];
+        private final Retention[] found = new Retention[GROUP_SIZE];
         private int count;
 
-        Together(RetentionPolicy policy) {
+        RowGroup(RetentionPolicy policy) {
             this.policy = policy;
         }
 
@@ -96,7 +96,7 @@ public final class PartitionRetention implements RetentionScan {
     }
 
     /** Evaluates the rows and clears the group. */
-    private void advance(Together some, long nowMs, List<LogStartAdvance> advances) {
+    private void advance(RowGroup some, long nowMs, List<LogStartAdvance> advances) {
         some.policy.of(some.topics, some.count, some.found);
         for (int i = 0; i < some.count; i++) {
             int row = some.rows[i];
@@ -153,7 +153,7 @@ public final class PartitionRetention implements RetentionScan {
                 start = afterExpired(row, start, retention, nowMs - retention.ms());
             }
             return Math.min(start, limit);
-        } catch (SegmentGoneException | ClosedChannelException e) {
+        } catch (SegmentDeletedException | ClosedChannelException e) {
             return partitions.logStartOffset(row);
         }
     }

@@ -33,12 +33,12 @@ public final class RetentionSelector implements BatchSelector {
                 && batch.topicIdMsb() == idMsb
                 && batch.topicIdLsb() == idLsb;
         if (!same) {
-            look(batch);
+            loadPartition(batch);
         }
         return row >= 0 && batch.at().lastOffset() >= startOffset ? Verdict.KEEP : Verdict.DROP;
     }
 
-    private void look(Candidate batch) throws IOException {
+    private void loadPartition(Candidate batch) throws IOException {
         idMsb = batch.topicIdMsb();
         idLsb = batch.topicIdLsb();
         partition = batch.partition();

@@ -14,7 +14,7 @@ public final class RowCursor {
     /** Moves to a zero-based row of a section. Reads and verifies its page unless it is cached. */
     public void seek(RowFile inFile, Section section, long row) throws IOException {
         if (row < 0 || row >= section.rows()) {
-            throw inFile.damaged("has no row " + row + " in section type " + section.type());
+            throw inFile.corrupt("has no row " + row + " in section type " + section.type());
         }
         int perPage = section.rowsPerPage();
         int wanted = section.firstPage() + (int) (row / perPage);

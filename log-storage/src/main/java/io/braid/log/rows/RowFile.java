@@ -21,7 +21,7 @@ public final class RowFile implements AutoCloseable {
 
     private final Path path;
     private final RangeReader reader;
-    private final Function<String, ? extends IOException> damaged;
+    private final Function<String, ? extends IOException> corrupt;
     private final Map<Integer, Section> sections = new LinkedHashMap<>();
     /** The position of the first page. */
     private final long start;
@@ -30,10 +30,10 @@ public final class RowFile implements AutoCloseable {
     private long stamp;
 
     private RowFile(
-            Path path, RangeReader reader, long start, long bytes, Function<String, ? extends IOException> damaged) {
+            Path path, RangeReader reader, long start, long bytes, Function<String, ? extends IOException> corrupt) {
         this.path = path;
         this.reader = reader;
-        this.damaged = damaged;
+        this.corrupt = corrupt;
         this.start = start;
         this.fileBytes = bytes;
     }
@@ -70,10 +70,10 @@ public final class RowFile implements AutoCloseable {
             long bytes,
             long magic,
             Set<Integer> known,
-            Function<String, ? extends IOException> damaged)
+            Function<String, ? extends IOException> corrupt)
             throws IOException {
         try {
-            RowFile file = new RowFile(path, reader, start, bytes, damaged);
+            RowFile file = new RowFile(path, reader, start, bytes, corrupt);
             file.readHeader(magic, known);
             return file;
         } catch (IOException | RuntimeException e) {
@@ -88,11 +88,11 @@ public final class RowFile implements AutoCloseable {
         ByteBuffer header = ByteBuffer.allocate((int) Math.max(first, RowFileFormat.PAGE_BYTES));
         readFully(0, header);
         if (header.getLong(RowFileFormat.MAGIC) != magic) {
-            throw damaged("has the wrong magic number");
+            throw corrupt("has the wrong magic number");
         }
         short version = header.getShort(RowFileFormat.FORMAT_VERSION);
         if (version != RowFileFormat.VERSION) {
-            throw damaged(
+            throw corrupt(
                     "has format version " + version + ", but only version " + RowFileFormat.VERSION + " is supported");
         }
         stamp = header.getLong(RowFileFormat.STAMP);
@@ -101,7 +101,7 @@ public final class RowFile implements AutoCloseable {
         if (header.getInt(RowFileFormat.PAGE_SIZE) != RowFileFormat.PAGE_BYTES
                 || count < 0
                 || count > RowFileFormat.MAX_SECTIONS) {
-            throw damaged("has an unknown page size or too many sections");
+            throw corrupt("has an unknown page size or too many sections");
         }
         long pages = 1;
         for (int i = 0; i < count; i++) {
@@ -109,7 +109,7 @@ public final class RowFile implements AutoCloseable {
                     header, RowFileFormat.FIRST_DESCRIPTOR + i * RowFileFormat.DESCRIPTOR_BYTES, pages, known);
         }
         if (fileBytes != pages * RowFileFormat.PAGE_BYTES) {
-            throw damaged("has " + fileBytes + " bytes instead of " + pages * RowFileFormat.PAGE_BYTES);
+            throw corrupt("has " + fileBytes + " bytes instead of " + pages * RowFileFormat.PAGE_BYTES);
         }
     }
 
@@ -126,10 +126,10 @@ public final class RowFile implements AutoCloseable {
                 || rows > Integer.MAX_VALUE
                 || firstPage != expectedPage
                 || pages != RowFileFormat.pages(rows, rowBytes)) {
-            throw damaged("has an invalid section of type " + type);
+            throw corrupt("has an invalid section of type " + type);
         }
         if (required && !known.contains(type)) {
-            throw damaged("requires section type " + type + ", which this version does not support");
+            throw corrupt("requires section type " + type + ", which this version does not support");
         }
         sections.put(type, new Section(type, rowBytes, required, firstPage, rows));
         return pages;
@@ -139,7 +139,7 @@ public final class RowFile implements AutoCloseable {
     public Optional<Section> section(int type, int minRowBytes) throws IOException {
         Section section = sections.get(type);
         if (section != null && section.rowBytes() < minRowBytes) {
-            throw damaged("has rows of " + section.rowBytes() + " bytes in section type " + type);
+            throw corrupt("has rows of " + section.rowBytes() + " bytes in section type " + type);
         }
         return Optional.ofNullable(section);
     }
@@ -148,7 +148,7 @@ public final class RowFile implements AutoCloseable {
     public Section requiredSection(int type, int minRowBytes) throws IOException {
         Section section = section(type, minRowBytes).orElse(null);
         if (section == null) {
-            throw damaged("has no section of type " + type);
+            throw corrupt("has no section of type " + type);
         }
         return section;
     }
@@ -161,24 +161,24 @@ public final class RowFile implements AutoCloseable {
     private void checkCrc(int page, ByteBuffer buffer, PageCrc crc) throws IOException {
         int expected = buffer.getInt(RowFileFormat.PAYLOAD_BYTES);
         if (crc.of(stamp, page, buffer, 0, RowFileFormat.PAYLOAD_BYTES) != expected) {
-            throw damaged("has a checksum mismatch in page " + page);
+            throw corrupt("has a checksum mismatch in page " + page);
         }
     }
 
     private void readFully(long position, ByteBuffer into) throws IOException {
         into.clear();
         if (!reader.read(into, start + position)) {
-            throw damaged("ends within a page", new EOFException());
+            throw corrupt("ends within a page", new EOFException());
         }
     }
 
     /** Returns the exception that reports this file as corrupt. */
-    public IOException damaged(String reason) {
-        return damaged.apply(path + " " + reason);
+    public IOException corrupt(String reason) {
+        return corrupt.apply(path + " " + reason);
     }
 
-    private IOException damaged(String reason, Throwable cause) {
-        IOException exception = damaged(reason);
+    private IOException corrupt(String reason, Throwable cause) {
+        IOException exception = corrupt(reason);
         exception.addSuppressed(cause);
         return exception;
     }

@@ -1,6 +1,6 @@
 package io.braid.log.segment;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.CompactedSegments;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.PartitionKey;
@@ -57,7 +57,7 @@ public final class CompactedSet implements CompactedSegments {
     }
 
     /** Returns a copy for which {@link #verify} always succeeds, for a reader that changes the set itself. */
-    CompactedSet standing() {
+    CompactedSet unverified() {
         return of(members);
     }
 
@@ -72,11 +72,11 @@ public final class CompactedSet implements CompactedSegments {
         return new CompactedSet(current, all);
     }
 
-    public CompactedSet without(List<Segment> gone) {
+    public CompactedSet without(List<Segment> removed) {
         return new CompactedSet(
                 current,
                 members.stream()
-                        .filter(member -> !gone.contains(member.segment()))
+                        .filter(member -> !removed.contains(member.segment()))
                         .toList());
     }
 
@@ -99,12 +99,12 @@ public final class CompactedSet implements CompactedSegments {
     }
 
     @Override
-    public List<Place> places(long idMsb, long idLsb, int partition) throws IOException {
-        return members.isEmpty() ? List.of() : places(new PartitionKey(idMsb, idLsb, partition));
+    public List<Run> runs(long idMsb, long idLsb, int partition) throws IOException {
+        return members.isEmpty() ? List.of() : runs(new PartitionKey(idMsb, idLsb, partition));
     }
 
-    private List<Place> places(PartitionKey key) throws IOException {
-        List<Place> places = new ArrayList<>();
+    private List<Run> runs(PartitionKey key) throws IOException {
+        List<Run> places = new ArrayList<>();
         long end = 0;
         int seenRun = -1;
         for (int i = members.size() - 1; i >= 0; i--) {
@@ -117,7 +117,7 @@ public final class CompactedSet implements CompactedSegments {
                 seenRun = member.run();
                 if (entry.get().lastOffset() >= end) {
                     end = entry.get().lastOffset() + 1;
-                    places.add(new Place(member.segment().ordinal(), end));
+                    places.add(new Run(member.segment().ordinal(), end));
                 }
             }
         }
@@ -128,10 +128,10 @@ public final class CompactedSet implements CompactedSegments {
     private static Optional<DirectoryEntry> entry(Member member, PartitionKey key) throws IOException {
         try {
             return member.segment().index().find(key.idMsb(), key.idLsb(), key.partition());
-        } catch (SegmentGoneException e) {
+        } catch (SegmentDeletedException e) {
             return Optional.empty();
         } catch (ClosedChannelException e) {
-            throw new SegmentGoneException(
+            throw new SegmentDeletedException(
                     "compacted segment " + member.segment().ordinal() + " was deleted");
         }
     }
@@ -141,14 +141,14 @@ public final class CompactedSet implements CompactedSegments {
      * compacted batches. Blocks.
      */
     public long endOffset(long idMsb, long idLsb, int partition) throws IOException {
-        List<Place> places = places(idMsb, idLsb, partition);
+        List<Run> places = runs(idMsb, idLsb, partition);
         return places.isEmpty() ? 0 : places.get(places.size() - 1).endOffset();
     }
 
     /** Returns whether any part of a member's directory entry has not been superseded by newer runs. Blocks. */
-    public boolean counts(Member member, DirectoryEntry entry) throws IOException {
+    public boolean isCurrent(Member member, DirectoryEntry entry) throws IOException {
         long from = 0;
-        for (Place place : places(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition())) {
+        for (Run place : runs(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition())) {
             if (run(place.newestSegment()) == member.run()) {
                 return entry.lastOffset() >= from;
             }
@@ -186,9 +186,9 @@ public final class CompactedSet implements CompactedSegments {
     }
 
     @Override
-    public void verify() throws SegmentGoneException {
+    public void verify() throws SegmentDeletedException {
         if (current.isPresent() && current.get().get() != this) {
-            throw new SegmentGoneException("the partition was compacted after the view was taken");
+            throw new SegmentDeletedException("the partition was compacted after the view was taken");
         }
     }
 
@@ -198,7 +198,7 @@ public final class CompactedSet implements CompactedSegments {
         Segment segment = get(ordinal);
         try {
             return segment == null ? Optional.empty() : Optional.of(segment.index());
-        } catch (SegmentGoneException e) {
+        } catch (SegmentDeletedException e) {
             if (segment.isDeleted()) {
                 return Optional.empty();
             }

@@ -1,6 +1,6 @@
 package io.braid.log.segment;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.ActiveIndex;
 import io.braid.log.index.ActiveIndexView;
@@ -48,7 +48,7 @@ public final class Segment {
     private volatile boolean merging;
 
     /** Set by the shard thread. */
-    private volatile boolean damaged;
+    private volatile boolean corrupt;
 
     /** The CRC32C of a sealed segment's file, or {@link #NO_CRC} until it is first needed. */
     private volatile long fileCrc = NO_CRC;
@@ -68,7 +68,7 @@ public final class Segment {
     public enum IndexHealth {
         GOOD,
         /** A lookup found corruption, and the index will be rebuilt. */
-        DAMAGED,
+        CORRUPT,
         /** The index cannot be rebuilt, and lookups skip the segment. */
         LOST
     }
@@ -158,13 +158,13 @@ public final class Segment {
     }
 
     /** Returns whether the segment has a corrupt entry, which excludes it from merging. */
-    public boolean isDamaged() {
-        return damaged;
+    public boolean isCorrupt() {
+        return corrupt;
     }
 
     /** Marks the segment as corrupt. Must be called on the shard thread. */
-    public void onDamaged() {
-        damaged = true;
+    public void onCorrupt() {
+        corrupt = true;
     }
 
     /** Tests whether a partition's batches in a segment are still readable. */
@@ -240,23 +240,23 @@ public final class Segment {
 
     private synchronized SegmentIndex openIndex() throws IOException {
         if (dropped) {
-            throw gone();
+            throw deleted();
         }
         if (index == null) {
             Path path = file.path();
             try {
-                index = IndexFile.open(file.store(), path, this::onIndexDamaged);
+                index = IndexFile.open(file.store(), path, this::onIndexCorrupt);
             } catch (NoSuchFileException e) {
-                onIndexDamaged();
+                onIndexCorrupt();
                 throw new CorruptIndexException("the index of " + path + " is missing");
             }
         }
         return index;
     }
 
-    private void onIndexDamaged() {
+    private void onIndexCorrupt() {
         if (indexHealth == IndexHealth.GOOD) {
-            indexHealth = IndexHealth.DAMAGED;
+            indexHealth = IndexHealth.CORRUPT;
         }
     }
 
@@ -278,8 +278,8 @@ public final class Segment {
         indexHealth = IndexHealth.LOST;
     }
 
-    public SegmentGoneException gone() {
-        return new SegmentGoneException(
+    public SegmentDeletedException deleted() {
+        return new SegmentDeletedException(
                 "segment " + ordinal + (replaced ? " was merged" : deleted ? " was deleted" : " was closed"));
     }
 
@@ -302,7 +302,7 @@ public final class Segment {
             file.release();
             if (index != null) {
                 SegmentIndex closed = index;
-                index = null; // later callers get a SegmentGoneException
+                index = null; // later callers get a SegmentDeletedException
                 closed.close();
             }
             for (SegmentIndex old : oldIndexes) {

@@ -3,7 +3,7 @@ package io.braid.log.segment;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.LocalFile;
 import io.braid.log.disk.RangeReader;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.disk.SegmentStore;
 import io.braid.protocol.records.FileSource;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public final class SegmentFile implements FileSource {
     /** Returns a sealed file. Each batch is verified on its first read. */
     public static SegmentFile sealed(SegmentStore store, Path path) {
         SegmentFile file = new SegmentFile(store, path, false, false);
-        file.distrust();
+        file.requireVerification();
         return file;
     }
 
@@ -73,7 +73,7 @@ public final class SegmentFile implements FileSource {
     }
 
     /** Starts verifying each batch on its first read, because data may now come from disk. */
-    public void distrust() {
+    public void requireVerification() {
         if (checked == null) {
             checked = new CheckedBatches();
         }
@@ -105,7 +105,7 @@ public final class SegmentFile implements FileSource {
     /**
      * Returns the shared reader, which callers must not close.
      *
-     * @throws SegmentGoneException if the file was deleted before it was opened
+     * @throws SegmentDeletedException if the file was deleted before it was opened
      * @throws CorruptBatchException if the file is {@linkplain #isMissing missing}
      */
     public RangeReader reader() throws IOException {
@@ -116,7 +116,7 @@ public final class SegmentFile implements FileSource {
                 throw new CorruptBatchException(path.getFileName() + " is missing");
             }
             if (e instanceof NoSuchFileException) {
-                throw new SegmentGoneException(path.getFileName() + " was deleted");
+                throw new SegmentDeletedException(path.getFileName() + " was deleted");
             }
             throw e;
         }

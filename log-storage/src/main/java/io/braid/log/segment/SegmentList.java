@@ -1,6 +1,6 @@
 package io.braid.log.segment;
 
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentIndexes;
@@ -34,8 +34,8 @@ public final class SegmentList implements SegmentIndexes {
      * Returns a copy whose lookups do not fail when the compacted segments change, for a reader that changes them
      * itself.
      */
-    public SegmentList standing() {
-        return new SegmentList(segments, compacted.standing(), lost);
+    public SegmentList unverified() {
+        return new SegmentList(segments, compacted.unverified(), lost);
     }
 
     public List<Segment> all() {
@@ -79,7 +79,7 @@ public final class SegmentList implements SegmentIndexes {
     /**
      * {@inheritDoc}
      *
-     * @throws SegmentGoneException if the segment has been replaced, which requires a new list, or the log was
+     * @throws SegmentDeletedException if the segment has been replaced, which requires a new list, or the log was
      *     closed
      */
     @Override
@@ -90,7 +90,7 @@ public final class SegmentList implements SegmentIndexes {
         }
         try {
             return Optional.of(segment.index());
-        } catch (SegmentGoneException e) {
+        } catch (SegmentDeletedException e) {
             if (segment.isDeleted()) {
                 return Optional.empty();
             }
@@ -99,7 +99,7 @@ public final class SegmentList implements SegmentIndexes {
     }
 
     @Override
-    public int behindLost(int ordinal, PartitionKey key) throws IOException {
+    public int previousBeforeLost(int ordinal, PartitionKey key) throws IOException {
         if (lost.stream().noneMatch(range -> range.covers(ordinal))) {
             return -1;
         }
@@ -125,8 +125,8 @@ public final class SegmentList implements SegmentIndexes {
             }
 
             @Override
-            public int behindLost(int segment, PartitionKey key) throws IOException {
-                return segment < ordinal ? SegmentList.this.behindLost(segment, key) : -1;
+            public int previousBeforeLost(int segment, PartitionKey key) throws IOException {
+                return segment < ordinal ? SegmentList.this.previousBeforeLost(segment, key) : -1;
             }
         };
     }

@@ -42,21 +42,21 @@ public final class SegmentSet implements SegmentIndexes {
         set(next);
     }
 
-    public void remove(List<Segment> gone) {
+    public void remove(List<Segment> removed) {
         List<Segment> next = new ArrayList<>(all());
-        next.removeAll(gone);
+        next.removeAll(removed);
         set(next);
-        if (gone.stream().anyMatch(Segment::isCompacted)) {
-            compacted(compacted().without(gone));
+        if (removed.stream().anyMatch(Segment::isCompacted)) {
+            compacted(compacted().without(removed));
         }
     }
 
     /** Replaces the inputs of a merge with its output. */
-    public void replace(List<Segment> old, Segment made) {
+    public void replace(List<Segment> old, Segment created) {
         List<Segment> next = new ArrayList<>(all());
         int at = next.indexOf(old.get(0));
         next.removeAll(old);
-        next.add(at, made);
+        next.add(at, created);
         set(next);
     }
 
@@ -138,8 +138,8 @@ public final class SegmentSet implements SegmentIndexes {
     }
 
     @Override
-    public int behindLost(int segment, PartitionKey key) throws IOException {
-        return segments.behindLost(segment, key);
+    public int previousBeforeLost(int segment, PartitionKey key) throws IOException {
+        return segments.previousBeforeLost(segment, key);
     }
 
     /** Sets the ranges of segments that have lost batches. */

@@ -23,14 +23,14 @@ public final class IndexFile {
      * Opens the index of a segment.
      *
      * @param segment the segment file
-     * @param onDamage runs on the reading thread whenever invalid contents are found
+     * @param onCorruption runs on the reading thread whenever invalid contents are found
      * @throws NoSuchFileException if there is no index
      * @throws CorruptIndexException if the index must be rebuilt
      */
-    public static SegmentIndex open(SegmentStore store, Path segment, Runnable onDamage) throws IOException {
+    public static SegmentIndex open(SegmentStore store, Path segment, Runnable onCorruption) throws IOException {
         Path separate = LogFiles.index(segment);
         if (!LogFiles.isSorted(segment) || Files.exists(separate)) {
-            return SegmentIndex.open(store, separate, onDamage);
+            return SegmentIndex.open(store, separate, onCorruption);
         }
         RangeReader reader = store.open(segment);
         long[] index = null;
@@ -42,10 +42,10 @@ public final class IndexFile {
             }
         }
         if (index == null) {
-            onDamage.run();
+            onCorruption.run();
             throw new CorruptIndexException(segment + " has no valid footer");
         }
-        return SegmentIndex.open(segment, reader, index[0], index[1], onDamage);
+        return SegmentIndex.open(segment, reader, index[0], index[1], onCorruption);
     }
 
     /** Returns the position and length of the embedded index, or null if the footer is corrupt. */

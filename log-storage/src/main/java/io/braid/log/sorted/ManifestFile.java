@@ -24,12 +24,12 @@ public final class ManifestFile {
         Optional<SegmentManifest> read =
                 text == null ? Optional.of(SegmentManifest.EMPTY) : SegmentManifest.parse(text);
         boolean released = text == null || SegmentManifest.isFirstVersion(text);
-        return released && read.isPresent() ? Optional.of(ReleasedCompaction.addTo(read.get(), files)) : read;
+        return released && read.isPresent() ? Optional.of(LegacyCompaction.addTo(read.get(), files)) : read;
     }
 
     public static void write(LogFiles files, SegmentManifest manifest, FileStep step) throws IOException {
         if (!manifest.segments().isEmpty()) {
-            files.refuseFirstVersion();
+            files.upgradeVersion();
         }
         Path path = files.manifest();
         Path temporary = path.resolveSibling(path.getFileName() + LogFiles.TEMPORARY);

@@ -39,7 +39,7 @@ import java.util.zip.CRC32C;
  * from the file headers, highest number first, skipping files whose ordinals overlap those already accepted.
  *
  * <p>Release 83ae5b0 wrote version 1, with lines such as {@code segment=3 5 1200 2410 7 53211044} (ordinals, LSNs,
- * number and bytes) and without compacted segments ({@link ReleasedCompaction}). A manifest without segments is still
+ * number and bytes) and without compacted segments ({@link LegacyCompaction}). A manifest without segments is still
  * written as version 1, so that this release can read it.
  */
 public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, List<Lost> lost) {
@@ -147,7 +147,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
     }
 
     /** Returns a copy with additional ranges of segments that have lost batches. */
-    public SegmentManifest losing(Collection<Lost> more) {
+    public SegmentManifest withLost(Collection<Lost> more) {
         Set<Lost> all = new LinkedHashSet<>(lost);
         all.addAll(more);
         return new SegmentManifest(next, goneLsn, segments, List.copyOf(all));
@@ -159,7 +159,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
     }
 
     /** Returns whether the manifest lists a file. */
-    public boolean names(String file) {
+    public boolean lists(String file) {
         return segments.stream().anyMatch(segment -> segment.file().equals(file));
     }
 
@@ -167,17 +167,17 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
      * Returns whether a sealed segment file is valid: either the manifest lists it, or no sorted segment has replaced
      * it.
      */
-    public boolean counts(LogFiles.Sealed file) {
+    public boolean isCurrent(LogFiles.Sealed file) {
         return file.isRewritten()
-                ? names(file.path().getFileName().toString())
+                ? lists(file.path().getFileName().toString())
                 : covering(file.segment()).isEmpty();
     }
 
     /** Returns a copy with new segments, each replacing all segments that it covers. */
-    public SegmentManifest with(Collection<Sorted> made) {
+    public SegmentManifest with(Collection<Sorted> created) {
         List<Sorted> left = new ArrayList<>(segments);
         long after = next;
-        for (Sorted one : made) {
+        for (Sorted one : created) {
             left.removeIf(old -> one.covers(old.firstOrdinal()));
             left.add(one);
             after = Math.max(after, one.number() + 1L);

@@ -39,7 +39,7 @@ public final class SortedFile implements AutoCloseable {
         default void onBatch(long lsn, ByteBuffer batch, long position) throws IOException {}
 
         /** Reports corruption at {@code position}. The scan resumes after it if possible. */
-        default void onDamage(long position, String reason) throws IOException {}
+        default void onCorruption(long position, String reason) throws IOException {}
     }
 
     private static final ByteBuffer NO_TABLE = ByteBuffer.allocate(0);
@@ -134,8 +134,8 @@ public final class SortedFile implements AutoCloseable {
 
     /** Visits the contents of a sorted segment file written by any release. */
     public static void forEach(SegmentStore store, Path file, int logTag, Visitor visitor) throws IOException {
-        if (ReleasedCompaction.is(file)) {
-            ReleasedCompaction.forEach(store, file, logTag, visitor);
+        if (LegacyCompaction.is(file)) {
+            LegacyCompaction.forEach(store, file, logTag, visitor);
             return;
         }
         try (SortedFile opened = open(store, file, logTag)) {
@@ -150,7 +150,7 @@ public final class SortedFile implements AutoCloseable {
         while (true) {
             SortedFormat.Section section = head(at);
             if (section == null) {
-                visitor.onDamage(at, "no valid section");
+                visitor.onCorruption(at, "no valid section");
                 long next = search(at + SortedFormat.ALIGNMENT);
                 if (next < 0) {
                     return;
@@ -161,7 +161,7 @@ public final class SortedFile implements AutoCloseable {
             }
             if (section.type() == SortedFormat.END) {
                 if (sections >= 0 && sections != section.count()) {
-                    visitor.onDamage(at, "found " + sections + " of " + section.count() + " sections");
+                    visitor.onCorruption(at, "found " + sections + " of " + section.count() + " sections");
                 }
                 return;
             }
@@ -184,32 +184,32 @@ public final class SortedFile implements AutoCloseable {
         long end = at + section.dataBytes();
         for (int i = 0; i < section.count(); i++) {
             if (at + BatchHeader.SIZE > end) {
-                visitor.onDamage(at, "batch " + i + " of " + section.count() + " is missing");
+                visitor.onCorruption(at, "batch " + i + " of " + section.count() + " is missing");
                 return;
             }
             ByteBuffer head = read(at, BatchHeader.SIZE);
             int bytes = BatchHeader.sizeInBytes(head, 0);
             if (!SortedFormat.isStart(table, i, head, 0) || bytes < BatchHeader.SIZE || at + bytes > end) {
-                visitor.onDamage(at, "no valid batch");
+                visitor.onCorruption(at, "no valid batch");
                 return;
             }
             ByteBuffer batch = read(at, bytes);
             if (BatchHeader.verifyCrc(batch, 0, bytes)) {
                 visitor.onBatch(SortedFormat.lsn(table, i), batch, at);
             } else {
-                visitor.onDamage(at, "a batch has a CRC mismatch");
+                visitor.onCorruption(at, "a batch has a CRC mismatch");
             }
             at += bytes;
         }
         if (at != end) {
-            visitor.onDamage(at, "unexpected bytes after the last batch");
+            visitor.onCorruption(at, "unexpected bytes after the last batch");
         }
     }
 
     /**
      * Reads the LSNs of all batches from the section tables, in index row order.
      *
-     * @throws DamagedSegmentException if their number is not {@code batches} or a section is corrupt
+     * @throws CorruptSegmentException if their number is not {@code batches} or a section is corrupt
      */
     public long[] lsns(int segment, int batches) throws IOException {
         long[] lsns = new long[batches];
@@ -218,7 +218,7 @@ public final class SortedFile implements AutoCloseable {
         while (true) {
             SortedFormat.Section section = head(at);
             if (section == null || (section.type() == SortedFormat.BATCHES && section.count() > batches - found)) {
-                throw new DamagedSegmentException(segment, at, "no valid section");
+                throw new CorruptSegmentException(segment, at, "no valid section");
             }
             if (section.type() == SortedFormat.END) {
                 break;
@@ -232,7 +232,7 @@ public final class SortedFile implements AutoCloseable {
             at = next(at, section);
         }
         if (found != batches) {
-            throw new DamagedSegmentException(segment, at, "found " + found + " of " + batches + " batches");
+            throw new CorruptSegmentException(segment, at, "found " + found + " of " + batches + " batches");
         }
         return lsns;
     }
@@ -249,7 +249,7 @@ public final class SortedFile implements AutoCloseable {
             return null;
         }
         ByteBuffer table = section.rows() == 0 ? NO_TABLE : table(at, section);
-        return SortedFormat.isWhole(read(at, SortedFormat.HEADER_BYTES), table) ? section : null;
+        return SortedFormat.isIntact(read(at, SortedFormat.HEADER_BYTES), table) ? section : null;
     }
 
     /** Reads a section's table into a new buffer. */

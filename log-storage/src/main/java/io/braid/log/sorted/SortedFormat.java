@@ -209,7 +209,7 @@ final class SortedFormat {
     }
 
     /** Returns whether the CRC of a section's header and table is valid. */
-    static boolean isWhole(ByteBuffer header, ByteBuffer table) {
+    static boolean isIntact(ByteBuffer header, ByteBuffer table) {
         return header.getInt(header.position()) == crc(header, table);
     }
 

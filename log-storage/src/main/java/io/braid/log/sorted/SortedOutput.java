@@ -85,7 +85,7 @@ final class SortedOutput implements AutoCloseable {
     }
 
     /** Resumes at a position after the caller has written directly to the channel. */
-    void goOnAt(long position) {
+    void resumeAt(long position) {
         flushed = position;
     }
 

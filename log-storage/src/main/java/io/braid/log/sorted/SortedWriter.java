@@ -184,11 +184,11 @@ public final class SortedWriter implements AutoCloseable {
         long start = out.position();
         out.zeros(SortedFormat.HEADER_BYTES);
         endSection(start, SortedFormat.END, new PartitionKey(0, 0, 0), sections, -1);
-        SegmentInfo made = info.endingAt(out.position());
+        SegmentInfo created = info.endingAt(out.position());
         long indexAt = out.position();
-        out.fill(0, SortedFormat.fileHeader(made, run, logTag));
-        long indexBytes = index.write(out.flushed(), indexAt, made, older);
-        out.goOnAt(indexAt + indexBytes);
+        out.fill(0, SortedFormat.fileHeader(created, run, logTag));
+        long indexBytes = index.write(out.flushed(), indexAt, created, older);
+        out.resumeAt(indexAt + indexBytes);
         out.write(SortedFormat.footer(indexAt, indexBytes, logTag));
         out.force();
         out.close();
@@ -197,7 +197,7 @@ public final class SortedWriter implements AutoCloseable {
         finished = true;
         step.done();
         DurableFiles.force(file.getParent());
-        return made;
+        return created;
     }
 
     /** Closes the file, and deletes it unless it was finished. */

@@ -32,7 +32,7 @@ public final class Checkpoint {
     /**
      * The result of a read: the checkpoint, or the reason why it is invalid. Both are empty if the file does not exist.
      */
-    public record Loaded(Optional<Checkpoint> checkpoint, Optional<String> damage) {}
+    public record Loaded(Optional<Checkpoint> checkpoint, Optional<String> corruption) {}
 
     private final Position at;
     private final LogTables tables;

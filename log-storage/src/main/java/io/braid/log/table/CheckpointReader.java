@@ -49,7 +49,7 @@ final class CheckpointReader {
                 (int) tags.get(CheckpointFormat.TAG_SEGMENT, -1),
                 tags.get(CheckpointFormat.TAG_POSITION, -1));
         if (at.lsn() < 0 || at.firstUnindexedSegment() < 0) {
-            throw file.damaged("has no valid LSN");
+            throw file.corrupt("has no valid LSN");
         }
         return at;
     }
@@ -61,7 +61,7 @@ final class CheckpointReader {
             int epoch = cursor.getInt(CheckpointFormat.EPOCH);
             long startLsn = cursor.getLong(CheckpointFormat.EPOCH_START_LSN);
             if (epoch <= epochs.latestEpoch() || startLsn < 0 || startLsn < epochs.latestStartLsn()) {
-                throw file.damaged("has leader epochs out of order");
+                throw file.corrupt("has leader epochs out of order");
             }
             epochs.start(epoch, startLsn);
         }
@@ -76,7 +76,7 @@ final class CheckpointReader {
             int row = readPartition(firstUnindexedSegment);
             int count = cursor.getInt(CheckpointFormat.PRODUCER_COUNT);
             if (count < 0 || producersRead + count > ofProducers.rows()) {
-                throw file.damaged("has an invalid number of producers");
+                throw file.corrupt("has an invalid number of producers");
             }
             for (int end = (int) producersRead + count; producersRead < end; producersRead++) {
                 producerCursor.seek(file, ofProducers, producersRead);
@@ -84,7 +84,7 @@ final class CheckpointReader {
             }
         }
         if (producersRead != ofProducers.rows()) {
-            throw file.damaged("has an invalid number of producers");
+            throw file.corrupt("has an invalid number of producers");
         }
     }
 
@@ -114,7 +114,7 @@ final class CheckpointReader {
     private int partitionOfTransaction() throws IOException {
         int row = cursor.getInt(CheckpointFormat.PARTITION_INDEX);
         if (!partitions.isUsed(row)) {
-            throw file.damaged("has a transaction in an unknown partition");
+            throw file.corrupt("has a transaction in an unknown partition");
         }
         return row;
     }
@@ -128,7 +128,7 @@ final class CheckpointReader {
                 || newestSegment < -1
                 || newestSegment >= firstUnindexedSegment
                 || partitions.find(idMsb, idLsb, partition) >= 0) {
-            throw file.damaged("has an invalid partition");
+            throw file.corrupt("has an invalid partition");
         }
         int row = partitions.findOrAdd(idMsb, idLsb, partition);
         partitions.setNewest(row, newestSegment, -1);

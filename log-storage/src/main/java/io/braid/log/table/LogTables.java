@@ -17,7 +17,7 @@ public final class LogTables {
     public final EpochTable epochs;
     private long countedFrom = NEVER;
     /** Whether an entry without one LSN per record has been seen. */
-    private boolean begunWithout;
+    private boolean sawUncounted;
 
     private long nowMs;
 
@@ -65,9 +65,9 @@ public final class LogTables {
      * @param counts whether the entry uses one LSN per record
      */
     public void onFormat(boolean counts, long lsn) {
-        begunWithout |= !counts;
+        sawUncounted |= !counts;
         if (counts && countedFrom == NEVER) {
-            countedFrom = begunWithout || epochs.size() > 0 ? lsn : 0;
+            countedFrom = sawUncounted || epochs.size() > 0 ? lsn : 0;
         }
     }
 

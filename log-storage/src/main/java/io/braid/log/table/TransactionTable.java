@@ -43,11 +43,11 @@ public final class TransactionTable {
             long producerId, short epoch, long firstOffset, boolean hasEnded, long endLsn, long endOffset) {}
 
     /** All transactions of a partition that is about to be removed. Immutable. */
-    public static final class Aside {
+    public static final class SavedPartition {
         private final List<Saved> open;
         private final AbortedRanges aborted;
 
-        private Aside(List<Saved> open, AbortedRanges aborted) {
+        private SavedPartition(List<Saved> open, AbortedRanges aborted) {
             this.open = open;
             this.aborted = aborted;
         }
@@ -173,7 +173,7 @@ public final class TransactionTable {
     }
 
     /** Saves a partition's transactions for {@link #restore}. Empty for most partitions. */
-    public Optional<Aside> aside(int partitionRow) {
+    public Optional<SavedPartition> save(int partitionRow) {
         List<Saved> saved = new ArrayList<>();
         for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
             saved.add(new Saved(
@@ -185,11 +185,11 @@ public final class TransactionTable {
                     open.endOffset(row)));
         }
         AbortedRanges ranges = aborted(partitionRow);
-        return saved.isEmpty() && ranges.isEmpty() ? Optional.empty() : Optional.of(new Aside(saved, ranges));
+        return saved.isEmpty() && ranges.isEmpty() ? Optional.empty() : Optional.of(new SavedPartition(saved, ranges));
     }
 
     /** Undoes the removal of a partition, which may now have a different row. */
-    public void restore(int partitionRow, Aside aside) {
+    public void restore(int partitionRow, SavedPartition aside) {
         for (Saved one : aside.open) {
             int row = open.add(partitionRow, one.producerId(), one.epoch(), one.firstOffset());
             if (one.hasEnded()) {

@@ -18,20 +18,20 @@ public final class GroupFlusher implements LogFlusher {
     private final int shard;
     private final LogListener events;
     private final FailureSink failures;
-    private final ForcedMark mark;
+    private final FlushMark mark;
     private final Object forcing = new Object();
     private final List<Dirty> dirty = new ArrayList<>();
     private final List<Path> dirtyDirectories = new ArrayList<>();
 
     private volatile long appendedLsn;
-    private volatile long appendedPlace;
+    private volatile long appendedPosition;
     private volatile long appendedBytes;
     /** The shard thread's own count, published as {@link #appendedBytes}. */
     private long totalBytes;
 
     private volatile long flushedLsn;
     private volatile long flushedBytes;
-    private volatile long forcedPlace;
+    private volatile long flushedPosition;
     private volatile IOException failure;
 
     /** Receives I/O errors that make the directory unusable. */
@@ -53,7 +53,7 @@ public final class GroupFlusher implements LogFlusher {
         this.shard = shard;
         this.events = events;
         this.failures = failures;
-        this.mark = new ForcedMark(markFile);
+        this.mark = new FlushMark(markFile);
     }
 
     /** Resets the position after recovery or truncation, when the entire log is on disk. Shard thread only. */
@@ -66,7 +66,7 @@ public final class GroupFlusher implements LogFlusher {
             appendedLsn = nextLsn;
             flushedLsn = nextLsn;
             flushedBytes = appendedBytes;
-            forcedPlace = logPosition;
+            flushedPosition = logPosition;
         }
     }
 
@@ -96,7 +96,7 @@ public final class GroupFlusher implements LogFlusher {
 
     /** Records that all entries below {@code nextLsn} are in the page cache. Shard thread only. */
     public void onAppended(long nextLsn, long logPosition, long bytes) {
-        appendedPlace = logPosition;
+        appendedPosition = logPosition;
         totalBytes += bytes;
         appendedBytes = totalBytes;
         appendedLsn = nextLsn;
@@ -107,8 +107,8 @@ public final class GroupFlusher implements LogFlusher {
     }
 
     /** Returns the {@link LogPosition} below which the log is on disk. */
-    public long forcedPlace() {
-        return forcedPlace;
+    public long flushedPosition() {
+        return flushedPosition;
     }
 
     /** Returns the number of bytes appended since the log was opened. */
@@ -124,18 +124,18 @@ public final class GroupFlusher implements LogFlusher {
     public long flush() throws IOException {
         long wanted = appendedLsn;
         synchronized (forcing) {
-            return failure == null && flushedLsn >= wanted ? flushedLsn : forceNow();
+            return failure == null && flushedLsn >= wanted ? flushedLsn : flushNow();
         }
     }
 
     /** Flushes all appended data, even if its LSN has been flushed before. */
-    public long forceNow() throws IOException {
+    public long flushNow() throws IOException {
         synchronized (forcing) {
             if (failure != null) {
                 throw new IOException("an earlier fsync failed", failure);
             }
             long lsn = appendedLsn;
-            long logPosition = appendedPlace;
+            long logPosition = appendedPosition;
             long bytes = appendedBytes;
             long started = System.nanoTime();
             try {
@@ -147,7 +147,7 @@ public final class GroupFlusher implements LogFlusher {
                 throw failure;
             }
             events.onFlushed(shard, bytes - flushedBytes, System.nanoTime() - started);
-            forcedPlace = logPosition;
+            flushedPosition = logPosition;
             flushedBytes = bytes;
             flushedLsn = lsn;
             return lsn;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * a chunk creates a few large folios, whereas appends would create many small ones, each through a page fault or write.
  * This halves the CPU time of an append and moves most of the rest to a background thread (decision 0023).
  *
- * <p>Zeros must never overwrite entries. The owner writes only below {@link ActiveFile#made}, and only the holder of
+ * <p>Zeros must never overwrite entries. The owner writes only below {@link ActiveFile#prepared}, and only the holder of
  * the file's lock writes above it. If the background thread is late, the owner writes the chunk itself. Slowly growing
  * logs are skipped, because the zeros are fsynced with the rest of the file. The owner requests the work, and any
  * thread may run it.
@@ -38,8 +38,8 @@ public final class PagesAhead {
     private final AtomicReference<Request> due = new AtomicReference<>();
     private final boolean enabled;
     private ActiveFile file = ActiveFile.NONE;
-    private long asked;
-    private long askedNs;
+    private long requested;
+    private long requestedNs;
 
     private record Request(ActiveFile file, long to) {}
 
@@ -57,8 +57,8 @@ public final class PagesAhead {
         leave();
         if (enabled) {
             file = new ActiveFile(channel, bytes);
-            asked = 0;
-            askedNs = System.nanoTime() - 2 * FAST_NS;
+            requested = 0;
+            requestedNs = System.nanoTime() - 2 * FAST_NS;
         }
     }
 
@@ -74,7 +74,7 @@ public final class PagesAhead {
      * folios itself. Owner only.
      */
     void beforeWrite(long endPosition) {
-        if (endPosition + SLACK_BYTES > file.made) {
+        if (endPosition + SLACK_BYTES > file.prepared) {
             file.skipTo((endPosition + SLACK_BYTES + PAGE_BYTES - 1) & -PAGE_BYTES);
         }
     }
@@ -85,27 +85,27 @@ public final class PagesAhead {
      */
     void beforeCopy(long endPosition) {
         long needed = endPosition + SLACK_BYTES;
-        if (needed + AHEAD_BYTES / 2 > asked && file != ActiveFile.NONE) {
-            ask(needed);
+        if (needed + AHEAD_BYTES / 2 > requested && file != ActiveFile.NONE) {
+            request(needed);
         }
-        if (needed > file.made) {
-            file.makeTo(needed);
+        if (needed > file.prepared) {
+            file.prepareTo(needed);
         }
     }
 
-    private void ask(long needed) {
+    private void request(long needed) {
         long nowNs = System.nanoTime();
-        boolean first = asked == 0;
-        boolean fast = nowNs - askedNs < FAST_NS;
-        askedNs = nowNs;
-        asked = (needed + AHEAD_BYTES + CHUNK_BYTES - 1) & -CHUNK_BYTES;
+        boolean first = requested == 0;
+        boolean fast = nowNs - requestedNs < FAST_NS;
+        requestedNs = nowNs;
+        requested = (needed + AHEAD_BYTES + CHUNK_BYTES - 1) & -CHUNK_BYTES;
         if (first) {
             file.skipTo((needed + PAGE_BYTES - 1) & -PAGE_BYTES);
         }
         if (fast || first) {
-            due.set(new Request(file, asked));
+            due.set(new Request(file, requested));
         } else {
-            file.skipTo(asked);
+            file.skipTo(requested);
         }
     }
 
@@ -114,7 +114,7 @@ public final class PagesAhead {
         Request request = due.getAndSet(null);
         return request == null
                 ? Optional.empty()
-                : Optional.of(() -> request.file().makeTo(request.to()));
+                : Optional.of(() -> request.file().prepareTo(request.to()));
     }
 
     /** The active segment's file. Thread-safe. */
@@ -124,32 +124,32 @@ public final class PagesAhead {
         private final FileChannel channel;
         private final long bytes;
         /** No zeros are written below this position. It increases only under the lock. */
-        private volatile long made;
+        private volatile long prepared;
 
         ActiveFile(FileChannel channel, long bytes) {
             this.channel = channel;
             this.bytes = bytes;
-            this.made = channel == null ? Long.MAX_VALUE : 0;
+            this.prepared = channel == null ? Long.MAX_VALUE : 0;
         }
 
         /** Skips ahead, leaving the pages to be allocated by page faults. */
         synchronized void skipTo(long to) {
-            made = Math.max(made, to);
+            prepared = Math.max(prepared, to);
         }
 
         synchronized void leave() {
-            made = Long.MAX_VALUE;
+            prepared = Long.MAX_VALUE;
         }
 
         /** Writes one chunk per lock acquisition, so that the owner waits for at most one. */
-        void makeTo(long to) {
-            while (made < Math.min(to, bytes)) {
-                makeChunk(to);
+        void prepareTo(long to) {
+            while (prepared < Math.min(to, bytes)) {
+                prepareChunk(to);
             }
         }
 
-        private synchronized void makeChunk(long to) {
-            long from = made;
+        private synchronized void prepareChunk(long to) {
+            long from = prepared;
             long end = Math.min(bytes, (from & -CHUNK_BYTES) + CHUNK_BYTES);
             if (from >= Math.min(to, bytes)) {
                 return;
@@ -159,9 +159,9 @@ public final class PagesAhead {
                 while (zeros.hasRemaining()) {
                     channel.write(zeros, from + zeros.position());
                 }
-                made = end;
+                prepared = end;
             } catch (IOException e) {
-                made = Long.MAX_VALUE; // the next append reports the error if it fails too
+                prepared = Long.MAX_VALUE; // the next append reports the error if it fails too
             }
         }
     }

@@ -19,7 +19,7 @@ public final class SegmentPreallocator {
 
     private final DirectoryState directory;
     private final AtomicReference<Ready> ready = new AtomicReference<>();
-    private final AtomicInteger made = new AtomicInteger();
+    private final AtomicInteger created = new AtomicInteger();
     /** Incremented by {@link #stop}, which cancels the tasks handed out earlier. */
     private final AtomicInteger round = new AtomicInteger();
 
@@ -52,32 +52,32 @@ public final class SegmentPreallocator {
         }
     }
 
-    /** Returns whether {@link #make} may be called. */
+    /** Returns whether {@link #create} may be called. */
     public boolean isFree(long nowMs) {
         return !working && nowMs >= notBeforeMs && ready.get() == null && directory.writable();
     }
 
     /** Returns a background task that creates the file. */
-    public Runnable make(NextFile next, long nowMs) {
+    public Runnable create(NextFile next, long nowMs) {
         working = true;
         int scheduledRound = round.get();
-        return () -> make(next, nowMs, scheduledRound);
+        return () -> create(next, nowMs, scheduledRound);
     }
 
-    private boolean isOver(int scheduledRound) {
+    private boolean isCanceled(int scheduledRound) {
         return stopped || scheduledRound != round.get();
     }
 
-    private void make(NextFile next, long nowMs, int scheduledRound) {
+    private void create(NextFile next, long nowMs, int scheduledRound) {
         try {
-            Path file = next.queue().resolve("ready-" + made.incrementAndGet() + ChronicleFiles.PREALLOCATED_SUFFIX);
+            Path file = next.queue().resolve("ready-" + created.incrementAndGet() + ChronicleFiles.PREALLOCATED_SUFFIX);
             Preallocation.allocate(file, next.bytes(), SegmentWriter.fileBytes(next.bytes()));
-            if (isOver(scheduledRound) || ready.getAndSet(new Ready(file, next.queue(), next.bytes())) != null) {
+            if (isCanceled(scheduledRound) || ready.getAndSet(new Ready(file, next.queue(), next.bytes())) != null) {
                 Files.deleteIfExists(file);
             }
         } catch (IOException | RuntimeException e) {
             notBeforeMs = nowMs + FULL_DISK_BACKOFF_MS;
-            if (e instanceof LogFullException || !isOver(scheduledRound)) {
+            if (e instanceof LogFullException || !isCanceled(scheduledRound)) {
                 directory.onWorkFailed(e);
             }
         } finally {

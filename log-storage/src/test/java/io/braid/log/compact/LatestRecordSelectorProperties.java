@@ -128,16 +128,16 @@ class LatestRecordSelectorProperties {
         long from = Math.max(dirtyOffset, logStart);
         long end = pass.map(from, nextOffset);
         assertThat(pass.isPartial() || end == nextOffset || from >= nextOffset).isTrue();
-        List<ByteBuffer> made = new ArrayList<>();
+        List<ByteBuffer> created = new ArrayList<>();
         pass.select(nowMs, DELETE_RETENTION);
         List<ByteBuffer> old = batches;
         forEach(logStart, end, batch -> {
             BatchSelector.Verdict verdict = pass.select(new Whole(batch));
             if (verdict != BatchSelector.Verdict.DROP) {
-                made.add(copy(verdict.bytes() == null ? batch : verdict.bytes()));
+                created.add(copy(verdict.bytes() == null ? batch : verdict.bytes()));
                 if (random.nextInt(5) == 0) {
                     // A crash here leaves the new batches written so far, followed by the remaining old ones.
-                    batches = joined(made, old, BatchHeader.lastOffset(batch, 0) + 1);
+                    batches = joined(created, old, BatchHeader.lastOffset(batch, 0) + 1);
                     checkLatest();
                     checkOffsets();
                     batches = old;
@@ -145,12 +145,12 @@ class LatestRecordSelectorProperties {
             }
             return true;
         });
-        batches = joined(made, old, end);
+        batches = joined(created, old, end);
         dirtyOffset = end;
     }
 
-    private static List<ByteBuffer> joined(List<ByteBuffer> made, List<ByteBuffer> old, long end) {
-        List<ByteBuffer> all = new ArrayList<>(made);
+    private static List<ByteBuffer> joined(List<ByteBuffer> created, List<ByteBuffer> old, long end) {
+        List<ByteBuffer> all = new ArrayList<>(created);
         old.stream().filter(batch -> BatchHeader.baseOffset(batch, 0) >= end).forEach(all::add);
         return all;
     }

@@ -91,9 +91,9 @@ class SegmentIndexTest {
         int segments = 2000;
         int run = 8;
         Map<Integer, SegmentIndex> opened = new HashMap<>();
-        int[] asked = {0};
+        int[] requested = {0};
         SegmentIndexes sealed = segment -> {
-            asked[0]++;
+            requested[0]++;
             return Optional.of(opened.get(segment));
         };
         PartitionTable partitions = new PartitionTable();
@@ -110,14 +110,14 @@ class SegmentIndexTest {
         PartitionIndex index = new IndexSnapshot(List.of(new ActiveIndex(segments).view()), sealed).of(partitions, row);
         int most = 0;
         for (int segment = 0; segment < segments; segment += 37) {
-            asked[0] = 0;
+            requested[0] = 0;
             assertThat(index.floor(segment * 10L + 5).orElseThrow().baseOffset())
                     .isEqualTo(segment * 10L);
             assertThat(index.firstWithTimestamp(segment * 1000L - 1, 0, Long.MAX_VALUE)
                             .orElseThrow()
                             .baseOffset())
                     .isEqualTo(segment * 10L);
-            most = Math.max(most, asked[0]);
+            most = Math.max(most, requested[0]);
         }
         assertThat(most).isLessThan(2 * 4 * 12);
         BatchCursor cursor = index.from(0);
@@ -152,9 +152,9 @@ class SegmentIndexTest {
     void searchesThroughThousandsOfSegmentsAreLogarithmic() throws IOException {
         int segments = 3000;
         List<SegmentIndex> opened = new ArrayList<>();
-        int[] asked = {0};
+        int[] requested = {0};
         SegmentIndexes sealed = segment -> {
-            asked[0]++;
+            requested[0]++;
             return Optional.of(opened.get(segment));
         };
         PartitionTable partitions = new PartitionTable();
@@ -169,25 +169,25 @@ class SegmentIndexTest {
 
         int most = 0;
         for (int segment = 0; segment < segments; segment += 37) {
-            asked[0] = 0;
+            requested[0] = 0;
             assertThat(index.floor(segment * 10L + 5).orElseThrow().segment()).isEqualTo(segment);
             assertThat(index.firstWithTimestamp(segment * 1000L - 1, 0, Long.MAX_VALUE)
                             .orElseThrow()
                             .segment())
                     .isEqualTo(segment);
             assertThat(index.endOfEpoch(segment / 100 - 1)).hasValue(segment / 100 * 1000L);
-            most = Math.max(most, asked[0]);
+            most = Math.max(most, requested[0]);
         }
         assertThat(most).isLessThan(3 * 4 * 12);
 
-        asked[0] = 0;
+        requested[0] = 0;
         BatchCursor cursor = index.from(0);
         int batches = 0;
         while (cursor.next()) {
             assertThat(cursor.segment()).isEqualTo(batches++);
         }
         assertThat(batches).isEqualTo(segments);
-        assertThat(asked[0]).isLessThan(5 * segments);
+        assertThat(requested[0]).isLessThan(5 * segments);
         for (SegmentIndex closing : opened) {
             closing.close();
         }
@@ -259,9 +259,9 @@ class SegmentIndexTest {
         Path file = writeExample();
         byte[] bytes = Files.readAllBytes(file);
         for (int at = 0; at < bytes.length; at += 61) {
-            byte[] damaged = bytes.clone();
-            damaged[at] ^= 0x40;
-            Files.write(file, damaged);
+            byte[] corrupt = bytes.clone();
+            corrupt[at] ^= 0x40;
+            Files.write(file, corrupt);
 
             assertThatThrownBy(() -> {
                         try (SegmentIndex index = SegmentIndex.open(file)) {

@@ -20,10 +20,10 @@ class RowFileTest {
     private static final Set<Integer> KNOWN = Set.of(2, 3);
 
     /** The exception that reports a corrupt file. */
-    private static final class DamagedException extends IOException {
+    private static final class CorruptException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        DamagedException(String reason) {
+        CorruptException(String reason) {
             super(reason);
         }
     }
@@ -42,7 +42,7 @@ class RowFileTest {
     }
 
     private static RowFile open(Path file) throws IOException {
-        return RowFile.open(SegmentStore.LOCAL, file, MAGIC, KNOWN, DamagedException::new);
+        return RowFile.open(SegmentStore.LOCAL, file, MAGIC, KNOWN, CorruptException::new);
     }
 
     private static void readAll(Path file, int rows, int longRows) throws IOException {
@@ -93,7 +93,7 @@ class RowFileTest {
             Files.write(file, bytes);
 
             assertThatThrownBy(() -> readAll(file, 30, 1000))
-                    .isInstanceOf(DamagedException.class)
+                    .isInstanceOf(CorruptException.class)
                     .hasMessageContaining(file.toString());
         }
     }
@@ -106,7 +106,7 @@ class RowFileTest {
             write(file, 100, 30, 1000);
             Files.write(file, Arrays.copyOf(Files.readAllBytes(file), bytes));
 
-            assertThatThrownBy(() -> open(file)).isInstanceOf(DamagedException.class);
+            assertThatThrownBy(() -> open(file)).isInstanceOf(CorruptException.class);
         }
     }
 

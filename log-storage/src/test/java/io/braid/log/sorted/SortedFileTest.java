@@ -55,7 +55,7 @@ class SortedFileTest {
         long lsn = 1200;
         for (int i = random.nextInt(40) + 1; i > 0; i--) {
             PartitionKey key = new PartitionKey(random.nextInt(3) - 1, 7, random.nextInt(20));
-            List<Entry> of = all.computeIfAbsent(key, made -> new ArrayList<>());
+            List<Entry> of = all.computeIfAbsent(key, created -> new ArrayList<>());
             long offset = of.isEmpty()
                     ? random.nextInt(100)
                     : BatchHeader.lastOffset(of.get(of.size() - 1).batch(), 0) + 1 + random.nextInt(3);
@@ -81,7 +81,7 @@ class SortedFileTest {
     /** Collects the results of a scan. */
     private static final class Found implements SortedFile.Visitor {
         final TreeMap<PartitionKey, List<Entry>> all = new TreeMap<>();
-        final List<String> damage = new ArrayList<>();
+        final List<String> corruption = new ArrayList<>();
         private PartitionKey key;
 
         @Override
@@ -95,12 +95,12 @@ class SortedFileTest {
             int size = BatchHeader.sizeInBytes(batch, 0);
             ByteBuffer copy =
                     ByteBuffer.allocate(size).put(batch.duplicate().position(0).limit(size));
-            all.computeIfAbsent(key, made -> new ArrayList<>()).add(new Entry(lsn, copy.flip()));
+            all.computeIfAbsent(key, created -> new ArrayList<>()).add(new Entry(lsn, copy.flip()));
         }
 
         @Override
-        public void onDamage(long position, String reason) {
-            damage.add(position + ": " + reason);
+        public void onCorruption(long position, String reason) {
+            corruption.add(position + ": " + reason);
         }
     }
 
@@ -111,7 +111,7 @@ class SortedFileTest {
             Path file = write(directory.path(), 7, all);
             Found found = new Found();
             SortedFile.forEach(SegmentStore.LOCAL, file, TAG, found);
-            assertThat(found.damage).isEmpty();
+            assertThat(found.corruption).isEmpty();
             assertThat(found.all).isEqualTo(all);
             byte[] bytes = Files.readAllBytes(file);
             try (SegmentIndex index = IndexFile.open(SegmentStore.LOCAL, file, () -> {});
@@ -171,7 +171,7 @@ class SortedFileTest {
                 assertThat(one.getValue()).containsAll(left);
                 missing += one.getValue().size() - left.size();
             }
-            assertThat(missing == 0 || !found.damage.isEmpty()).isTrue();
+            assertThat(missing == 0 || !found.corruption.isEmpty()).isTrue();
         }
     }
 
@@ -221,7 +221,7 @@ class SortedFileTest {
                 Found found = new Found();
                 SortedFile.forEach(SegmentStore.LOCAL, file, TAG, found);
                 assertThat(found.all).isEqualTo(all);
-                assertThat(found.damage.isEmpty()).isEqualTo(!required);
+                assertThat(found.corruption.isEmpty()).isEqualTo(!required);
             }
         }
     }

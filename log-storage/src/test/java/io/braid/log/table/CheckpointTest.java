@@ -74,7 +74,7 @@ class CheckpointTest {
 
             assertThat(bytes).isEqualTo(Files.size(file));
             Checkpoint.Loaded loaded = read(file);
-            assertThat(loaded.damage()).isEmpty();
+            assertThat(loaded.corruption()).isEmpty();
             Checkpoint checkpoint = loaded.checkpoint().orElseThrow();
             assertThat(checkpoint.at()).isEqualTo(AT);
             assertThat(contents(checkpoint)).isEqualTo(expected);
@@ -195,16 +195,16 @@ class CheckpointTest {
             assertThat(bytes).hasSize(5 * 4096);
             bytes[at] ^= (byte) flip;
             Files.write(file, bytes);
-            assertDamaged(read(file));
+            assertCorrupt(read(file));
 
             Files.write(file, Arrays.copyOf(bytes, at));
-            assertDamaged(read(file));
+            assertCorrupt(read(file));
         }
     }
 
-    private static void assertDamaged(Checkpoint.Loaded loaded) {
+    private static void assertCorrupt(Checkpoint.Loaded loaded) {
         assertThat(loaded.checkpoint()).isEmpty();
-        assertThat(loaded.damage()).get().asString().contains("checkpoint");
+        assertThat(loaded.corruption()).get().asString().contains("checkpoint");
     }
 
     @Test
@@ -212,13 +212,13 @@ class CheckpointTest {
         Checkpoint.Loaded loaded = read(Path.of("/nowhere/checkpoint"));
 
         assertThat(loaded.checkpoint()).isEmpty();
-        assertThat(loaded.damage()).isEmpty();
+        assertThat(loaded.corruption()).isEmpty();
     }
 
     @Test
     void directoryInsteadOfFileIsCorruption() throws IOException {
         try (ScratchDirectory directory = new ScratchDirectory()) {
-            assertThat(read(directory.path()).damage()).isPresent();
+            assertThat(read(directory.path()).corruption()).isPresent();
         }
     }
 }

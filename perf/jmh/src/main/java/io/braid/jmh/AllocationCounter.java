@@ -57,7 +57,7 @@ public final class AllocationCounter {
     }
 
     private static void countAll(List<String> classes) throws Throwable {
-        for (Class<?> benchmark : HotParts.BENCHMARKS) {
+        for (Class<?> benchmark : HotPaths.BENCHMARKS) {
             if (classes.isEmpty() || classes.contains(benchmark.getSimpleName())) {
                 count(benchmark).forEach((name, bytes) -> System.out.println(name + " " + bytes));
             }

@@ -70,8 +70,9 @@ public class RoutingBenchmark {
     @Benchmark
     public RoutingTable clientDelta() {
         version++;
-        ShardTable.Entry news = new ShardTable.Entry((int) (version % SHARDS), (int) (version % 3), (int) version);
-        table = table.with(new RoutingTable.Delta(version, false, "c", List.of(), List.of(news), List.of(), List.of()));
+        ShardTable.Entry update = new ShardTable.Entry((int) (version % SHARDS), (int) (version % 3), (int) version);
+        table = table.with(
+                new RoutingTable.Delta(version, false, "c", List.of(), List.of(update), List.of(), List.of()));
         return table;
     }
 

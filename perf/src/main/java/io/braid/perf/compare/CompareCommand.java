@@ -79,7 +79,8 @@ public final class CompareCommand extends PerfCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Session> sessions = new Workloads(tiny ? Extent.TINY : quick ? Extent.QUICK : Extent.FULL).sessions();
+        List<Session> sessions =
+                new Workloads(tiny ? BenchmarkSize.TINY : quick ? BenchmarkSize.QUICK : BenchmarkSize.FULL).sessions();
         validate(sessions);
         if (list) {
             print(sessions);
@@ -89,29 +90,29 @@ public final class CompareCommand extends PerfCommand {
         Path root = braid.getParent().getParent();
         Path directory = out.orElseGet(() -> root.resolve("docs/performance")
                 .resolve(LocalDate.now(ZoneOffset.UTC).toString()));
-        RawFile raw = new RawFile(directory.resolve("raw.jsonl"));
+        ResultFile raw = new ResultFile(directory.resolve("raw.jsonl"));
         if (!raw.machineKnown()) {
             raw.add(List.of(MachineFacts.line(root, Files.createTempDirectory("braid-compare-"))));
         }
         PrintWriter progress = err();
-        Tool tool = new Tool(braid, clientHeap, progress);
-        Comparer.Setup setup = new Comparer.Setup(
+        PerfProcess tool = new PerfProcess(braid, clientHeap, progress);
+        BenchmarkRunner.Setup setup = new BenchmarkRunner.Setup(
                 braid,
                 kafkaHome.toAbsolutePath(),
                 heap,
                 quick || tiny,
                 tiny ? Duration.ZERO : Duration.ofSeconds(60),
                 brokers);
-        int failed = new Comparer(setup, raw, tool, progress)
+        int failed = new BenchmarkRunner(setup, raw, tool, progress)
                 .run(sessions, workload -> only.isEmpty() || only.contains(workload.name()));
         return report(tool, raw.path(), directory) && failed == 0 ? 0 : 1;
     }
 
-    private boolean report(Tool tool, Path raw, Path directory) throws IOException, InterruptedException {
+    private boolean report(PerfProcess tool, Path raw, Path directory) throws IOException, InterruptedException {
         List<String> arguments =
                 new java.util.ArrayList<>(List.of("report", raw.toString(), "--out", directory.toString()));
         page.ifPresent(file -> arguments.addAll(List.of("--page", file.toString())));
-        Tool.Outcome outcome = tool.run(arguments);
+        PerfProcess.Outcome outcome = tool.run(arguments);
         out().println(outcome.problem().isEmpty() ? directory.resolve("README.md") : outcome.problem());
         return outcome.problem().isEmpty();
     }

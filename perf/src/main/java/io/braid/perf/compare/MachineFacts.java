@@ -27,21 +27,21 @@ final class MachineFacts {
      */
     static ResultLine line(Path root, Path data) throws IOException, InterruptedException {
         ResultLine line = new ResultLine("machine")
-                .put("kernel", said("uname", "-sr"))
+                .put("kernel", outputOf("uname", "-sr"))
                 .put("cpu", cpu())
                 .put("cores", Runtime.getRuntime().availableProcessors())
                 .put("memory", memory())
                 .put("file system of the data", Files.getFileStore(data).type())
                 .put("JDK", System.getProperty("java.vm.name") + " " + System.getProperty("java.vm.version"))
-                .put("open files (ulimit -Hn)", said("sh", "-c", "ulimit -Hn"))
+                .put("open files (ulimit -Hn)", outputOf("sh", "-c", "ulimit -Hn"))
                 .put("vm.max_map_count", proc("/proc/sys/vm/max_map_count"))
-                .put("Braid", said("git", "-C", root.toString(), "log", "-1", "--format=commit %h of %cs"))
+                .put("Braid", outputOf("git", "-C", root.toString(), "log", "-1", "--format=commit %h of %cs"))
                 .put("Apache Kafka", "4.3.1, KRaft");
         readAhead(data).ifPresent(kb -> line.put("read-ahead of the disk, KB", kb));
         return line;
     }
 
-    private static String said(String... command) throws IOException, InterruptedException {
+    private static String outputOf(String... command) throws IOException, InterruptedException {
         Commands.Outcome outcome = Commands.run(QUICK, List.of(command), Map.of());
         return outcome.ok() ? outcome.output() : "unknown";
     }
@@ -74,7 +74,7 @@ final class MachineFacts {
     }
 
     private static Optional<String> readAhead(Path data) throws IOException, InterruptedException {
-        String device = said("sh", "-c", "basename \"$(df --output=source '" + data + "' | tail -1)\"");
+        String device = outputOf("sh", "-c", "basename \"$(df --output=source '" + data + "' | tail -1)\"");
         for (String name : List.of(device, device.replaceAll("p?\\d+$", ""))) {
             Path file = Path.of("/sys/block", name, "queue/read_ahead_kb");
             if (Files.exists(file)) {

@@ -13,7 +13,7 @@ final class Workloads {
      * Smaller index files for Apache Kafka. On disks with a large read-ahead, its sparse 10 MB index files fill the
      * page cache with zeros, and 10,000 partitions cause thrashing.
      */
-    private static final Map<String, String> KIND_TO_KAFKA = Map.of("log.index.size.max.bytes", "65536");
+    private static final Map<String, String> SMALL_KAFKA_INDEXES = Map.of("log.index.size.max.bytes", "65536");
 
     /** A placeholder in workload arguments for the nodes' data directory. */
     static final String DATA = "DIR";
@@ -26,9 +26,9 @@ final class Workloads {
     private static final String KAFKA_CLIENTS = "kafka";
     private static final String BRAIDS_CLIENT = "braid";
 
-    private final Extent extent;
+    private final BenchmarkSize extent;
 
-    Workloads(Extent extent) {
+    Workloads(BenchmarkSize extent) {
         this.extent = extent;
     }
 
@@ -53,7 +53,7 @@ final class Workloads {
                 "a fresh node",
                 1,
                 false,
-                KIND_TO_KAFKA,
+                SMALL_KAFKA_INDEXES,
                 List.of(),
                 List.of(new Workload(
                         "fresh-" + warm.name(),
@@ -106,7 +106,7 @@ final class Workloads {
                 extent.rounds(),
                 concat("tenants --quota 5000000 --rate 1000 --partitions 16", times())));
         spread(all);
-        return new Session("one node", 1, false, KIND_TO_KAFKA, warmUp(1), all);
+        return new Session("one node", 1, false, SMALL_KAFKA_INDEXES, warmUp(1), all);
     }
 
     /** Returns the TLS 1.3 session. Both brokers use the same certificate. */
@@ -129,7 +129,7 @@ final class Workloads {
                         + " connections open concurrently",
                 1,
                 concat("connections --connections " + extent.connections() + " --rate 1000 --partitions 16", times())));
-        return new Session("one node with TLS", 1, true, KIND_TO_KAFKA, warmUp(1), all);
+        return new Session("one node with TLS", 1, true, SMALL_KAFKA_INDEXES, warmUp(1), all);
     }
 
     private Session threeNodes() {
@@ -137,7 +137,7 @@ final class Workloads {
                 "three nodes",
                 3,
                 false,
-                KIND_TO_KAFKA,
+                SMALL_KAFKA_INDEXES,
                 warmUp(3),
                 List.of(
                         produce("replicated-16k", 16, 3, KAFKA_CLIENTS),

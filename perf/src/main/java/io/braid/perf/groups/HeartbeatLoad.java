@@ -54,8 +54,8 @@ final class HeartbeatLoad implements AutoCloseable {
                         .setKeyType(GROUP)
                         .setCoordinatorKeys(
                                 members.stream().map(HeartbeatMember::group).toList()));
-        var answer = connection.receive(ApiKeys.FIND_COORDINATOR, FIND);
-        return new FindCoordinatorResponseData(new ByteBufferAccessor(answer), FIND)
+        var response = connection.receive(ApiKeys.FIND_COORDINATOR, FIND);
+        return new FindCoordinatorResponseData(new ByteBufferAccessor(response), FIND)
                 .coordinators().stream().allMatch(one -> one.errorCode() == Errors.NONE.code());
     }
 
@@ -117,10 +117,11 @@ final class HeartbeatLoad implements AutoCloseable {
     }
 
     private boolean receive(LatencyRecorder took) throws IOException {
-        var answer = connection.receive(ApiKeys.CONSUMER_GROUP_HEARTBEAT, HEARTBEAT);
+        var response = connection.receive(ApiKeys.CONSUMER_GROUP_HEARTBEAT, HEARTBEAT);
         Sent one = sent.remove();
         took.record(System.nanoTime() - one.sentNs());
-        return one.member().take(new ConsumerGroupHeartbeatResponseData(new ByteBufferAccessor(answer), HEARTBEAT))
+        return one.member()
+                        .onResponse(new ConsumerGroupHeartbeatResponseData(new ByteBufferAccessor(response), HEARTBEAT))
                 != Errors.NONE;
     }
 

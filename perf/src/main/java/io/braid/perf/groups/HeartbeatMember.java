@@ -18,7 +18,7 @@ final class HeartbeatMember {
     private final String id = UUID.randomUUID().toString();
     private int epoch;
     private List<ConsumerGroupHeartbeatRequestData.TopicPartitions> owned = List.of();
-    private boolean tellAll = true;
+    private boolean sendFullRequest = true;
 
     HeartbeatMember(String group, String topic) {
         this.group = group;
@@ -31,7 +31,7 @@ final class HeartbeatMember {
 
     /** Returns whether the member has joined and acknowledged its assignment. */
     boolean joined() {
-        return epoch > 0 && !tellAll;
+        return epoch > 0 && !sendFullRequest;
     }
 
     /** Returns the next heartbeat. If nothing changed, it contains only the member id and epoch. */
@@ -40,7 +40,7 @@ final class HeartbeatMember {
                 .setGroupId(group)
                 .setMemberId(id)
                 .setMemberEpoch(epoch);
-        if (tellAll) {
+        if (sendFullRequest) {
             request.setRebalanceTimeoutMs(REBALANCE_TIMEOUT_MS)
                     .setSubscribedTopicNames(List.of(topic))
                     .setTopicPartitions(owned);
@@ -54,7 +54,7 @@ final class HeartbeatMember {
      * @return NONE, or a retriable error
      * @throws IllegalStateException if the error is not retriable
      */
-    Errors take(ConsumerGroupHeartbeatResponseData response) {
+    Errors onResponse(ConsumerGroupHeartbeatResponseData response) {
         Errors error = Errors.forCode(response.errorCode());
         switch (error) {
             case NONE -> accept(response);
@@ -62,7 +62,7 @@ final class HeartbeatMember {
             case FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID -> {
                 epoch = 0;
                 owned = List.of();
-                tellAll = true;
+                sendFullRequest = true;
             }
             default ->
                 throw new IllegalStateException(
@@ -73,7 +73,7 @@ final class HeartbeatMember {
 
     /** The response to a full heartbeat contains the assignment even if it has not changed. */
     private void accept(ConsumerGroupHeartbeatResponseData response) {
-        tellAll = epoch == 0;
+        sendFullRequest = epoch == 0;
         epoch = response.memberEpoch();
         if (response.assignment() != null) {
             List<ConsumerGroupHeartbeatRequestData.TopicPartitions> given =
@@ -82,7 +82,7 @@ final class HeartbeatMember {
                                     .setTopicId(one.topicId())
                                     .setPartitions(one.partitions()))
                             .toList();
-            tellAll |= !given.equals(owned);
+            sendFullRequest |= !given.equals(owned);
             owned = given;
         }
     }

@@ -19,14 +19,14 @@ final class MeasuredMember implements ConsumerRebalanceListener {
     private static final Duration LEAVE = Duration.ofSeconds(30);
 
     private final int number;
-    private final ShareTable shares;
+    private final AssignmentTracker shares;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Thread thread;
     private volatile boolean leaving;
     private volatile RuntimeException failure;
 
     /** Starts the member's thread, which joins the group. */
-    MeasuredMember(int number, Map<String, Object> client, String topic, ShareTable shares) {
+    MeasuredMember(int number, Map<String, Object> client, String topic, AssignmentTracker shares) {
         this.number = number;
         this.shares = shares;
         this.consumer = new KafkaConsumer<>(client, new ByteArrayDeserializer(), new ByteArrayDeserializer());

@@ -92,7 +92,7 @@ final class RebalanceCommand extends PerfCommand {
 
     private void measure(List<MeasuredMember> group, Map<String, Object> client, String topic, ResultLine line)
             throws InterruptedException, IOException {
-        ShareTable shares = new ShareTable(partitions);
+        AssignmentTracker shares = new AssignmentTracker(partitions);
         long startedNs = System.nanoTime();
         for (int i = 0; i < members; i++) {
             group.add(new MeasuredMember(i, client, topic, shares));
@@ -115,7 +115,8 @@ final class RebalanceCommand extends PerfCommand {
         line.put("oneLeavesMs", settled(shares, group, startedNs, "one member to leave"));
     }
 
-    private static double settled(ShareTable shares, List<MeasuredMember> group, long startedNs, String what)
+    private static double settled(
+            AssignmentTracker shares, List<MeasuredMember> group, long startedNs, String description)
             throws InterruptedException, IOException {
         boolean good = shares.awaitSettled(LIMIT_MS);
         Optional<RuntimeException> failure = group.stream()
@@ -123,10 +124,10 @@ final class RebalanceCommand extends PerfCommand {
                 .filter(Objects::nonNull)
                 .findFirst();
         if (failure.isPresent()) {
-            throw new IOException("a member failed while waiting for " + what, failure.get());
+            throw new IOException("a member failed while waiting for " + description, failure.get());
         }
         if (!good) {
-            throw new IOException("timed out after " + LIMIT_MS / 1000 + " s waiting for " + what);
+            throw new IOException("timed out after " + LIMIT_MS / 1000 + " s waiting for " + description);
         }
         return (System.nanoTime() - startedNs) / 1e6;
     }

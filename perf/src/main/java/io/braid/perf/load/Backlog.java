@@ -29,7 +29,7 @@ final class Backlog {
         SendFailures failures = new SendFailures();
         try (LoadProducer producer = ClientKind.KAFKA.producer(settings)) {
             Feed feed = Feed.even(producer, topics, size, failures);
-            feed.learnTopics();
+            feed.fetchMetadata();
             progress.apply(feed::sent).during(() -> {
                 feed.send(records);
                 producer.flush();

@@ -8,7 +8,7 @@ import io.braid.perf.measure.PageCache;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.measure.Times;
+import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ public final class CatchUpCommand extends LoadCommand {
 
     @Override
     void validate() {
-        load().rateOtherwise(DEFAULT_RATE);
+        load().setDefaultRate(DEFAULT_RATE);
         options.validate(spec);
         require(gb * GB >= load().size(), "--gb must be at least one record");
         require(Files.isDirectory(data), "--data " + data + " is not a directory");
@@ -84,16 +84,16 @@ public final class CatchUpCommand extends LoadCommand {
                         load().brokers(), ReadBacklogCommand.NAME, ReadBacklogCommand.options(load(), old, records));
                 LoadProducer producer = producer(options)) {
             Feed feed = Feed.even(producer, live, load().size(), failures);
-            feed.learnTopics();
+            feed.fetchMetadata();
             SteadyFeed steady = new SteadyFeed(feed, load().rate());
             log("alone");
             steady.during(load().warmUpSeconds());
-            Times alone = steady.during(load().seconds());
+            SendLatencies alone = steady.during(load().seconds());
             log("with a consumer reading from disk");
             long missedBefore = PageCache.missedBytes(load().pids());
             UsageWindow window = UsageWindow.start(load().pids());
-            CompletableFuture<String> read = reader.ask();
-            Times beside = steady.until(read::isDone);
+            CompletableFuture<String> read = reader.requestLine();
+            SendLatencies beside = steady.until(read::isDone);
             UsageWindow.Usage usage = window.stop();
             producer.flush();
             boolean good = read.join().equals(ReadBacklogCommand.GOOD);

@@ -36,11 +36,11 @@ final class ClientProcess implements AutoCloseable {
             """;
 
     private final Process process;
-    private final BufferedReader said;
+    private final BufferedReader output;
 
     private ClientProcess(Process process) {
         this.process = process;
-        this.said = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        this.output = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
     /**
@@ -72,7 +72,7 @@ final class ClientProcess implements AutoCloseable {
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(process::destroyForcibly)); // Ctrl-C does not reach another session.
         ClientProcess other = new ClientProcess(process);
-        if (!READY.equals(other.said.readLine())) {
+        if (!READY.equals(other.output.readLine())) {
             other.close();
             throw new IOException("the background clients failed to start");
         }
@@ -82,13 +82,13 @@ final class ClientProcess implements AutoCloseable {
     /**
      * Requests the next line from the process; the line is empty if it has exited. Only one request may be in flight.
      */
-    CompletableFuture<String> ask() throws IOException {
+    CompletableFuture<String> requestLine() throws IOException {
         OutputStream in = process.getOutputStream();
         in.write('\n');
         in.flush();
         return CompletableFuture.supplyAsync(() -> {
             try {
-                String line = said.readLine();
+                String line = output.readLine();
                 return line == null ? "" : line;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -110,7 +110,7 @@ final class ClientProcess implements AutoCloseable {
     /**
      * Waits for the next request, and returns false once the parent has closed the pipe. Called in the child process.
      */
-    static boolean asked() throws IOException {
+    static boolean awaitRequest() throws IOException {
         return System.in.read() >= 0;
     }
 }

@@ -6,7 +6,7 @@ import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.measure.Times;
+import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class ConnectionsCommand extends LoadCommand {
 
     @Override
     void validate() {
-        load().rateOtherwise(DEFAULT_RATE);
+        load().setDefaultRate(DEFAULT_RATE);
         options.validate(spec);
         require(connections >= 1, "--connections must be at least 1");
     }
@@ -54,15 +54,15 @@ public final class ConnectionsCommand extends LoadCommand {
                         List.of("--connections", Integer.toString(connections)));
                 LoadProducer producer = producer(options)) {
             Feed feed = Feed.even(producer, topics, load().size(), failures);
-            feed.learnTopics();
+            feed.fetchMetadata();
             SteadyFeed steady = new SteadyFeed(feed, load().rate());
             log("before");
             steady.during(load().warmUpSeconds());
-            Times alone = steady.during(load().seconds());
+            SendLatencies alone = steady.during(load().seconds());
             log("opens " + connections + " connections");
             UsageWindow window = UsageWindow.start(load().pids());
-            CompletableFuture<String> opened = opener.ask();
-            Times beside = steady.until(opened::isDone);
+            CompletableFuture<String> opened = opener.requestLine();
+            SendLatencies beside = steady.until(opened::isDone);
             producer.flush();
             UsageWindow.Usage usage = window.stop();
             ResultLine line = line(session, topics, rep).put("connections", connections);

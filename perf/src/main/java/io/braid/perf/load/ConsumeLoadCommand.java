@@ -3,10 +3,10 @@ package io.braid.perf.load;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.Reading;
 import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.VerifyingReader;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class ConsumeLoadCommand extends LoadCommand {
 
     /** All repetitions read the same topics. */
     @Override
-    int timesOfMeasure() {
+    int measurementCount() {
         return 1;
     }
 
@@ -68,7 +68,7 @@ public final class ConsumeLoadCommand extends LoadCommand {
         ReceivedSequences check = new ReceivedSequences();
         UsageWindow window = UsageWindow.start(load().pids());
         try (LoadConsumer consumer = consumer(consumerSettings)) {
-            Reading reading = new Reading(consumer, check, (topic, partition, offset, value) -> {});
+            VerifyingReader reading = new VerifyingReader(consumer, check, (topic, partition, offset, value) -> {});
             progress(topics, rep == 0 ? "warm-up" : "measured", reading::received)
                     .during(() -> {
                         consumer.assignFromBeginning(topics.all());

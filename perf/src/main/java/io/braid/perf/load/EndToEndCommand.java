@@ -7,13 +7,13 @@ import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.Reading;
 import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.measure.Times;
+import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.VerifyingReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,7 +66,7 @@ public final class EndToEndCommand extends LoadCommand {
 
     @Override
     void validate() {
-        load().rateOtherwise(DEFAULT_RATE);
+        load().setDefaultRate(DEFAULT_RATE);
         options.validate(spec);
         require(consumers >= 1 && consumers <= MAX_CONSUMERS, "--consumers must be between 1 and " + MAX_CONSUMERS);
     }
@@ -78,7 +78,7 @@ public final class EndToEndCommand extends LoadCommand {
         long records = (long) rate * load().seconds();
         SendFailures failures = new SendFailures();
         LatencyRecorder toConsumer = new LatencyRecorder();
-        Times times = new Times();
+        SendLatencies times = new SendLatencies();
         List<Reader> readers = new ArrayList<>();
         try (LoadProducer producer = producer(options)) {
             for (int i = 0; i < consumers; i++) {
@@ -87,10 +87,10 @@ public final class EndToEndCommand extends LoadCommand {
             }
             Reader reader = readers.get(0);
             Feed feed = Feed.even(producer, topics, load().size(), failures);
-            feed.learnTopics();
+            feed.fetchMetadata();
             FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
             progress(topics, "warm-up", reader.reading::received)
-                    .during(() -> feed.onSchedule(schedule, 0, warmUp, new Times()));
+                    .during(() -> feed.onSchedule(schedule, 0, warmUp, new SendLatencies()));
             UsageWindow window = UsageWindow.start(load().pids());
             progress(topics, "measured", reader.reading::received).during(() -> {
                 feed.onSchedule(schedule, warmUp, records, times);
@@ -130,7 +130,7 @@ public final class EndToEndCommand extends LoadCommand {
         private final LoadTopics topics;
         private final LoadConsumer consumer;
         private final ReceivedSequences check = new ReceivedSequences();
-        private final Reading reading;
+        private final VerifyingReader reading;
         private final CountDownLatch ready = new CountDownLatch(1);
         private final CompletableFuture<Long> done = new CompletableFuture<>();
         private Thread thread;
@@ -138,7 +138,7 @@ public final class EndToEndCommand extends LoadCommand {
         Reader(LoadTopics topics, long countFrom, LatencyRecorder toConsumer) {
             this.topics = topics;
             consumer = consumer(consumerSettings);
-            reading = new Reading(consumer, check, (topic, partition, offset, value) -> {
+            reading = new VerifyingReader(consumer, check, (topic, partition, offset, value) -> {
                 if (RecordValues.sequence(value) >= countFrom) {
                     toConsumer.record(System.nanoTime() - RecordValues.timeNs(value));
                 }

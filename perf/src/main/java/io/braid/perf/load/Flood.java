@@ -4,7 +4,7 @@ import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.measure.Times;
+import io.braid.perf.measure.SendLatencies;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -13,7 +13,7 @@ final class Flood implements AutoCloseable {
     private static final long LIMIT_NS = TimeUnit.HOURS.toNanos(1);
 
     private final LoadProducer producer;
-    private final Times times = new Times();
+    private final SendLatencies times = new SendLatencies();
     private final Thread thread;
     private volatile boolean closed;
 

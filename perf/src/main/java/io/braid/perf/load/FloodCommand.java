@@ -33,25 +33,25 @@ public final class FloodCommand extends PerfCommand {
 
     /** Returns the arguments for a run on existing topics. */
     static List<String> options(LoadOptions load, ProducerOptions producer, LoadTopics topics, String clientId) {
-        List<String> options = new ArrayList<>(load.naming(topics));
+        List<String> options = new ArrayList<>(load.childArguments(topics));
         options.addAll(List.of("--client-id", clientId));
-        options.addAll(producer.asGiven(load));
+        options.addAll(producer.asArguments(load));
         return options;
     }
 
     @Override
     public Integer call() throws IOException {
-        LoadTopics topics = load.named();
+        LoadTopics topics = load.topicsFromArguments();
         PrintWriter out = out();
         LoadProducer producer = load.client().producer(options.settings(load).withClientId(clientId));
-        Feed.even(producer, topics, load.size(), new SendFailures()).learnTopics();
+        Feed.even(producer, topics, load.size(), new SendFailures()).fetchMetadata();
         ClientProcess.ready(out);
-        if (ClientProcess.asked()) {
+        if (ClientProcess.awaitRequest()) {
             try (Flood flood = new Flood(producer, topics, load.size())) {
                 do {
                     out.println(flood.acknowledged());
                     out.flush();
-                } while (ClientProcess.asked());
+                } while (ClientProcess.awaitRequest());
             }
         }
         return 0;

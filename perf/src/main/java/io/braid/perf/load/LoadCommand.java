@@ -8,12 +8,12 @@ import io.braid.perf.measure.LoadOptions;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.NodeProcessFigures;
 import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ProgressLines;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.Times;
+import io.braid.perf.measure.SendLatencies;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -40,7 +40,7 @@ abstract class LoadCommand extends PerfCommand {
         validate();
         boolean good = true;
         try (LoadSession session = new LoadSession(load, spec.name())) {
-            for (int rep = 1; rep <= timesOfMeasure(); rep++) {
+            for (int rep = 1; rep <= measurementCount(); rep++) {
                 for (int partitions : load.partitions()) {
                     LoadTopics topics = session.create(partitions);
                     try {
@@ -65,7 +65,7 @@ abstract class LoadCommand extends PerfCommand {
     abstract boolean measure(LoadSession session, LoadTopics topics, int rep) throws Exception;
 
     /** Returns the number of measurements, which defaults to {@code --reps}. */
-    int timesOfMeasure() {
+    int measurementCount() {
         return load.reps();
     }
 
@@ -79,16 +79,17 @@ abstract class LoadCommand extends PerfCommand {
     }
 
     final LoadProducer producer(ProducerSettings settings) {
-        return asked(() -> load.client().producer(settings));
+        return createClient(() -> load.client().producer(settings));
     }
 
     /** Creates a consumer of the selected library. */
     final LoadConsumer consumer(Map<String, String> kafkaSettings) {
-        return asked(() -> load.client().consumer(new ConsumerSettings(load.brokers(), "braid-perf", kafkaSettings)));
+        return createClient(
+                () -> load.client().consumer(new ConsumerSettings(load.brokers(), "braid-perf", kafkaSettings)));
     }
 
     /** Creates a client, and reports settings that the library rejects as a usage error. */
-    private <T> T asked(Supplier<T> making) {
+    private <T> T createClient(Supplier<T> making) {
         try {
             return making.get();
         } catch (IllegalArgumentException | KafkaException e) {
@@ -101,7 +102,7 @@ abstract class LoadCommand extends PerfCommand {
     }
 
     /** Sends for the given time, at {@code --rate} or at full speed. */
-    final void run(Feed feed, int seconds, Times times) {
+    final void run(Feed feed, int seconds, SendLatencies times) {
         if (load.rate() == 0) {
             feed.fullSpeed(TimeUnit.SECONDS.toNanos(seconds), times);
         } else {
@@ -132,6 +133,6 @@ abstract class LoadCommand extends PerfCommand {
 
     /** Adds the resource usage of the broker processes, if their pids are known. */
     final void putBrokers(ResultLine line) throws IOException {
-        line.putAll(NodeProcessFigures.processes(load.pids()));
+        line.putAll(ProcessStats.processes(load.pids()));
     }
 }

@@ -27,7 +27,7 @@ final class MemoryPeak implements AutoCloseable {
 
     private void watch() {
         while (!Thread.currentThread().isInterrupted()) {
-            look();
+            sample();
             try {
                 Thread.sleep(INTERVAL_MS);
             } catch (InterruptedException e) {
@@ -36,7 +36,7 @@ final class MemoryPeak implements AutoCloseable {
         }
     }
 
-    private synchronized void look() {
+    private synchronized void sample() {
         bufferedBytes = Math.max(bufferedBytes, buffered.getAsLong());
         ClientMemory now = ClientMemory.now();
         most = new ClientMemory(

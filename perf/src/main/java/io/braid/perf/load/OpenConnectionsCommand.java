@@ -51,11 +51,11 @@ public final class OpenConnectionsCommand extends PerfCommand {
                 .clientId("braid-perf-connections")
                 .connectTimeout(LIMIT);
         options.brokers().applyTo(client);
-        CheapTls.of(options.brokers()).ifPresent(tls -> client.tls(tls, true));
+        BoringSslContext.of(options.brokers()).ifPresent(tls -> client.tls(tls, true));
         try (EventLoops loops = EventLoops.own()) {
             new Opening(client.build(), loops, Math.min(TRIED, connections)).openAndClose();
             ClientProcess.ready(out);
-            if (!ClientProcess.asked()) {
+            if (!ClientProcess.awaitRequest()) {
                 return 0;
             }
             Opening all = new Opening(client.build(), loops, connections);
@@ -65,7 +65,7 @@ public final class OpenConnectionsCommand extends PerfCommand {
                     .put("openedSeconds", (System.nanoTime() - startedNs) / 1e9)
                     .put("connectFailures", failures)
                     .print(out);
-            while (ClientProcess.asked()) {
+            while (ClientProcess.awaitRequest()) {
                 // Keep the connections open until the parent closes the pipe.
             }
             return 0;

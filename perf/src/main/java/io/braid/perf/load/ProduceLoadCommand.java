@@ -6,7 +6,7 @@ import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.measure.Times;
+import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -33,12 +33,12 @@ public final class ProduceLoadCommand extends LoadCommand {
     @Override
     boolean measure(LoadSession session, LoadTopics topics, int rep) throws IOException {
         SendFailures failures = new SendFailures();
-        Times times = new Times();
+        SendLatencies times = new SendLatencies();
         try (LoadProducer producer = producer(options)) {
             Feed feed = Feed.even(producer, topics, load().size(), failures);
-            feed.learnTopics();
+            feed.fetchMetadata();
             progress(topics, "warm-up", feed::sent).during(() -> {
-                run(feed, load().warmUpSeconds(), new Times());
+                run(feed, load().warmUpSeconds(), new SendLatencies());
                 producer.flush();
             });
             long before = feed.sent();

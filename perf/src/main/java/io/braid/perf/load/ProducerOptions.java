@@ -93,7 +93,7 @@ final class ProducerOptions {
      * Returns these options as arguments for a child process. The linger time is explicit, because its default depends
      * on the rate.
      */
-    List<String> asGiven(LoadOptions load) {
+    List<String> asArguments(LoadOptions load) {
         List<String> options = new ArrayList<>(List.of(
                 "--batch",
                 Integer.toString(batchBytes),

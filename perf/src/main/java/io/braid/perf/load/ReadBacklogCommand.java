@@ -5,8 +5,8 @@ import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadOptions;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PerfCommand;
-import io.braid.perf.measure.Reading;
 import io.braid.perf.measure.ReceivedSequences;
+import io.braid.perf.measure.VerifyingReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -32,22 +32,22 @@ public final class ReadBacklogCommand extends PerfCommand {
 
     /** Returns the arguments for a run on existing topics. */
     static List<String> options(LoadOptions load, LoadTopics topics, long records) {
-        List<String> options = new ArrayList<>(load.naming(topics));
+        List<String> options = new ArrayList<>(load.childArguments(topics));
         options.addAll(List.of("--records", Long.toString(records)));
         return options;
     }
 
     @Override
     public Integer call() throws IOException {
-        LoadTopics topics = load.named();
+        LoadTopics topics = load.topicsFromArguments();
         PrintWriter out = out();
         try (LoadConsumer consumer = load.client().consumer(ConsumerSettings.of(load.brokers()))) {
             consumer.endOffsets(topics.all());
             ClientProcess.ready(out);
-            if (ClientProcess.asked()) {
+            if (ClientProcess.awaitRequest()) {
                 ReceivedSequences check = new ReceivedSequences();
                 consumer.assignFromBeginning(topics.all());
-                new Reading(consumer, check, (topic, partition, offset, value) -> {}).readUntil(records);
+                new VerifyingReader(consumer, check, (topic, partition, offset, value) -> {}).readUntil(records);
                 String problem = check.problem(records);
                 out.println(problem.isEmpty() ? GOOD : problem);
                 out.flush();

@@ -7,11 +7,11 @@ import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.Reading;
 import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.VerifyingReader;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -159,7 +159,7 @@ public final class SoakCommand extends LoadCommand {
         String run(ExecutorService writing) throws Exception {
             Feed feed = Feed.even(producer, topics, load().size(), failures);
             ReceivedSequences check = new ReceivedSequences();
-            Reading reading = new Reading(consumer, check, (topic, partition, offset, value) -> {});
+            VerifyingReader reading = new VerifyingReader(consumer, check, (topic, partition, offset, value) -> {});
             CompletableFuture<Void> written = CompletableFuture.runAsync(
                     () -> {
                         feed.send(records);

@@ -28,7 +28,7 @@ final class SoakSamples {
     }
 
     boolean enough() {
-        return samples.size() >= Trend.LEAST_VALUES;
+        return samples.size() >= Trend.MIN_VALUES;
     }
 
     int size() {
@@ -48,10 +48,10 @@ final class SoakSamples {
         return problem.toString().trim();
     }
 
-    private void append(StringBuilder problem, String what, ToLongFunction<ClientMemory> figure, double bound) {
+    private void append(StringBuilder problem, String description, ToLongFunction<ClientMemory> figure, double bound) {
         double growth = growth(figure);
         if (growth > bound) {
-            problem.append(String.format(Locale.ROOT, "%s grew by %.1f MiB; ", what, growth / MIB));
+            problem.append(String.format(Locale.ROOT, "%s grew by %.1f MiB; ", description, growth / MIB));
         }
     }
 

@@ -6,7 +6,7 @@ import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.measure.Times;
+import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -38,15 +38,16 @@ public final class SpreadCommand extends LoadCommand {
     @Override
     boolean measure(LoadSession session, LoadTopics topics, int rep) throws IOException {
         SendFailures failures = new SendFailures();
-        Times times = new Times();
+        SendLatencies times = new SendLatencies();
         SplittableRandom random = new SplittableRandom(SEED);
         try (LoadProducer producer = producer(options);
                 MemoryPeak peak = new MemoryPeak(producer::bufferedBytes)) {
             Feed feed = new Feed(producer, topics, load().size(), () -> random.nextInt(topics.partitions()), failures);
             long learnedNs = System.nanoTime();
-            feed.learnTopics();
+            feed.fetchMetadata();
             double learnSeconds = (System.nanoTime() - learnedNs) / 1e9;
-            progress(topics, "warm-up", feed::sent).during(() -> run(feed, load().warmUpSeconds(), new Times()));
+            progress(topics, "warm-up", feed::sent)
+                    .during(() -> run(feed, load().warmUpSeconds(), new SendLatencies()));
             // Do not flush: the buffer stays in its steady state, and timing ends when the last record is
             // acknowledged.
             long before = feed.sent();

@@ -6,7 +6,7 @@ import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.measure.Times;
+import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class TenantsCommand extends LoadCommand {
 
     @Override
     void validate() {
-        load().rateOtherwise(DEFAULT_RATE);
+        load().setDefaultRate(DEFAULT_RATE);
         options.validate(spec);
         require(quota >= 1, "--quota must be at least 1");
     }
@@ -73,17 +73,17 @@ public final class TenantsCommand extends LoadCommand {
                         load().brokers(), FloodCommand.NAME, FloodCommand.options(load(), options, others, bounded));
                 LoadProducer producer = producer(options)) {
             Feed feed = Feed.even(producer, topics, load().size(), failures);
-            feed.learnTopics();
+            feed.fetchMetadata();
             SteadyFeed steady = new SteadyFeed(feed, load().rate());
             log("alone");
             steady.during(load().warmUpSeconds());
-            Times alone = steady.during(load().seconds());
+            SendLatencies alone = steady.during(load().seconds());
             log("alongside the throttled producer");
             acknowledged(other);
             steady.during(load().warmUpSeconds());
             long before = acknowledged(other);
             UsageWindow window = UsageWindow.start(load().pids());
-            Times beside = steady.during(load().seconds());
+            SendLatencies beside = steady.during(load().seconds());
             UsageWindow.Usage usage = window.stop();
             long written = acknowledged(other) - before;
             producer.flush();
@@ -100,7 +100,7 @@ public final class TenantsCommand extends LoadCommand {
 
     /** Returns the number of records acknowledged to the throttled producer. The first call starts it. */
     private static long acknowledged(ClientProcess other) throws IOException {
-        String records = other.ask().join();
+        String records = other.requestLine().join();
         if (records.isEmpty()) {
             throw new IOException("the throttled producer exited");
         }

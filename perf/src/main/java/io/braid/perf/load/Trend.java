@@ -14,17 +14,17 @@ record Trend(double perSecond, double growth) {
     private static final int NOT_COUNTED_PART = 3;
 
     /** The minimum length of a series, including the ignored values. */
-    static final int LEAST_VALUES = 6;
+    static final int MIN_VALUES = 6;
 
     /**
      * Computes the trend of a series.
      *
      * @param seconds the sample times, ascending
      * @param values one value per sample time
-     * @throws IllegalArgumentException if there are fewer than {@value #LEAST_VALUES} values
+     * @throws IllegalArgumentException if there are fewer than {@value #MIN_VALUES} values
      */
     static Trend of(double[] seconds, double[] values) {
-        if (values.length < LEAST_VALUES || seconds.length != values.length) {
+        if (values.length < MIN_VALUES || seconds.length != values.length) {
             throw new IllegalArgumentException("cannot compute a trend from " + values.length + " values");
         }
         int from = values.length / NOT_COUNTED_PART;

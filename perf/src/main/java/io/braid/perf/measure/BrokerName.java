@@ -13,7 +13,7 @@ public final class BrokerName {
      */
     private static final String FEATURE_OF_KAFKA = "kraft.version";
 
-    private static final int ANSWER_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private BrokerName() {}
 
@@ -29,14 +29,14 @@ public final class BrokerName {
         try {
             return admin.describeFeatures()
                             .featureMetadata()
-                            .get(ANSWER_SECONDS, TimeUnit.SECONDS)
+                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                             .supportedFeatures()
                             .containsKey(FEATURE_OF_KAFKA)
                     ? "kafka"
                     : "braid";
         } catch (TimeoutException e) {
             throw new TimeoutException(
-                    "no broker at " + brokers.bootstrap() + " responded within " + ANSWER_SECONDS + " s");
+                    "no broker at " + brokers.bootstrap() + " responded within " + TIMEOUT_SECONDS + " s");
         }
     }
 }

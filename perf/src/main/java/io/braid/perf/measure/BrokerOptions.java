@@ -57,7 +57,7 @@ public final class BrokerOptions {
 
     /** Returns the broker's heap usage after a full GC, or empty unless exactly one pid is given. */
     public Optional<Long> heapAfterGc() throws IOException, InterruptedException {
-        return pids.size() == 1 ? Optional.of(NodeProcessFigures.heapAfterGc(pids.get(0))) : Optional.empty();
+        return pids.size() == 1 ? Optional.of(ProcessStats.heapAfterGc(pids.get(0))) : Optional.empty();
     }
 
     public List<Long> pids() {

@@ -50,7 +50,7 @@ public final class Feed {
     }
 
     /** Fetches the metadata of all topics, so that the first records do not wait for it. */
-    public void learnTopics() {
+    public void fetchMetadata() {
         for (String name : names) {
             producer.partitionCount(name);
         }
@@ -61,7 +61,7 @@ public final class Feed {
     }
 
     /** Sends at full speed for the given time, and times one in {@link #SAMPLED} records. */
-    public void fullSpeed(long durationNs, Times times) {
+    public void fullSpeed(long durationNs, SendLatencies times) {
         long endNs = System.nanoTime() + durationNs;
         while (true) {
             long nowNs = System.nanoTime();
@@ -87,7 +87,7 @@ public final class Feed {
      *
      * @param from the number of the first record
      */
-    public void onSchedule(FixedSchedule schedule, long from, long records, Times times) {
+    public void onSchedule(FixedSchedule schedule, long from, long records, SendLatencies times) {
         for (long number = from; number < from + records; number++) {
             long dueNs = schedule.await(number);
             times.late().record(System.nanoTime() - dueNs);
@@ -95,7 +95,7 @@ public final class Feed {
         }
     }
 
-    private LoadProducer.Completion timed(long sinceNs, Times times) {
+    private LoadProducer.Completion timed(long sinceNs, SendLatencies times) {
         return (offset, failure) -> {
             if (failure == null) {
                 times.acknowledged().record(System.nanoTime() - sinceNs);

@@ -11,16 +11,16 @@ import org.HdrHistogram.Recorder;
  */
 public final class LatencyRecorder {
     private static final int DIGITS = 3;
-    private static final long LEAST_NS = 1_000;
-    private static final long MOST_NS = TimeUnit.HOURS.toNanos(1);
+    private static final long MIN_NS = 1_000;
+    private static final long MAX_NS = TimeUnit.HOURS.toNanos(1);
 
-    private final Recorder recorder = new Recorder(LEAST_NS, MOST_NS, DIGITS);
-    private final Histogram total = new Histogram(LEAST_NS, MOST_NS, DIGITS);
+    private final Recorder recorder = new Recorder(MIN_NS, MAX_NS, DIGITS);
+    private final Histogram total = new Histogram(MIN_NS, MAX_NS, DIGITS);
     private Histogram interval;
 
     /** Records a latency, clamped to the range from zero to one hour. */
     public void record(long tookNs) {
-        recorder.recordValue(Math.max(0, Math.min(MOST_NS, tookNs)));
+        recorder.recordValue(Math.max(0, Math.min(MAX_NS, tookNs)));
     }
 
     /** Merges the values recorded since the previous call. */

@@ -88,7 +88,7 @@ public final class LoadOptions {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }
-        require(command, size >= RecordValues.LEAST_BYTES, "--size must be at least " + RecordValues.LEAST_BYTES);
+        require(command, size >= RecordValues.MIN_BYTES, "--size must be at least " + RecordValues.MIN_BYTES);
         require(command, partitions.stream().allMatch(n -> n >= 1), "--partitions must be at least 1");
         require(command, perTopic >= 0 && replicas >= 1, "--per-topic must be at least 0, and --replicas at least 1");
         require(command, seconds >= 1 && warmUpSeconds >= 0, "--seconds must be at least 1, and --warm-up at least 0");
@@ -153,7 +153,7 @@ public final class LoadOptions {
     }
 
     /** Sets the rate if none was given, for workloads that need one. Must be called before the rate is read. */
-    public void rateOtherwise(int recordsPerSecond) {
+    public void setDefaultRate(int recordsPerSecond) {
         rate = rate == 0 ? recordsPerSecond : rate;
     }
 
@@ -162,7 +162,7 @@ public final class LoadOptions {
     }
 
     /** Returns the arguments that pass the client library, the record size and existing topics to a child process. */
-    public List<String> naming(LoadTopics topics) {
+    public List<String> childArguments(LoadTopics topics) {
         return List.of(
                 "--client",
                 client().text(),
@@ -176,8 +176,8 @@ public final class LoadOptions {
                 Integer.toString(topics.perTopic()));
     }
 
-    /** Returns, in the child process, the topics passed by {@link #naming}. */
-    public LoadTopics named() {
+    /** Returns, in the child process, the topics passed by {@link #childArguments}. */
+    public LoadTopics topicsFromArguments() {
         int all = partitions().get(0);
         return new LoadTopics(topic().orElseThrow(), all, perTopic(all), replicas());
     }

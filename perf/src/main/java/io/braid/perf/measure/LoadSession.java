@@ -19,14 +19,14 @@ public final class LoadSession implements AutoCloseable {
     /**
      * Connects to the cluster.
      *
-     * @param what the workload name, used in the default topic prefix
+     * @param description the workload name, used in the default topic prefix
      * @throws ExecutionException if the brokers return an error
      * @throws TimeoutException if no broker responds
      */
-    public LoadSession(LoadOptions options, String what)
+    public LoadSession(LoadOptions options, String description)
             throws ExecutionException, InterruptedException, TimeoutException {
         this.options = options;
-        this.prefix = options.topic().orElse("perf-" + what + "-" + Long.toString(System.nanoTime(), 36));
+        this.prefix = options.topic().orElse("perf-" + description + "-" + Long.toString(System.nanoTime(), 36));
         Map<String, Object> settings = options.brokers().forKafka();
         settings.put("client.id", "braid-perf-admin");
         settings.put("request.timeout.ms", CALL_MS);
@@ -49,7 +49,7 @@ public final class LoadSession implements AutoCloseable {
         LoadTopics topics = new LoadTopics(
                 prefix + "-" + topicsMade++, partitions, options.perTopic(partitions), options.replicas());
         topics.create(admin);
-        PartitionReadiness.settle(options.brokers(), topics);
+        PartitionReadiness.await(options.brokers(), topics);
         return topics;
     }
 

@@ -26,7 +26,7 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
      * The maximum number of partitions per request. Apache Kafka's controller writes at most 10,000 records for one
      * request.
      */
-    private static final int MOST_IN_A_REQUEST = 2_000;
+    private static final int MAX_PARTITIONS_PER_REQUEST = 2_000;
 
     private static final long CALL_SECONDS = 300;
 
@@ -109,7 +109,7 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
     /** Splits the topic numbers into requests that every broker accepts. */
     private List<List<Integer>> requests() {
         List<Integer> numbers = IntStream.range(0, topics()).boxed().toList();
-        int perRequest = Math.max(1, MOST_IN_A_REQUEST / perTopic);
+        int perRequest = Math.max(1, MAX_PARTITIONS_PER_REQUEST / perTopic);
         List<List<Integer>> requests = new ArrayList<>();
         for (int from = 0; from < numbers.size(); from += perRequest) {
             requests.add(numbers.subList(from, Math.min(numbers.size(), from + perRequest)));

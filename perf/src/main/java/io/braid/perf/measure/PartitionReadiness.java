@@ -11,7 +11,7 @@ import org.apache.kafka.common.KafkaException;
  * in this window can lose its first batch and then fail permanently with an out-of-order sequence. Stateless; blocks.
  */
 public final class PartitionReadiness {
-    private static final int MOST = 10_000;
+    private static final int MAX_PROBES = 10_000;
     private static final int MANY_IN_A_TOPIC = 100_000;
     private static final byte[] BYTE = new byte[1];
 
@@ -23,14 +23,14 @@ public final class PartitionReadiness {
      * @return the seconds waited
      * @throws KafkaException with the first send error
      */
-    public static double settle(Brokers brokers, LoadTopics topics) {
+    public static double await(Brokers brokers, LoadTopics topics) {
         long startedNs = System.nanoTime();
         SendFailures failures = new SendFailures();
         try (LoadProducer producer = producer(brokers, topics)) {
             int last = topics.topics() - 1;
-            boolean all = topics.partitions() <= MOST;
+            boolean all = topics.partitions() <= MAX_PROBES;
             int from = all ? 0 : last * topics.perTopic();
-            int stride = Math.max(1, (topics.partitions() - from) / MOST);
+            int stride = Math.max(1, (topics.partitions() - from) / MAX_PROBES);
             for (int i = from; i < topics.partitions(); i += stride) {
                 producer.send(topics.topicOf(i), topics.partitionOf(i), BYTE, failures);
             }

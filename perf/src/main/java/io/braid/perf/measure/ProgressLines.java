@@ -9,7 +9,7 @@ public final class ProgressLines {
     private static final long INTERVAL_MS = 1_000;
 
     private final PrintWriter err;
-    private final String what;
+    private final String description;
     private final Supplier<String> now;
 
     /** The task whose progress is reported. */
@@ -21,18 +21,18 @@ public final class ProgressLines {
     /**
      * Creates a reporter.
      *
-     * @param what the prefix of each line
+     * @param description the prefix of each line
      * @param now describes the current progress; must be thread-safe
      */
-    public ProgressLines(PrintWriter err, String what, Supplier<String> now) {
+    public ProgressLines(PrintWriter err, String description, Supplier<String> now) {
         this.err = err;
-        this.what = what;
+        this.description = description;
         this.now = now;
     }
 
     /** Runs the task on the calling thread and reports progress until it returns or throws. */
     public <E extends Exception> void during(Work<E> work) throws E {
-        Thread thread = new Thread(this::say, "perf-progress");
+        Thread thread = new Thread(this::report, "perf-progress");
         thread.setDaemon(true);
         thread.start();
         try {
@@ -43,7 +43,7 @@ public final class ProgressLines {
         }
     }
 
-    private void say() {
+    private void report() {
         long startedNs = System.nanoTime();
         while (!Thread.currentThread().isInterrupted()) {
             try {
@@ -51,7 +51,7 @@ public final class ProgressLines {
             } catch (InterruptedException e) {
                 return;
             }
-            err.printf(Locale.ROOT, "%s %.0f s: %s%n", what, (System.nanoTime() - startedNs) / 1e9, now.get());
+            err.printf(Locale.ROOT, "%s %.0f s: %s%n", description, (System.nanoTime() - startedNs) / 1e9, now.get());
             err.flush();
         }
     }

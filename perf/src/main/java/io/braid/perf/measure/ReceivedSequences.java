@@ -15,7 +15,7 @@ public final class ReceivedSequences {
     private long[] last = {};
     private long received;
     private long sum;
-    private long notRising;
+    private long outOfOrder;
 
     /**
      * Registers a consumed record.
@@ -25,7 +25,7 @@ public final class ReceivedSequences {
     public void onRecord(String ofTopic, int partition, long sequence) {
         long[] lastHere = last(ofTopic, partition);
         if (sequence < lastHere[partition]) { // Stored plus one, so that zero means no record yet.
-            notRising++;
+            outOfOrder++;
         }
         lastHere[partition] = Math.max(lastHere[partition], sequence + 1);
         received++;
@@ -49,8 +49,8 @@ public final class ReceivedSequences {
     }
 
     /** Returns the number of records that were duplicates or out of order within their partition. */
-    public long notRising() {
-        return notRising;
+    public long outOfOrder() {
+        return outOfOrder;
     }
 
     /**
@@ -59,8 +59,8 @@ public final class ReceivedSequences {
      * @param sent the number of records sent
      */
     public String problem(long sent) {
-        if (notRising > 0) {
-            return notRising + " records repeated or out of order";
+        if (outOfOrder > 0) {
+            return outOfOrder + " records repeated or out of order";
         }
         if (received != sent) {
             return received + " records read of " + sent;

@@ -13,7 +13,7 @@ import java.util.Random;
  */
 public final class RecordValues {
     /** The minimum value size: an 8-byte sequence number and an 8-byte timestamp. */
-    public static final int LEAST_BYTES = 2 * Long.BYTES;
+    public static final int MIN_BYTES = 2 * Long.BYTES;
 
     private static final int DIFFERENT = 1_000;
     private static final int WORDS = 200;
@@ -25,10 +25,10 @@ public final class RecordValues {
     /**
      * Builds the values, which depend only on the size.
      *
-     * @param size the value size in bytes, at least {@value #LEAST_BYTES}
+     * @param size the value size in bytes, at least {@value #MIN_BYTES}
      */
     public RecordValues(int size) {
-        if (size < LEAST_BYTES) {
+        if (size < MIN_BYTES) {
             throw new IllegalArgumentException("a value size of " + size + " bytes is too small");
         }
         Random random = new Random(7);
@@ -50,7 +50,7 @@ public final class RecordValues {
     }
 
     private static String text(Random random, String[] words, int size) {
-        StringBuilder text = new StringBuilder(size + 40).append(" ".repeat(LEAST_BYTES));
+        StringBuilder text = new StringBuilder(size + 40).append(" ".repeat(MIN_BYTES));
         while (text.length() < size) {
             text.append(",\"").append(words[random.nextInt(WORDS)]).append("\":");
             if (random.nextBoolean()) {
@@ -72,8 +72,8 @@ public final class RecordValues {
     }
 
     /** Returns whether a value belongs to the workload. Readiness probe records are shorter. */
-    public static boolean is(byte[] value) {
-        return value.length >= LEAST_BYTES;
+    public static boolean isWorkloadValue(byte[] value) {
+        return value.length >= MIN_BYTES;
     }
 
     public static long sequence(byte[] value) {

@@ -10,7 +10,7 @@ import java.util.function.ToDoubleFunction;
  *
  * @param count the number of runs
  */
-public record Sample(double median, double least, double most, int count) {
+public record Sample(double median, double min, double max, int count) {
 
     /** Summarizes the values, or returns empty if there are none. */
     public static Optional<Sample> of(Collection<Double> values) {
@@ -26,12 +26,12 @@ public record Sample(double median, double least, double most, int count) {
 
     /** Returns whether the two ranges overlap. */
     public boolean overlaps(Sample other) {
-        return least <= other.most && other.least <= most;
+        return min <= other.max && other.min <= max;
     }
 
     /** Formats the median and, for several runs, the range. */
     public String text() {
-        return count == 1 ? number(median) : number(median) + " (" + number(least) + "-" + number(most) + ")";
+        return count == 1 ? number(median) : number(median) + " (" + number(min) + "-" + number(max) + ")";
     }
 
     /** Formats a number with three significant digits, or as an integer if it is larger. */

@@ -24,9 +24,9 @@ public final class UsageWindow {
 
     private UsageWindow(List<Long> pids) {
         this.pids = List.copyOf(pids);
-        brokerBefore = NodeProcessFigures.cpuSeconds(pids);
+        brokerBefore = ProcessStats.cpuSeconds(pids);
         clientBefore = clientCpuSeconds();
-        machineBefore = NodeProcessFigures.machineCpuSeconds();
+        machineBefore = ProcessStats.machineCpuSeconds();
         allocatedBefore = allocatedBytes();
         gcMsBefore = gcMs();
     }
@@ -43,9 +43,9 @@ public final class UsageWindow {
     /** Returns the usage since the start. */
     public Usage stop() {
         double seconds = (System.nanoTime() - startedNs) / 1e9;
-        double broker = pids.isEmpty() ? Double.NaN : NodeProcessFigures.cpuSeconds(pids) - brokerBefore;
+        double broker = pids.isEmpty() ? Double.NaN : ProcessStats.cpuSeconds(pids) - brokerBefore;
         double client = clientCpuSeconds() - clientBefore;
-        double machine = NodeProcessFigures.machineCpuSeconds() - machineBefore;
+        double machine = ProcessStats.machineCpuSeconds() - machineBefore;
         return new Usage(seconds, broker, client, machine, allocatedBytes() - allocatedBefore, gcMs() - gcMsBefore);
     }
 

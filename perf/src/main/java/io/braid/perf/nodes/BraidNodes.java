@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * controllers. Stateless.
  */
 public final class BraidNodes {
-    private static final int MOST_CONTROLLERS = 3;
+    private static final int MAX_CONTROLLERS = 3;
     private static final Duration STOP = Duration.ofSeconds(60);
 
     private BraidNodes() {}
@@ -40,7 +40,7 @@ public final class BraidNodes {
 
     /** Returns the number of controllers in a cluster of the given size. They have the lowest node ids. */
     public static int controllers(int nodes) {
-        return Math.min(nodes, MOST_CONTROLLERS);
+        return Math.min(nodes, MAX_CONTROLLERS);
     }
 
     /** Returns the path of the {@code bin/braid} script that launched this tool. */

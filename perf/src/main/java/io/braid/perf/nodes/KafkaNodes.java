@@ -61,7 +61,8 @@ public final class KafkaNodes {
      * @param host the bind address of a node's listeners; nodes always advertise 127.0.0.1
      * @throws IOException if the jars are missing
      */
-    public static LocalCluster changing(Setup setup, Ports ports, IntFunction<String> host) throws IOException {
+    public static LocalCluster withDynamicQuorum(Setup setup, Ports ports, IntFunction<String> host)
+            throws IOException {
         String controllers = IntStream.rangeClosed(1, setup.nodes())
                 .mapToObj(id -> "127.0.0.1:" + ports.of(id, Ports.CONTROLLER))
                 .collect(Collectors.joining(","));

@@ -171,9 +171,9 @@ public class LocalCluster implements NodeCluster {
     }
 
     /** Describes the nodes that exited unexpectedly, reporting each exit once. Any thread may call this. */
-    public List<String> diedUnasked() {
+    public List<String> unexpectedExits() {
         return nodes.entrySet().stream()
-                .filter(node -> node.getValue().diedUnasked())
+                .filter(node -> node.getValue().exitedUnexpectedly())
                 .map(node -> "node " + node.getKey() + " exited with status "
                         + node.getValue().exitStatus() + "; see " + log(node.getKey()))
                 .collect(Collectors.toList());

@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The command, log file and current process of one node. Any thread may call {@link #pid}, {@link #runs} and
- * {@link #diedUnasked}.
+ * {@link #exitedUnexpectedly}.
  */
 final class NodeProcess {
-    private static final long MOST_READ = 16 << 20;
+    private static final long MAX_READ_BYTES = 16 << 20;
 
     private final List<String> command;
     private final Map<String, String> environment;
@@ -73,7 +73,7 @@ final class NodeProcess {
     }
 
     /** Returns true once for each unexpected exit. */
-    synchronized boolean diedUnasked() {
+    synchronized boolean exitedUnexpectedly() {
         if (wanted && process != null && !process.isAlive()) {
             wanted = false;
             return true;
@@ -145,7 +145,7 @@ final class NodeProcess {
             return true;
         }
         try (FileChannel file = FileChannel.open(log)) {
-            ByteBuffer added = ByteBuffer.allocate((int) Math.min(MOST_READ, file.size() - logSeen));
+            ByteBuffer added = ByteBuffer.allocate((int) Math.min(MAX_READ_BYTES, file.size() - logSeen));
             while (added.hasRemaining() && file.read(added, logSeen + added.position()) >= 0) {
                 // Read until the buffer is full.
             }

@@ -26,7 +26,7 @@ public record TlsFiles(Path keys, Path certificate, Path client) {
      *
      * @throws IOException if keytool fails
      */
-    public static TlsFiles make(Path directory) throws IOException, InterruptedException {
+    public static TlsFiles generate(Path directory) throws IOException, InterruptedException {
         TlsFiles files = new TlsFiles(
                 directory.resolve("keys.p12"),
                 directory.resolve("certificate.pem"),

@@ -44,9 +44,9 @@ public record Plot(String name, String title, Axis x, Axis y, List<Series> serie
     /**
      * A series of points, ordered by x.
      *
-     * @param colour the palette index, shared by related series
+     * @param color the palette index, shared by related series
      */
-    public record Series(String name, int colour, Line line, List<Point> points) {
+    public record Series(String name, int color, Line line, List<Point> points) {
         public Series {
             points = List.copyOf(points);
         }

@@ -34,7 +34,7 @@ public final class PlotFiles {
     private static final float[] DASHES = {7f, 5f};
 
     /** The colorblind-safe palette of Okabe and Ito. */
-    private static final List<Color> COLOURS = List.of(
+    private static final List<Color> COLORS = List.of(
             new Color(0x0072B2),
             new Color(0xD55E00),
             new Color(0x009E73),
@@ -70,7 +70,7 @@ public final class PlotFiles {
             chart.getStyler().setYAxisMin(0.0);
         }
         for (Plot.Series one : plot.series()) {
-            Color next = COLOURS.get(one.colour() % COLOURS.size());
+            Color next = COLORS.get(one.color() % COLORS.size());
             if (one.points().isEmpty()) {
                 continue;
             }
@@ -105,7 +105,7 @@ public final class PlotFiles {
         int colour = 0;
         for (BarPlot.Series one : plot.series()) {
             chart.addSeries(one.name(), plot.categories(), one.values())
-                    .setFillColor(COLOURS.get(colour++ % COLOURS.size()));
+                    .setFillColor(COLORS.get(colour++ % COLORS.size()));
         }
         save(chart, directory, plot.name());
     }

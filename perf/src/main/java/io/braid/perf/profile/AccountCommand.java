@@ -102,7 +102,7 @@ public final class AccountCommand extends PerfCommand {
             return 1;
         } finally {
             err.println();
-            err.print(AccountText.of(all));
+            err.print(CpuBreakdownText.of(all));
             err.flush();
             Directories.remove(directory);
         }
@@ -135,7 +135,11 @@ public final class AccountCommand extends PerfCommand {
                     "unknown workload '" + name + "' in --loads; use produce, replicate or consume");
         });
         require(
-                rounds >= 1 && seconds >= 1 && warmUpSeconds >= 0 && batchBytes >= 1024 && gb * GB >= Work.RECORD_BYTES,
+                rounds >= 1
+                        && seconds >= 1
+                        && warmUpSeconds >= 0
+                        && batchBytes >= 1024
+                        && gb * GB >= TopicWorkload.RECORD_BYTES,
                 "--rounds and --seconds must be at least 1, --warm-up at least 0, --batch at least 1024, and"
                         + " --gb at least one record of 1,024 bytes");
         kafkaHome.filter(home -> !Files.isDirectory(home)).ifPresent(home -> {
@@ -161,9 +165,9 @@ public final class AccountCommand extends PerfCommand {
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
         Path data = directory.resolve(broker + "-" + round + "-" + nodes);
         LocalCluster cluster = cluster(broker, data, nodes).killOnExit();
-        Session.Extent extent = new Session.Extent(seconds, warmUpSeconds, (long) (gb * GB), batchBytes);
+        AccountSession.Size extent = new AccountSession.Size(seconds, warmUpSeconds, (long) (gb * GB), batchBytes);
         try (cluster) {
-            List<Measurement> all = new Session(broker, round, cluster, sampler, extent, this::log).run(here);
+            List<Measurement> all = new AccountSession(broker, round, cluster, sampler, extent, this::log).run(here);
             all.forEach(one -> one.line().print(out()));
             return all;
         } finally {

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * @param bytes the total size of the record values
  * @param seconds the duration of the workload, excluding topic deletion
  */
-record Measurement(String broker, Load load, boolean warm, int round, long bytes, double seconds, Window.Used used) {
+record Measurement(
+        String broker, Load load, boolean warm, int round, long bytes, double seconds, SamplingWindow.Used used) {
     private static final int PLACES = 8;
     private static final double MB = 1e6;
     private static final double GB = 1e9;
@@ -33,7 +34,7 @@ record Measurement(String broker, Load load, boolean warm, int round, long bytes
     }
 
     ResultLine line() {
-        Account account = used.account();
+        CpuBreakdown account = used.account();
         ResultLine line = new ResultLine("account")
                 .put("broker", broker)
                 .put("load", load.text())
@@ -47,16 +48,16 @@ record Measurement(String broker, Load load, boolean warm, int round, long bytes
                 .put(
                         "partSecondsPerGb",
                         Stream.of(Part.values()).map(this::perGb).toList());
-        used.usage().putInto(line, bytes / Work.RECORD_BYTES, bytes);
+        used.usage().putInto(line, bytes / TopicWorkload.RECORD_BYTES, bytes);
         new TreeMap<>(used.counters().counts()).forEach((name, count) -> line.put(name + "PerMb", count * MB / bytes));
-        List<Shares.Share> rest = account.top(Part.REST, PLACES);
+        List<Ranking.Share> rest = account.top(Part.REST, PLACES);
         return line.put("userSecondsPerGb", perGb(account.userSeconds()))
                 .put("kernelSecondsPerGb", perGb(account.kernelSeconds()))
                 .put("coldSecondsPerGb", perGb(account.coldSeconds()))
                 .put("kernelThreadSecondsPerGb", perGb(used.kernelThreadSeconds()))
                 .put("minorFaultsPerMb", account.minorFaults() * MB / bytes)
                 .put("samples", account.samples())
-                .put("restPlaces", rest.stream().map(Shares.Share::name).toList())
+                .put("restPlaces", rest.stream().map(Ranking.Share::name).toList())
                 .put(
                         "restPlaceSecondsPerGb",
                         rest.stream().map(place -> perGb(place.weight())).toList());

@@ -11,13 +11,13 @@ final class Profile {
     private static final double NANOS_PER_MS = 1e6;
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-    private final Shares methods = new Shares();
-    private final Shares nativeMethods = new Shares();
-    private final Map<String, Shares> stacks = new TreeMap<>();
-    private final Shares threads = new Shares();
-    private final Shares allocations = new Shares();
-    private final Shares locks = new Shares();
-    private final Shares pauses = new Shares();
+    private final Ranking methods = new Ranking();
+    private final Ranking nativeMethods = new Ranking();
+    private final Map<String, Ranking> stacks = new TreeMap<>();
+    private final Ranking threads = new Ranking();
+    private final Ranking allocations = new Ranking();
+    private final Ranking locks = new Ranking();
+    private final Ranking pauses = new Ranking();
     private long samples;
     private double cpuSum;
     private long cpuCount;
@@ -27,7 +27,7 @@ final class Profile {
     void running(String thread, Stack stack) {
         samples++;
         methods.add(stack.top(), 1);
-        stacks.computeIfAbsent(kind(thread), kind -> new Shares()).add(stack.text(STACK_DEPTH), 1);
+        stacks.computeIfAbsent(kind(thread), kind -> new Ranking()).add(stack.text(STACK_DEPTH), 1);
     }
 
     /** Adds a sample of a thread in native code, where it may be blocked in a selector, read or write. */
@@ -75,35 +75,35 @@ final class Profile {
         return samples;
     }
 
-    Shares methods() {
+    Ranking methods() {
         return methods;
     }
 
-    Shares nativeMethods() {
+    Ranking nativeMethods() {
         return nativeMethods;
     }
 
     /** Returns the stacks by thread group. */
-    Map<String, Shares> stacks() {
+    Map<String, Ranking> stacks() {
         return stacks;
     }
 
-    Shares threads() {
+    Ranking threads() {
         return threads;
     }
 
     /** Returns the allocated bytes by type and call site. */
-    Shares allocations() {
+    Ranking allocations() {
         return allocations;
     }
 
     /** Returns the wait time in milliseconds by lock and call site. */
-    Shares locks() {
+    Ranking locks() {
         return locks;
     }
 
     /** Returns the pause time in milliseconds by collector. */
-    Shares pauses() {
+    Ranking pauses() {
         return pauses;
     }
 

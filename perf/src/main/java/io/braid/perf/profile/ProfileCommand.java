@@ -59,7 +59,7 @@ public final class ProfileCommand extends PerfCommand {
             return pid.get();
         }
         int at = port.orElseThrow();
-        return Listening.pid(at)
+        return PortOwner.pid(at)
                 .orElseThrow(() -> new IOException("no process of this user is listening on local port " + at));
     }
 

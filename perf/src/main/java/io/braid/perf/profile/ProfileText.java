@@ -24,13 +24,13 @@ final class ProfileText {
         table(out, "CPU by thread group", profile.threads().top(top), "");
         table(out, "hottest methods", profile.methods().top(top), "");
         out.printf("%nhottest stacks by thread group, in percent of the group's samples%n");
-        for (Map.Entry<String, Shares> thread : profile.stacks().entrySet()) {
+        for (Map.Entry<String, Ranking> thread : profile.stacks().entrySet()) {
             out.printf(
                     Locale.ROOT,
                     "  %s (%.1f %% of all)%n",
                     thread.getKey(),
                     100 * thread.getValue().total() / profile.samples());
-            for (Shares.Share stack : thread.getValue().top(STACKS_OF_A_THREAD)) {
+            for (Ranking.Share stack : thread.getValue().top(STACKS_OF_A_THREAD)) {
                 out.printf(Locale.ROOT, "  %6.1f %%  %s%n", stack.percent(), stack.name());
             }
         }
@@ -54,12 +54,12 @@ final class ProfileText {
     }
 
     /** Prints one table. An empty {@code unit} shows only percentages. */
-    private static void table(PrintWriter out, String title, List<Shares.Share> rows, String unit) {
+    private static void table(PrintWriter out, String title, List<Ranking.Share> rows, String unit) {
         out.printf("%n%s%n", title);
         if (rows.isEmpty()) {
             out.println("  none");
         }
-        for (Shares.Share row : rows) {
+        for (Ranking.Share row : rows) {
             if (unit.isEmpty()) {
                 out.printf(Locale.ROOT, "  %6.1f %%  %s%n", row.percent(), row.name());
             } else {
@@ -86,23 +86,23 @@ final class ProfileText {
         lists(line, "allocation", profile.allocations().top(top), "Percent");
         lists(line, "lock", profile.locks().top(top), "Ms");
         line.put("lockWaitMs", profile.locks().total());
-        List<Shares.Share> pauses = profile.pauses().top(Integer.MAX_VALUE);
-        line.put("gcCount", pauses.stream().mapToLong(Shares.Share::count).sum());
+        List<Ranking.Share> pauses = profile.pauses().top(Integer.MAX_VALUE);
+        line.put("gcCount", pauses.stream().mapToLong(Ranking.Share::count).sum());
         line.put("gcPauseMs", profile.pauses().total());
         line.put(
                 "gcMaxPauseMs",
-                pauses.stream().mapToDouble(Shares.Share::most).max().orElse(0));
+                pauses.stream().mapToDouble(Ranking.Share::most).max().orElse(0));
         if (profile.heapAfterGcBytes() >= 0) {
             line.put("heapAfterGcBytes", profile.heapAfterGcBytes());
         }
         return line;
     }
 
-    private static void lists(ResultLine line, String what, List<Shares.Share> rows, String unit) {
-        line.put(what + "s", rows.stream().map(Shares.Share::name).toList());
+    private static void lists(ResultLine line, String description, List<Ranking.Share> rows, String unit) {
+        line.put(description + "s", rows.stream().map(Ranking.Share::name).toList());
         boolean percents = unit.equals("Percent");
         line.put(
-                what + unit + (percents ? "s" : ""),
+                description + unit + (percents ? "s" : ""),
                 rows.stream()
                         .map(row -> percents ? row.percent() : row.weight())
                         .toList());

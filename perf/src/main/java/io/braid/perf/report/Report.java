@@ -21,13 +21,13 @@ final class Report {
      * @param results the results in measurement order
      * @param pictures the chart file names without extensions
      * @param link the link prefix for charts: empty, or a directory with a trailing slash
-     * @param made a sentence that names the generating command and its input
+     * @param created a sentence that names the generating command and its input
      */
-    Report(List<Result> results, List<String> pictures, String link, String made) {
+    Report(List<Result> results, List<String> pictures, String link, String created) {
         this.results = List.copyOf(results);
         this.pictures = List.copyOf(pictures);
         this.link = link;
-        this.made = made;
+        this.made = created;
     }
 
     /** Returns the report as Markdown. */
@@ -186,7 +186,7 @@ final class Report {
                 .orElseThrow();
         page.heading(2, "Background load");
         page.paragraph("CPU used by other processes during the measurements, in percent of a core: median "
-                + Sample.number(other.median()) + ", maximum " + Sample.number(other.most()) + ".");
+                + Sample.number(other.median()) + ", maximum " + Sample.number(other.max()) + ".");
         List<String> loud = measured.stream()
                 .filter(result -> result.number("otherCpuPercent").orElse(0) > QUIET_PERCENT)
                 .map(result -> result.title() + ", " + result.broker() + ", " + result.client() + " client: "

@@ -49,7 +49,7 @@ public final class ReportCommand extends PerfCommand {
         }
         Files.createDirectories(out);
         List<String> pictures = new ArrayList<>();
-        Pictures drawn = new Pictures(results);
+        Charts drawn = new Charts(results);
         for (Plot plot : drawn.lines()) {
             PlotFiles.write(plot, out);
             pictures.add(plot.name());
@@ -69,9 +69,9 @@ public final class ReportCommand extends PerfCommand {
     }
 
     private void write(Path file, List<Result> results, List<String> pictures, String link) throws IOException {
-        String made = "Measured with `perf/compare.sh` (see docs/internals/measuring.md) and rendered by `bin/braid"
+        String created = "Measured with `perf/compare.sh` (see docs/internals/measuring.md) and rendered by `bin/braid"
                 + " perf report` from " + names(files) + ".";
-        Files.writeString(file, new Report(results, pictures, link, made).text());
+        Files.writeString(file, new Report(results, pictures, link, created).text());
     }
 
     private static String names(List<Path> files) {

@@ -40,13 +40,13 @@ enum LeaderChangeKind {
      */
     void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        int made = 0;
-        for (int turn = firstTurn; made < wanted; turn++) {
+        int created = 0;
+        for (int turn = firstTurn; created < wanted; turn++) {
             if (this == ELECT) {
                 cluster.prefer(turn);
                 for (int partition : cluster.onePartitionOfEachShard()) {
-                    if (made < wanted && cluster.elect(partition)) {
-                        made++;
+                    if (created < wanted && cluster.elect(partition)) {
+                        created++;
                         TimeUnit.MILLISECONDS.sleep(pauseMs);
                     }
                 }
@@ -59,7 +59,7 @@ enum LeaderChangeKind {
                 }
                 TimeUnit.MILLISECONDS.sleep(pauseMs);
                 cluster.restart(node);
-                made++;
+                created++;
             }
         }
     }

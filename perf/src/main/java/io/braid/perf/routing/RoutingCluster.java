@@ -7,8 +7,8 @@ import io.braid.client.routing.PlacedTopic;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.NodeProcessFigures;
 import io.braid.perf.measure.PartitionReadiness;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Ports;
@@ -71,7 +71,7 @@ final class RoutingCluster implements AutoCloseable {
     }
 
     /** Creates three brokers and a separate controller, which can fail independently. */
-    static RoutingCluster withControllerApart(Path directory, String heap, int partitions) throws IOException {
+    static RoutingCluster withSeparateController(Path directory, String heap, int partitions) throws IOException {
         Path command = BraidNodes.command();
         Ports ports = Ports.free(CONTROLLER);
         String voters = "controller.quorum.voters=" + BraidNodes.voters(ports, List.of(CONTROLLER));
@@ -102,7 +102,7 @@ final class RoutingCluster implements AutoCloseable {
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap(), "client.id", "braid-perf-admin"));
         topics = new LoadTopics("routing", partitions, partitions, NODES);
         topics.create(admin);
-        PartitionReadiness.settle(Brokers.at(bootstrap()), topics);
+        PartitionReadiness.await(Brokers.at(bootstrap()), topics);
         partitionsByShard = partitionsByShard();
     }
 
@@ -140,7 +140,7 @@ final class RoutingCluster implements AutoCloseable {
 
     /** Returns the total CPU time of the brokers. */
     double cpuSeconds() {
-        return NodeProcessFigures.cpuSeconds(
+        return ProcessStats.cpuSeconds(
                 IntStream.rangeClosed(1, NODES).mapToObj(nodes::pid).toList());
     }
 
@@ -211,7 +211,7 @@ final class RoutingCluster implements AutoCloseable {
     }
 
     /** Kills the separate controller and restarts it after the given time. */
-    void leaveAlone(long ms) throws IOException, InterruptedException {
+    void killControllerFor(long ms) throws IOException, InterruptedException {
         nodes.kill(CONTROLLER);
         TimeUnit.MILLISECONDS.sleep(ms);
         launch(CONTROLLER);

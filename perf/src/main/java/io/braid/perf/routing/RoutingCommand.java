@@ -1,7 +1,7 @@
 package io.braid.perf.routing;
 
 import io.braid.client.producer.Producer;
-import io.braid.perf.routing.StrategyClient.Load;
+import io.braid.perf.routing.RoutingClient.Load;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ public final class RoutingCommand extends RoutingExperiment {
         log("" + way.text() + ", " + changes + " x " + how.text());
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         EpochArrivalTimes arrivals = new EpochArrivalTimes(cluster.topic(), partitions);
-        Producer<byte[], byte[]> producer = StrategyClient.builder(cluster, way, client -> {
+        Producer<byte[], byte[]> producer = RoutingClient.builder(cluster, way, client -> {
                     client.routingListener(arrivals);
                     if (way == RoutingMode.PERIODIC) {
                         client.metadataMaxAge(Duration.ofMillis(intervalMs));
@@ -119,7 +119,7 @@ public final class RoutingCommand extends RoutingExperiment {
         List<LeaderChange> observed = new ArrayList<>();
         AtomicLong retried = new AtomicLong();
         SteadyLoad sent;
-        try (StrategyClient client = new StrategyClient(cluster, load, producer)) {
+        try (RoutingClient client = new RoutingClient(cluster, load, producer)) {
             sent = client.during(() -> {
                 TimeUnit.SECONDS.sleep(warmUpSeconds);
                 double retriesBefore = retries.getAsDouble();

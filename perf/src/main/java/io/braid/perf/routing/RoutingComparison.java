@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 final class RoutingComparison {
     private final RoutingMode way;
     private final int changes;
-    private final long refusedBatches;
+    private final long rejectedBatches;
     private final int failedRecords;
     private final double[] staleMs;
     private final double[] extraMs;
@@ -21,7 +21,7 @@ final class RoutingComparison {
      *
      * @param changes the leader changes during the workload
      * @param aroundMs the window before and after a change in which delays are attributed to it
-     * @param refusedBatches the number of batches retried after an error or a missing response
+     * @param rejectedBatches the number of batches retried after an error or a missing response
      */
     RoutingComparison(
             RoutingMode way,
@@ -29,10 +29,10 @@ final class RoutingComparison {
             EpochArrivalTimes arrivals,
             Latencies latencies,
             long aroundMs,
-            long refusedBatches) {
+            long rejectedBatches) {
         this.way = way;
         this.changes = changes.size();
-        this.refusedBatches = refusedBatches;
+        this.rejectedBatches = rejectedBatches;
         this.failedRecords = latencies.failed();
         this.latencyMs = latencies.ascendingMs();
         double median = percentile(latencyMs, 50);
@@ -71,7 +71,7 @@ final class RoutingComparison {
         line.put("way", way.text())
                 .put("leaderChanges", changes)
                 .put("unseenChanges", changes - staleMs.length)
-                .put("refusedBatches", refusedBatches)
+                .put("refusedBatches", rejectedBatches)
                 .put("refusedBatchesPerChange", perChange())
                 .put("failedRecords", failedRecords)
                 .put("records", latencyMs.length);
@@ -82,7 +82,7 @@ final class RoutingComparison {
     }
 
     private double perChange() {
-        return changes == 0 ? Double.NaN : (double) refusedBatches / changes;
+        return changes == 0 ? Double.NaN : (double) rejectedBatches / changes;
     }
 
     private static void percentiles(ResultLine line, String name, double[] ascending) {

@@ -3,7 +3,7 @@ package io.braid.perf.routing;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.Directories;
-import io.braid.perf.routing.StrategyClient.Load;
+import io.braid.perf.routing.RoutingClient.Load;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.braid.perf.routing;
 
-import io.braid.perf.routing.StrategyClient.Load;
-import io.braid.perf.routing.StrategyFigures.Quiet;
+import io.braid.perf.routing.RoutingClient.Load;
+import io.braid.perf.routing.StrategyResult.Quiet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,25 +60,25 @@ final class StrategiesCommand extends RoutingExperiment {
                         RoutingMode::strategy,
                         List.of(RoutingMode.ERROR, RoutingMode.WATCH, RoutingMode.GATEWAY)))
                 .toList();
-        List<StrategyFigures> results = new ArrayList<>();
-        try (RoutingCluster cluster = RoutingCluster.withControllerApart(directory, heap, partitions)) {
+        List<StrategyResult> results = new ArrayList<>();
+        try (RoutingCluster cluster = RoutingCluster.withSeparateController(directory, heap, partitions)) {
             log("starting three brokers and a controller");
             cluster.start();
-            cluster.prefer(TroubleRun.VICTIM - 1);
+            cluster.prefer(FailureRun.VICTIM - 1);
             cluster.electAll();
             log("healthy cluster");
             Load load = new Load(partitions, rate, size);
-            Map<RoutingMode, Quiet> quiet = new QuietTurns(cluster, load, seconds, turns).measure(chosen);
+            Map<RoutingMode, Quiet> quiet = new HealthyClusterRun(cluster, load, seconds, turns).measure(chosen);
             for (RoutingMode strategy : chosen) {
                 log("" + strategy.strategy() + ", with node failures");
-                StrategyFigures figures = new StrategyFigures(
-                        strategy, quiet.get(strategy), new TroubleRun(cluster, strategy, load).run());
+                StrategyResult figures = new StrategyResult(
+                        strategy, quiet.get(strategy), new FailureRun(cluster, strategy, load).run());
                 results.add(figures);
                 print(figures.put(line(load)));
             }
         }
-        err().println(StrategyFigures.tableHead());
+        err().println(StrategyResult.tableHead());
         results.forEach(result -> err().println(result.tableRow()));
-        return results.stream().allMatch(StrategyFigures::good);
+        return results.stream().allMatch(StrategyResult::good);
     }
 }

@@ -35,7 +35,7 @@ final class FailoverRun {
     private static final int REPLICAS = 3;
     private static final int BATCH_BYTES = 4096;
     private static final long BUFFER_BYTES = 256L << 20;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int VALUE_BYTES = 100;
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -74,11 +74,11 @@ final class FailoverRun {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", nodes.bootstrap()))) {
             if (partitions > 0) {
                 LoadTopics idle = new LoadTopics("idle", partitions, plan.perTopic(), REPLICAS);
-                idle.create(admin, made -> progress.accept(made + " partitions created"));
-                Probe.run(nodes.bootstrap(), List.of(idle), 100, PATIENCE, new Random(1));
+                idle.create(admin, created -> progress.accept(created + " partitions created"));
+                Probe.run(nodes.bootstrap(), List.of(idle), 100, TIMEOUT, new Random(1));
             }
             topic.create(admin);
-            PartitionReadiness.settle(Brokers.at(nodes.bootstrap()), topic);
+            PartitionReadiness.await(Brokers.at(nodes.bootstrap()), topic);
             Map<Integer, Integer> leaders = leaders(admin, topic.topic(0));
             int controller = controllerLeader(admin);
             int victim = victim(leaders, controller);
@@ -166,7 +166,7 @@ final class FailoverRun {
                     progress.accept("killed nodes " + victims);
                 }
                 if (!back && backNs != Long.MAX_VALUE && dueNs - backNs >= 0) {
-                    outage.end(PATIENCE);
+                    outage.end(TIMEOUT);
                     writes.begin();
                     back = true;
                     progress.accept("restarted the killed nodes");
@@ -207,8 +207,8 @@ final class FailoverRun {
                 "none",
                 BUFFER_BYTES,
                 "all",
-                PATIENCE,
-                PATIENCE,
+                TIMEOUT,
+                TIMEOUT,
                 Map.of());
     }
 

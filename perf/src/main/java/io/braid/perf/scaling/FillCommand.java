@@ -2,14 +2,14 @@ package io.braid.perf.scaling;
 
 import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.NodeProcessFigures;
 import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.wire.FillPlan;
+import io.braid.perf.wire.FillVerifier;
 import io.braid.perf.wire.Filler;
-import io.braid.perf.wire.Reader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -93,7 +93,7 @@ public final class FillCommand extends PerfCommand {
         FillPlan plan = plan("many", partitions);
         try (node) {
             start(node, "start");
-            long heapEmpty = NodeProcessFigures.heapAfterGc(node.pid(NODE));
+            long heapEmpty = ProcessStats.heapAfterGc(node.pid(NODE));
             if (few.isPresent()) {
                 fill(node, plan("few", few.get()), (int) ((long) partitions * rounds / few.get()), "fill-few");
             }
@@ -131,7 +131,7 @@ public final class FillCommand extends PerfCommand {
         node.start();
         print(line(step)
                 .put("readyMs", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs))
-                .put("nodeCpuMs", NodeProcessFigures.cpuMs(node.pid(NODE))));
+                .put("nodeCpuMs", ProcessStats.cpuMs(node.pid(NODE))));
     }
 
     private void fill(LocalCluster node, FillPlan plan, int times, String step)
@@ -151,16 +151,16 @@ public final class FillCommand extends PerfCommand {
     }
 
     private void measure(LocalCluster node, long heapEmpty) throws IOException, InterruptedException {
-        long heap = NodeProcessFigures.heapAfterGc(node.pid(NODE));
+        long heap = ProcessStats.heapAfterGc(node.pid(NODE));
         print(line("measure")
                 .put("heapAfterGcBytes", heap)
                 .put("heapBytesPerPartition", (heap - heapEmpty) / partitions)
-                .putAll(NodeProcessFigures.process(node.pid(NODE)))
+                .putAll(ProcessStats.process(node.pid(NODE)))
                 .put("diskBytes", LiveDirectory.bytes(node.data(NODE))));
     }
 
     private void check(LocalCluster node, FillPlan plan, String step) throws IOException {
-        Reader reader = new Reader(node.address(NODE), plan);
+        FillVerifier reader = new FillVerifier(node.address(NODE), plan);
         NodeTimer timer = new NodeTimer(node.pid(NODE));
         reader.check(rounds);
         print(line(step)

@@ -34,10 +34,10 @@ final class MetadataProbe {
                         ApiKeys.METADATA,
                         VERSION,
                         new MetadataRequestData().setTopics(null).setAllowAutoTopicCreation(false));
-                var answer = connection.receive(ApiKeys.METADATA, VERSION);
-                bytes = answer.remaining();
+                var response = connection.receive(ApiKeys.METADATA, VERSION);
+                bytes = response.remaining();
                 tookNs[i] = System.nanoTime() - startedNs;
-                last = i == TIMES - 1 ? new MetadataResponseData(new ByteBufferAccessor(answer), VERSION) : null;
+                last = i == TIMES - 1 ? new MetadataResponseData(new ByteBufferAccessor(response), VERSION) : null;
             }
         }
         Arrays.sort(tookNs);

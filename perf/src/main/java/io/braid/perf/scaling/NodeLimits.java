@@ -43,7 +43,7 @@ final class NodeLimits implements AutoCloseable {
 
     private void watch() {
         while (!Thread.currentThread().isInterrupted()) {
-            look();
+            sample();
             try {
                 Thread.sleep(INTERVAL_MS);
             } catch (InterruptedException e) {
@@ -53,7 +53,7 @@ final class NodeLimits implements AutoCloseable {
     }
 
     /** Takes a sample now. */
-    void look() {
+    void sample() {
         long now = pid.getAsLong();
         if (now < 0) {
             return;

@@ -1,6 +1,6 @@
 package io.braid.perf.scaling;
 
-import io.braid.perf.measure.NodeProcessFigures;
+import io.braid.perf.measure.ProcessStats;
 
 /** Measures the elapsed time and a node's CPU time during one step. Owned by one thread. */
 final class NodeTimer {
@@ -14,7 +14,7 @@ final class NodeTimer {
     }
 
     void restart() {
-        startCpuMs = NodeProcessFigures.cpuMs(pid);
+        startCpuMs = ProcessStats.cpuMs(pid);
         startNs = System.nanoTime();
     }
 
@@ -23,6 +23,6 @@ final class NodeTimer {
     }
 
     long cpuMs() {
-        return NodeProcessFigures.cpuMs(pid) - startCpuMs;
+        return ProcessStats.cpuMs(pid) - startCpuMs;
     }
 }

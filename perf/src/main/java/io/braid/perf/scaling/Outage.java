@@ -1,6 +1,6 @@
 package io.braid.perf.scaling;
 
-import io.braid.perf.measure.NodeProcessFigures;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
@@ -45,17 +45,17 @@ final class Outage implements AutoCloseable {
     }
 
     /** Restarts the nodes without waiting for them. */
-    void end(Duration patience) throws IOException {
+    void end(Duration timeout) throws IOException {
         launchedNs = System.nanoTime();
         for (int node : victims) {
             nodes.launch(node);
-            served.add(waiting.submit(() -> await(node, patience)));
+            served.add(waiting.submit(() -> await(node, timeout)));
         }
     }
 
-    private Served await(int node, Duration patience) throws InterruptedException {
-        boolean serves = nodes.awaitReady(node, patience);
-        return new Served(serves, System.nanoTime(), NodeProcessFigures.cpuMs(nodes.pid(node)));
+    private Served await(int node, Duration timeout) throws InterruptedException {
+        boolean serves = nodes.awaitReady(node, timeout);
+        return new Served(serves, System.nanoTime(), ProcessStats.cpuMs(nodes.pid(node)));
     }
 
     /** Adds the time until the last node was ready, and the further time until every partition accepted a write. */

@@ -1,7 +1,7 @@
 package io.braid.perf.scaling;
 
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.NodeProcessFigures;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.scaling.TimeLimit.StepFailed;
@@ -70,19 +70,19 @@ final class PartitionSeries {
      * @param out receives the result lines; if a step fails, the last line gives the reason
      */
     void run(IntFunction<ResultLine> line, Consumer<ResultLine> out) throws IOException, InterruptedException {
-        heapEmptyBytes = NodeProcessFigures.heapAfterGc(node.pid(NODE));
+        heapEmptyBytes = ProcessStats.heapAfterGc(node.pid(NODE));
         try (NodeLimits limits = new NodeLimits(() -> node.pid(NODE));
                 TimeLimit time = new TimeLimit(
-                        plan.limitSeconds(), () -> !node.diedUnasked().isEmpty())) {
+                        plan.limitSeconds(), () -> !node.unexpectedExits().isEmpty())) {
             for (int count : plan.counts()) {
                 ResultLine result = line.apply(count);
-                AtomicInteger made = new AtomicInteger(partitions());
+                AtomicInteger created = new AtomicInteger(partitions());
                 try {
-                    grow(count, made, result, time);
+                    grow(count, created, result, time);
                     out.accept(result);
                 } catch (StepFailed e) {
-                    Stop stop = stop(e, limits);
-                    out.accept(result.put("partitionsMade", made.get())
+                    FailureDiagnosis stop = stop(e, limits);
+                    out.accept(result.put("partitionsMade", created.get())
                             .put("stopped", stop.reason())
                             .put("logLines", stop.logLines())
                             .put("fds", limits.seen().mostFds())
@@ -95,15 +95,15 @@ final class PartitionSeries {
         }
     }
 
-    private Stop stop(StepFailed e, NodeLimits limits) throws IOException, InterruptedException {
+    private FailureDiagnosis stop(StepFailed e, NodeLimits limits) throws IOException, InterruptedException {
         TimeUnit.MILLISECONDS.sleep(500); // Give a failing node time to log the cause.
-        limits.look();
+        limits.sample();
         // The data path is irrelevant to readers of the report.
         String data = node.data(NODE).toString();
         List<String> said = LogTail.of(node.log(NODE)).stream()
                 .map(line -> line.replace(data, "DATA"))
                 .toList();
-        return Stop.of(new Stop.Evidence(
+        return FailureDiagnosis.of(new FailureDiagnosis.Evidence(
                 e.step(), String.valueOf(e.getMessage()), said, node.exitStatus(NODE), limits.seen()));
     }
 
@@ -111,7 +111,7 @@ final class PartitionSeries {
         return filled.stream().mapToInt(one -> one.plan.partitions()).sum();
     }
 
-    private void grow(int count, AtomicInteger made, ResultLine line, TimeLimit time)
+    private void grow(int count, AtomicInteger created, ResultLine line, TimeLimit time)
             throws StepFailed, IOException, InterruptedException {
         int before = partitions();
         LoadTopics topics = new LoadTopics("series-" + count, count - before, plan.perTopic(), 1);
@@ -123,7 +123,7 @@ final class PartitionSeries {
                 IN_FLIGHT,
                 true,
                 false);
-        step(time, "creating partitions", () -> create(topics, before, made, line));
+        step(time, "creating partitions", () -> create(topics, before, created, line));
         filled.add(new Filled(fill));
         step(time, "writing a record to every partition", () -> fill(fill, line));
         step(time, "describing all topics", () -> {
@@ -192,10 +192,10 @@ final class PartitionSeries {
     }
 
     private Void measure(int count, ResultLine line) throws IOException, InterruptedException {
-        long heap = NodeProcessFigures.heapAfterGc(node.pid(NODE));
+        long heap = ProcessStats.heapAfterGc(node.pid(NODE));
         line.put("heapAfterGcBytes", heap)
                 .put("heapBytesPerPartition", (double) (heap - heapEmptyBytes) / count)
-                .putAll(NodeProcessFigures.process(node.pid(NODE)));
+                .putAll(ProcessStats.process(node.pid(NODE)));
         DiskUse.putInto(line, node.data(NODE));
         return null;
     }
@@ -236,9 +236,8 @@ final class PartitionSeries {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
         }
-        line.put(name + "ReadyMs", msSince(startedNs)).put(name + "CpuMs", NodeProcessFigures.cpuMs(node.pid(NODE)));
-        line.put(
-                "rssAfterStartBytes", NodeProcessFigures.process(node.pid(NODE)).getOrDefault("rssBytes", 0L));
+        line.put(name + "ReadyMs", msSince(startedNs)).put(name + "CpuMs", ProcessStats.cpuMs(node.pid(NODE)));
+        line.put("rssAfterStartBytes", ProcessStats.process(node.pid(NODE)).getOrDefault("rssBytes", 0L));
         return null;
     }
 

@@ -178,8 +178,8 @@ public final class PartitionsCommand extends PerfCommand {
                 cluster.start();
                 ResultLine line = line("failover", count).put("client", client);
                 ClientKind kind = ClientKind.parse(client);
-                try (TimeLimit time =
-                        new TimeLimit(limitSeconds, () -> !cluster.diedUnasked().isEmpty())) {
+                try (TimeLimit time = new TimeLimit(
+                        limitSeconds, () -> !cluster.unexpectedExits().isEmpty())) {
                     time.within("failing over", () -> new FailoverRun(cluster, kind, plan, this::logForBroker)
                             .run(count, line));
                 } catch (StepFailed e) {

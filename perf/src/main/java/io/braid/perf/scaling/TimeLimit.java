@@ -11,12 +11,12 @@ import java.util.function.BooleanSupplier;
 
 /** Runs a step on a separate thread and interrupts it on timeout. Owned by one thread. */
 final class TimeLimit implements AutoCloseable {
-    private static final long LOOK_MS = 500;
+    private static final long POLL_MS = 500;
 
     private final ExecutorService thread = Executors.newCachedThreadPool(runnable -> {
-        Thread made = new Thread(runnable, "step");
-        made.setDaemon(true);
-        return made;
+        Thread created = new Thread(runnable, "step");
+        created.setDaemon(true);
+        return created;
     });
     private final long seconds;
     private final BooleanSupplier nodesDied;
@@ -58,7 +58,7 @@ final class TimeLimit implements AutoCloseable {
         try {
             while (true) {
                 try {
-                    return running.get(LOOK_MS, TimeUnit.MILLISECONDS);
+                    return running.get(POLL_MS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
                     boolean died = nodesDied.getAsBoolean();
                     if (died || System.nanoTime() - deadlineNs >= 0) {

@@ -91,7 +91,7 @@ final class EndsCommand extends PerfCommand {
                     .put("partitions", partitions)
                     .put("replicas", replicas);
             topics.create(admin);
-            PartitionReadiness.settle(options.brokers(), topics);
+            PartitionReadiness.await(options.brokers(), topics);
             client.put("transactional.id", run);
             try (KafkaProducer<byte[], byte[]> producer =
                     new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {

@@ -53,10 +53,10 @@ final class IdsCommand extends PerfCommand {
                 Connection connection = new Connection(options.address(spec), options.brokers())) {
             ResultLine line = options.line("transactions-ids", admin).put("ids", ids);
             awaitCoordinator(connection, run);
-            take(connection, run + "first-", Math.min(ids, IN_FLIGHT));
+            initialize(connection, run + "first-", Math.min(ids, IN_FLIGHT));
             Optional<Long> before = options.heapAfterGc();
             long startNs = System.nanoTime();
-            take(connection, run, ids);
+            initialize(connection, run, ids);
             line.put("idsPerS", ids / ((System.nanoTime() - startNs) / 1e9));
             Optional<Long> after = options.heapAfterGc();
             if (before.isPresent() && after.isPresent()) {
@@ -75,37 +75,37 @@ final class IdsCommand extends PerfCommand {
                     ApiKeys.FIND_COORDINATOR,
                     FIND_VERSION,
                     new FindCoordinatorRequestData().setKeyType(TRANSACTION).setCoordinatorKeys(List.of(run)));
-            FindCoordinatorResponseData answer = new FindCoordinatorResponseData(
+            FindCoordinatorResponseData response = new FindCoordinatorResponseData(
                     new ByteBufferAccessor(connection.receive(ApiKeys.FIND_COORDINATOR, FIND_VERSION)), FIND_VERSION);
-            error = Errors.forCode(answer.coordinators().get(0).errorCode());
+            error = Errors.forCode(response.coordinators().get(0).errorCode());
             TimeUnit.MILLISECONDS.sleep(50);
         } while (error != Errors.NONE);
     }
 
-    private static void take(Connection connection, String run, int count) throws IOException {
-        ArrayDeque<String> asked = new ArrayDeque<>();
+    private static void initialize(Connection connection, String run, int count) throws IOException {
+        ArrayDeque<String> requested = new ArrayDeque<>();
         int next = 0;
-        while (next < count || !asked.isEmpty()) {
-            if (next < count && asked.size() < IN_FLIGHT) {
-                ask(connection, asked, run + next++);
+        while (next < count || !requested.isEmpty()) {
+            if (next < count && requested.size() < IN_FLIGHT) {
+                sendInit(connection, requested, run + next++);
             } else {
-                String id = asked.remove();
-                if (!taken(connection)) { // The coordinator is still loading.
-                    ask(connection, asked, id);
+                String id = requested.remove();
+                if (!receiveInit(connection)) { // The coordinator is still loading.
+                    sendInit(connection, requested, id);
                 }
             }
         }
     }
 
-    private static void ask(Connection connection, ArrayDeque<String> asked, String id) throws IOException {
+    private static void sendInit(Connection connection, ArrayDeque<String> requested, String id) throws IOException {
         connection.send(
                 ApiKeys.INIT_PRODUCER_ID,
                 INIT_VERSION,
                 new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(TIMEOUT_MS));
-        asked.add(id);
+        requested.add(id);
     }
 
-    private static boolean taken(Connection connection) throws IOException {
+    private static boolean receiveInit(Connection connection) throws IOException {
         Errors error = Errors.forCode(new InitProducerIdResponseData(
                         new ByteBufferAccessor(connection.receive(ApiKeys.INIT_PRODUCER_ID, INIT_VERSION)),
                         INIT_VERSION)

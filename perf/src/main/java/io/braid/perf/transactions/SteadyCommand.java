@@ -97,7 +97,7 @@ final class SteadyCommand extends PerfCommand {
                     .put("replicas", replicas)
                     .put("size", size);
             topics.create(admin);
-            PartitionReadiness.settle(options.brokers(), topics);
+            PartitionReadiness.await(options.brokers(), topics);
             client.put("batch.size", batch);
             client.put("buffer.memory", 64 << 20);
             if (intervalMs > 0) {

@@ -30,7 +30,7 @@ final class ViewLatency {
     /** The number of topics to write to. It is limited because the producer first fetches the metadata of each. */
     private static final int TOPICS = 200;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int MIN_RECORD_BYTES = Long.BYTES;
 
     private final String bootstrap;
@@ -114,7 +114,7 @@ final class ViewLatency {
     }
 
     private void checkOn(long startedNs) throws IOException {
-        if (failure.get() != null || System.nanoTime() - startedNs > PATIENCE.toNanos()) {
+        if (failure.get() != null || System.nanoTime() - startedNs > TIMEOUT.toNanos()) {
             throw new IOException("the view stopped delivering after " + read.get() + " records", failure.get());
         }
     }

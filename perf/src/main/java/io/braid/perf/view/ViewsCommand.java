@@ -53,7 +53,7 @@ public final class ViewsCommand extends PerfCommand {
     private static final int CONNECTIONS = 2;
     private static final int IN_FLIGHT = 4;
     private static final long CALL_SECONDS = 60;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int QUIET_SECONDS = 10;
 
     /** The settings that sort segments as soon as they are sealed. */
@@ -205,7 +205,7 @@ public final class ViewsCommand extends PerfCommand {
         FillPlan plan = new FillPlan(many, recordBytes, perRequest, CONNECTIONS, IN_FLIGHT, idempotent, true);
         Filler filler = new Filler(node.address(NODE), plan);
         for (int round = 0; round < records; round++) {
-            filler.fillWhenReady(round, PATIENCE, () -> {});
+            filler.fillWhenReady(round, TIMEOUT, () -> {});
         }
         return many;
     }
@@ -219,9 +219,9 @@ public final class ViewsCommand extends PerfCommand {
         try (Admin admin = admin(node)) {
             NewTopic view =
                     new NewTopic(VIEW, Optional.empty(), Optional.empty()).configs(Map.of("view.of", PREFIX + "-"));
-            var made = admin.createTopics(List.of(view));
-            made.all().get(CALL_SECONDS, TimeUnit.SECONDS);
-            return made.numPartitions(VIEW).get(CALL_SECONDS, TimeUnit.SECONDS);
+            var created = admin.createTopics(List.of(view));
+            created.all().get(CALL_SECONDS, TimeUnit.SECONDS);
+            return created.numPartitions(VIEW).get(CALL_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -269,13 +269,13 @@ public final class ViewsCommand extends PerfCommand {
                 .collect(Collectors.joining("\n"));
     }
 
-    private double read(LocalCluster node, String what, String topic, int rep)
+    private double read(LocalCluster node, String description, String topic, int rep)
             throws IOException, InterruptedException {
-        log("reading the " + what + (rep == 0 ? " (warm-up)" : ""));
-        ResultLine line = line("braid", what, topics).put("rep", rep);
-        double perSecond = new GroupReading(
+        log("reading the " + description + (rep == 0 ? " (warm-up)" : ""));
+        ResultLine line = line("braid", description, topics).put("rep", rep);
+        double perSecond = new GroupConsumption(
                         node.bootstrap(), members, consumer -> consumer.subscribe(List.of(topic)), all(topics))
-                .run(node.pids(), PATIENCE, line);
+                .run(node.pids(), TIMEOUT, line);
         if (rep > 0) {
             print(line);
         }
@@ -288,21 +288,21 @@ public final class ViewsCommand extends PerfCommand {
         for (int rep = 1; rep <= reps; rep++) {
             log("reading Kafka's topics with a pattern subscription");
             ResultLine line = line("kafka", "pattern", kafkaTopics).put("rep", rep);
-            new GroupReading(
+            new GroupConsumption(
                             node.bootstrap(),
                             members,
                             consumer -> consumer.subscribe(Pattern.compile(PREFIX + "-.*")),
                             all(kafkaTopics))
-                    .run(node.pids(), PATIENCE, line);
+                    .run(node.pids(), TIMEOUT, line);
             print(line);
         }
     }
 
-    private ResultLine line(String broker, String what, int ofTopics) {
+    private ResultLine line(String broker, String description, int ofTopics) {
         return new ResultLine("views")
                 .put("broker", broker)
                 .put("client", "kafka")
-                .put("what", what)
+                .put("what", description)
                 .put("topics", ofTopics)
                 .put("recordsPerTopic", records)
                 .put("recordBytes", recordBytes)

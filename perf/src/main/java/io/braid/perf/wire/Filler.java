@@ -131,8 +131,8 @@ public final class Filler {
     }
 
     private void await(Connection connection, int[] sent) throws IOException {
-        ByteBuffer answer = connection.receive(ApiKeys.PRODUCE, VERSION);
-        ProduceResponseData response = new ProduceResponseData(new ByteBufferAccessor(answer), VERSION);
+        ByteBuffer reply = connection.receive(ApiKeys.PRODUCE, VERSION);
+        ProduceResponseData response = new ProduceResponseData(new ByteBufferAccessor(reply), VERSION);
         for (ProduceResponseData.TopicProduceResponse topic : response.responses()) {
             for (ProduceResponseData.PartitionProduceResponse partition : topic.partitionResponses()) {
                 if (partition.errorCode() != Errors.NONE.code()) {

@@ -12,11 +12,11 @@ import picocli.CommandLine;
 /** Checks the comparison's commands against the tools' argument parsers. */
 class WorkloadsTest {
 
-    static Stream<Extent> extents() {
-        return Stream.of(Extent.FULL, Extent.QUICK, Extent.TINY);
+    static Stream<BenchmarkSize> extents() {
+        return Stream.of(BenchmarkSize.FULL, BenchmarkSize.QUICK, BenchmarkSize.TINY);
     }
 
-    private static List<Workload> workloads(Extent extent) {
+    private static List<Workload> workloads(BenchmarkSize extent) {
         return new Workloads(extent)
                 .sessions().stream()
                         .flatMap(session -> session.workloads().stream())
@@ -25,7 +25,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("extents")
-    void everyCommandParses(Extent extent) {
+    void everyCommandParses(BenchmarkSize extent) {
         for (Session session : new Workloads(extent).sessions()) {
             List<String> nodes =
                     session.nodes() == 0 ? List.of() : List.of("--bootstrap", "127.0.0.1:1", "--pid", "1,2");
@@ -44,7 +44,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("extents")
-    void workloadNamesAreUniquePerBroker(Extent extent) {
+    void workloadNamesAreUniquePerBroker(BenchmarkSize extent) {
         List<String> keys = workloads(extent).stream()
                 .flatMap(one -> one.brokers().stream().map(broker -> one.name() + " " + broker))
                 .toList();
@@ -53,7 +53,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("extents")
-    void bothBrokersRunTheSameWorkloadsExceptForPartitionCounts(Extent extent) {
+    void bothBrokersRunTheSameWorkloadsExceptForPartitionCounts(BenchmarkSize extent) {
         assertThat(workloads(extent).stream()
                         .filter(one -> one.brokers().size() == 1)
                         .map(Workload::name)

@@ -14,12 +14,12 @@ class HeartbeatMemberTest {
 
     private final HeartbeatMember member = new HeartbeatMember("g", "t");
 
-    private static ConsumerGroupHeartbeatResponseData answer(int epoch) {
+    private static ConsumerGroupHeartbeatResponseData respond(int epoch) {
         return new ConsumerGroupHeartbeatResponseData().setMemberEpoch(epoch);
     }
 
     private static ConsumerGroupHeartbeatResponseData assigned(int epoch) {
-        return answer(epoch)
+        return respond(epoch)
                 .setAssignment(new ConsumerGroupHeartbeatResponseData.Assignment()
                         .setTopicPartitions(List.of(new ConsumerGroupHeartbeatResponseData.TopicPartitions()
                                 .setTopicId(TOPIC)
@@ -36,12 +36,12 @@ class HeartbeatMemberTest {
 
     @Test
     void assignmentIsAcknowledgedOnceInTheNextHeartbeat() {
-        member.take(assigned(3));
+        member.onResponse(assigned(3));
         assertThat(member.joined()).isFalse();
         assertThat(member.next().topicPartitions().get(0).topicId()).isEqualTo(TOPIC);
         assertThat(member.next().topicPartitions().get(0).partitions()).containsExactly(0, 1);
 
-        member.take(answer(3));
+        member.onResponse(respond(3));
         assertThat(member.joined()).isTrue();
         assertThat(member.next().memberEpoch()).isEqualTo(3);
         assertThat(member.next().topicPartitions()).isNull();
@@ -50,15 +50,15 @@ class HeartbeatMemberTest {
 
     @Test
     void unchangedAssignmentIsNotAcknowledgedAgain() {
-        member.take(assigned(3));
-        member.take(assigned(3));
+        member.onResponse(assigned(3));
+        member.onResponse(assigned(3));
         assertThat(member.joined()).isTrue();
     }
 
     @Test
     void fencedMemberRejoins() {
-        member.take(assigned(3));
-        assertThat(member.take(answer(0).setErrorCode(Errors.FENCED_MEMBER_EPOCH.code())))
+        member.onResponse(assigned(3));
+        assertThat(member.onResponse(respond(0).setErrorCode(Errors.FENCED_MEMBER_EPOCH.code())))
                 .isEqualTo(Errors.FENCED_MEMBER_EPOCH);
         assertThat(member.next().memberEpoch()).isZero();
         assertThat(member.next().topicPartitions()).isEmpty();
@@ -66,14 +66,14 @@ class HeartbeatMemberTest {
 
     @Test
     void loadingCoordinatorIsRetried() {
-        assertThat(member.take(answer(0).setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code())))
+        assertThat(member.onResponse(respond(0).setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code())))
                 .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(member.joined()).isFalse();
     }
 
     @Test
     void otherErrorsAreFatal() {
-        assertThatThrownBy(() -> member.take(answer(0).setErrorCode(Errors.INVALID_REQUEST.code())))
+        assertThatThrownBy(() -> member.onResponse(respond(0).setErrorCode(Errors.INVALID_REQUEST.code())))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("INVALID_REQUEST");
     }

@@ -44,7 +44,7 @@ class TrendTest {
 
     @Test
     void fewValuesHaveNoTrend() {
-        assertThatThrownBy(() -> Trend.of(new double[Trend.LEAST_VALUES - 1], new double[Trend.LEAST_VALUES - 1]))
+        assertThatThrownBy(() -> Trend.of(new double[Trend.MIN_VALUES - 1], new double[Trend.MIN_VALUES - 1]))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FeedTest {
     private final SendFailures failures = new SendFailures();
-    private final Times times = new Times();
+    private final SendLatencies times = new SendLatencies();
     private final Recording producer = new Recording();
 
     /** Records each send and immediately acknowledges or fails it. */

@@ -30,12 +30,12 @@ class ReceivedSequencesTest {
         "one is replaced, 0 1 5, 3, the records read differ",
         "one too many, 0 1 2 3, 3, 4 records read of 3"
     })
-    void singleWrongRecordIsDetected(String what, String sequences, long sent, String problem) {
+    void singleWrongRecordIsDetected(String description, String sequences, long sent, String problem) {
         for (String sequence : sequences.split(" ", -1)) {
             check.onRecord("t", 3, Long.parseLong(sequence));
         }
 
-        assertThat(check.problem(sent)).as(what).startsWith(problem);
+        assertThat(check.problem(sent)).as(description).startsWith(problem);
     }
 
     @Test

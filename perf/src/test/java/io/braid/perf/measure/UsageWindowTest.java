@@ -47,7 +47,7 @@ class UsageWindowTest {
 
     @Test
     void cpuTimeIsReadByPid() {
-        assertThat(NodeProcessFigures.cpuMs(ProcessHandle.current().pid())).isPositive();
-        assertThat(NodeProcessFigures.cpuSeconds(List.of(Long.MAX_VALUE))).isZero();
+        assertThat(ProcessStats.cpuMs(ProcessHandle.current().pid())).isPositive();
+        assertThat(ProcessStats.cpuSeconds(List.of(Long.MAX_VALUE))).isZero();
     }
 }

@@ -34,7 +34,7 @@ class NodeProcessTest {
 
             node.kill();
             assertThat(node.runs()).isFalse();
-            assertThat(node.diedUnasked()).isFalse();
+            assertThat(node.exitedUnexpectedly()).isFalse();
 
             Path silent = Files.createFile(directory.resolve("silent"));
             node.launch(List.of(silent.toString()));
@@ -50,8 +50,8 @@ class NodeProcessTest {
         node.launch(List.of());
 
         assertThat(node.awaitReady(SOON)).isFalse();
-        assertThat(node.diedUnasked()).isTrue();
-        assertThat(node.diedUnasked()).isFalse();
+        assertThat(node.exitedUnexpectedly()).isTrue();
+        assertThat(node.exitedUnexpectedly()).isFalse();
         assertThat(node.exitStatus()).isEqualTo(3);
     }
 
@@ -65,7 +65,7 @@ class NodeProcessTest {
         assertThat(node.paused()).isTrue();
         assertThat(node.terminate(SOON)).isTrue();
         assertThat(node.runs()).isFalse();
-        assertThat(node.diedUnasked()).isFalse();
+        assertThat(node.exitedUnexpectedly()).isFalse();
     }
 
     @Test

@@ -19,9 +19,9 @@ class ProfileTest {
         profile.running("braid-shard-2", new Stack(List.of("io.braid.A.hot", "io.braid.A.loop")));
         profile.running("main", new Stack(List.of("java.util.Cold.method", "io.braid.B.caller")));
 
-        List<Shares.Share> methods = profile.methods().top(1);
+        List<Ranking.Share> methods = profile.methods().top(1);
 
-        assertThat(methods).extracting(Shares.Share::name).containsExactly("io.braid.A.hot");
+        assertThat(methods).extracting(Ranking.Share::name).containsExactly("io.braid.A.hot");
         assertThat(methods.get(0).percent()).isEqualTo(75);
         assertThat(profile.stacks()).containsOnlyKeys("braid-shard-N", "main");
         assertThat(profile.stacks().get("braid-shard-N").top(1).get(0).name())
@@ -73,7 +73,7 @@ class ProfileTest {
                 "   1: 0100007F:2382 0100007F:9999 01 00000000:00000000 00:00000000 00000000     0        0 4712 1 0",
                 "   2: 0100007F:2383 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4713 1 0");
 
-        assertThat(Listening.inodes(table, 0x2382)).containsExactly("socket:[4711]");
-        assertThat(Listening.inodes(List.of(), 1)).isEmpty();
+        assertThat(PortOwner.inodes(table, 0x2382)).containsExactly("socket:[4711]");
+        assertThat(PortOwner.inodes(List.of(), 1)).isEmpty();
     }
 }

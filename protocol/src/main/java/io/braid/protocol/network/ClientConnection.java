@@ -57,7 +57,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     private final AtomicBoolean sendScheduled = new AtomicBoolean();
     private final ArrayDeque<Call> waiting = new ArrayDeque<>();
     /** Requests whose responses may arrive out of order, by correlation id. */
-    private final Map<Integer, Call> loose = new HashMap<>();
+    private final Map<Integer, Call> unordered = new HashMap<>();
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -68,7 +68,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     private long lastReadNs;
 
     /** How the response to a request is delivered. */
-    enum AnswerForm {
+    enum ResponseMode {
         /** The response is copied to the heap and is independent of its frame. */
         COPIED,
         /** The response may hold views of its frame, and the caller must release it. */
@@ -82,12 +82,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         final Api api;
         final short version;
         final ApiMessage request;
-        final AnswerForm form;
-        final CompletableFuture<LeasedResponse> answer = new CompletableFuture<>();
+        final ResponseMode form;
+        final CompletableFuture<LeasedResponse> response = new CompletableFuture<>();
         int correlationId;
         ScheduledFuture<?> timeout;
 
-        Call(Api api, short version, ApiMessage request, AnswerForm form) {
+        Call(Api api, short version, ApiMessage request, ResponseMode form) {
             this.form = form;
             this.api = api;
             this.version = version;
@@ -128,7 +128,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     }
 
     CompletableFuture<LeasedResponse> send(
-            short apiKey, short version, ApiMessage request, Duration timeout, AnswerForm form) {
+            short apiKey, short version, ApiMessage request, Duration timeout, ResponseMode form) {
         Optional<Api> api = catalog.api(apiKey);
         if (api.isEmpty() || !api.get().supports(version)) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
@@ -144,19 +144,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
             }
         } catch (RejectedExecutionException e) {
             MessageEncoder.discard(call.request, call.version);
-            call.answer.completeExceptionally(new IOException(peer + ": the event loop has shut down", e));
+            call.response.completeExceptionally(new IOException(peer + ": the event loop has shut down", e));
         }
-        return call.answer;
+        return call.response;
     }
 
     /** Extends the timeout while a large response is still arriving or is waiting for memory. */
     private void onTimeout(Call call, Duration timeout) {
         boolean comes = reader.insideFrame() && System.nanoTime() - lastReadNs < timeout.toNanos();
-        if (!call.answer.isDone() && isOpen() && (comes || reader.waitsForMemory())) {
+        if (!call.response.isDone() && isOpen() && (comes || reader.waitsForMemory())) {
             call.timeout = context.executor()
                     .schedule(() -> onTimeout(call, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
-        } else if (!call.answer.isDone()) {
-            call.answer.completeExceptionally(
+        } else if (!call.response.isDone()) {
+            call.response.completeExceptionally(
                     new TimeoutException(call.api.name() + " to " + peer + " got no response within " + timeout));
         }
     }
@@ -167,7 +167,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
             if (!isOpen()) {
                 MessageEncoder.discard(call.request, call.version);
                 fail(call, new IOException(peer + ": " + endReason));
-            } else if (call.answer.isDone()) {
+            } else if (call.response.isDone()) {
                 MessageEncoder.discard(call.request, call.version);
             } else {
                 write(call);
@@ -184,13 +184,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
             fail(call, new IllegalArgumentException(call.api.name() + " cannot be encoded: " + e.getMessage(), e));
             return;
         }
-        if (call.api.answeredInAnyOrder()) {
-            loose.put(call.correlationId, call);
-        } else if (call.form != AnswerForm.NONE) {
+        if (call.api.respondsOutOfOrder()) {
+            unordered.put(call.correlationId, call);
+        } else if (call.form != ResponseMode.NONE) {
             waiting.add(call);
         }
         FrameWriter.write(context, encoder);
-        if (call.form == AnswerForm.NONE) {
+        if (call.form == ResponseMode.NONE) {
             context.write(Unpooled.EMPTY_BUFFER).addListener(written -> onWritten(call, written.cause()));
         }
     }
@@ -198,7 +198,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     private void onWritten(Call call, Throwable failure) {
         if (failure == null) {
             call.timeout.cancel(false);
-            call.answer.complete(new LeasedResponse(call.api.newResponse(), FrameLease.NONE));
+            call.response.complete(new LeasedResponse(call.api.newResponse(), FrameLease.NONE));
         } else {
             fail(call, new IOException(peer + ": " + endReason, failure));
         }
@@ -206,7 +206,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
 
     private static void fail(Call call, Exception cause) {
         call.timeout.cancel(false);
-        call.answer.completeExceptionally(cause);
+        call.response.completeExceptionally(cause);
     }
 
     @Override
@@ -253,7 +253,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
 
     @Override
     public void onFrame(ByteBuf buffer, int index, int length, int chargedBytes) {
-        Call call = answered(buffer, index, length);
+        Call call = matchRequest(buffer, index, length);
         FrameLease lease = lease(call, buffer, chargedBytes);
         try {
             ByteBuffer frame = buffer.internalNioBuffer(index, length);
@@ -265,7 +265,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
                 call.timeout.cancel(false);
                 FrameLease taken = lease;
                 lease = FrameLease.NONE;
-                answer(call, frame, taken);
+                complete(call, frame, taken);
                 return;
             }
         } catch (RuntimeException e) {
@@ -278,13 +278,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     }
 
     /** Removes and returns the request that a frame responds to, or null if none is waiting. */
-    private Call answered(ByteBuf buffer, int index, int length) {
-        Call call = loose.isEmpty() || length < Integer.BYTES ? null : loose.remove(buffer.getInt(index));
+    private Call matchRequest(ByteBuf buffer, int index, int length) {
+        Call call = unordered.isEmpty() || length < Integer.BYTES ? null : unordered.remove(buffer.getInt(index));
         return call == null ? waiting.poll() : call;
     }
 
     private FrameLease lease(Call call, ByteBuf buffer, int chargedBytes) {
-        boolean leased = call != null && call.form == AnswerForm.LEASED;
+        boolean leased = call != null && call.form == ResponseMode.LEASED;
         if (leased && sharesMemory && chargedBytes > LargeFrames.ABOVE_BYTES) {
             return new FrameLease(buffer.retain(), chargedBytes, inFlight);
         }
@@ -292,10 +292,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         return leased ? new FrameLease(buffer.retain(), 0, null) : FrameLease.NONE;
     }
 
-    private static void answer(Call call, ByteBuffer frame, FrameLease lease) {
+    private static void complete(Call call, ByteBuffer frame, FrameLease lease) {
         boolean taken = false;
         try {
-            taken = call.answer.complete(new LeasedResponse(readBody(call, frame), lease));
+            taken = call.response.complete(new LeasedResponse(readBody(call, frame), lease));
         } finally {
             if (!taken) { // the response is malformed or arrived after the timeout
                 lease.release();
@@ -304,7 +304,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     }
 
     private static ApiMessage readBody(Call call, ByteBuffer frame) {
-        FrameReadable readable = new ResponseReadable(frame, call.form != AnswerForm.LEASED);
+        FrameReadable readable = new ResponseReadable(frame, call.form != ResponseMode.LEASED);
         if (call.api.responseHeaderVersion(call.version) >= 1) {
             for (int fields = readable.readUnsignedVarint(); fields != 0; fields--) {
                 readable.readUnknownTaggedField(null, readable.readUnsignedVarint(), readable.readUnsignedVarint());
@@ -353,8 +353,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         for (Call call = waiting.poll(); call != null; call = waiting.poll()) {
             fail(call, cause);
         }
-        List<Call> unanswered = new ArrayList<>(loose.values());
-        loose.clear();
+        List<Call> unanswered = new ArrayList<>(unordered.values());
+        unordered.clear();
         unanswered.forEach(call -> fail(call, cause));
         sendAll();
     }

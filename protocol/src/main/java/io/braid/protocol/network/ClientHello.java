@@ -17,7 +17,7 @@ final class ClientHello {
      *
      * @param in its reader index is not changed
      */
-    static boolean isWhole(ByteBuf in) {
+    static boolean isComplete(ByteBuf in) {
         int length = 0; // the length of the message
         int seen = 0;
         int at = in.readerIndex();

@@ -122,11 +122,11 @@ public final class ConnectionState {
      * Closes the connection after all pending responses have been sent. May be called on any thread, before the last
      * response.
      */
-    public void closeWhenAnswered() {
+    public void closeAfterResponses() {
         ending.run();
     }
 
-    void onCloseWhenAnswered(Runnable action) {
+    void onCloseAfterResponses(Runnable action) {
         ending = action;
     }
 

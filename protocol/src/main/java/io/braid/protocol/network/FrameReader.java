@@ -212,7 +212,7 @@ final class FrameReader {
                 largestFrameBytes = Math.max(largestFrameBytes, size);
                 handler.onFrame(chunk, index, size, size);
             } else {
-                beginFrame(chunk.alloc(), size, chunk.readableBytes());
+                startFrame(chunk.alloc(), size, chunk.readableBytes());
                 if (frame != null) {
                     frame.writeBytes(chunk);
                     if (!frame.isWritable()) {
@@ -241,7 +241,7 @@ final class FrameReader {
         return false;
     }
 
-    private void beginFrame(ByteBufAllocator allocator, int size, int availableBytes) {
+    private void startFrame(ByteBufAllocator allocator, int size, int availableBytes) {
         int trusted = Math.max(INITIAL_TRUST_BYTES, 2 * Math.min(largestFrameBytes, MAX_TRUST_BYTES / 2));
         int maxCapacity = Math.addExact(size, LENGTH_BYTES);
         int capacity = Math.min(maxCapacity, Math.max(trusted, availableBytes));
@@ -341,7 +341,7 @@ final class FrameReader {
             if (!handler.accept(length)) {
                 end();
             } else if (length >= LARGE_FRAME_BYTES && handler.admit(length)) {
-                beginFrame(allocator, length, 0);
+                startFrame(allocator, length, 0);
             }
         }
     }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Delays the TLS handshake of a new connection. It buffers the ClientHello until the connection's turn in the
- * {@link HandshakeLine}, and only then adds Netty's TLS handler after itself. Later handshake messages do not wait. The
+ * {@link HandshakeQueue}, and only then adds Netty's TLS handler after itself. Later handshake messages do not wait. The
  * gate removes itself when the handshake completes.
  *
  * <p>It fires {@link HandshakeTurn} events to the following handlers, which enforce the client's timeout. Owned by the
@@ -20,7 +20,7 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
     /** The buffer limit for the ClientHello. Once it is reached, the connection is not read until its turn. */
     static final int MAX_HELLO_BYTES = 16 << 10;
 
-    private final HandshakeLine line;
+    private final HandshakeQueue line;
     private final Supplier<SslContext> contexts;
     private final Runnable turn = this::begin; // the same instance must be used to join and to leave
     private ChannelHandlerContext context;
@@ -29,7 +29,7 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
     private boolean waits;
     private SslHandler tls; // null until the handshake starts
 
-    HandshakeGate(HandshakeLine line, Supplier<SslContext> contexts) {
+    HandshakeGate(HandshakeQueue line, Supplier<SslContext> contexts) {
         this.line = line;
         this.contexts = contexts;
     }
@@ -59,10 +59,10 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
             full = true;
             context.channel().config().setAutoRead(false);
         }
-        if (!waits && (full || ClientHello.isWhole(hello))) {
+        if (!waits && (full || ClientHello.isComplete(hello))) {
             waits = true;
             line.join(turn);
-            context.fireUserEventTriggered(HandshakeTurn.AWAITED);
+            context.fireUserEventTriggered(HandshakeTurn.QUEUED);
         }
     }
 
@@ -80,7 +80,7 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
         tls = contexts.get().newHandler(context.alloc());
         tls.setHandshakeTimeoutMillis(0);
         context.pipeline().addAfter(context.name(), null, tls);
-        context.fireUserEventTriggered(HandshakeTurn.CAME);
+        context.fireUserEventTriggered(HandshakeTurn.STARTED);
         ByteBuf first = hello;
         hello = Unpooled.EMPTY_BUFFER;
         context.fireChannelRead(first);

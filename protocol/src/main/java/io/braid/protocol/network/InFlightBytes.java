@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>At the limit, no connection starts a new frame until a quarter of the limit is free. Partially received frames
  * could then deadlock, so they continue like {@linkplain LargeFrames large frames}: one after another, each with enough
  * memory to complete. Large frames may use three quarters of the limit regardless of other usage; see
- * {@link #mostBytes}.
+ * {@link #maxBytes}.
  */
 public final class InFlightBytes {
     private final long capBytes;
@@ -38,7 +38,7 @@ public final class InFlightBytes {
     }
 
     /** Returns the maximum usage for a limit, unless a single frame exceeds three quarters of it. */
-    public static long mostBytes(long capBytes) {
+    public static long maxBytes(long capBytes) {
         return capBytes + largeBytes(capBytes);
     }
 
@@ -103,7 +103,7 @@ public final class InFlightBytes {
     }
 
     /** Releases a charge from {@link #tryHold}. */
-    public void letGo(int bytes) {
+    public void releaseHold(int bytes) {
         for (int left = bytes;
                 left > 0;
                 left -= LargeFrames.ABOVE_BYTES) { // a larger amount would be treated as a large frame

@@ -42,7 +42,7 @@ public record ListenerSecurity(Optional<Supplier<SslContext>> tls, PeerNames nam
     }
 
     /** Returns whether clients must authenticate with SASL before sending other requests. */
-    public boolean wantsLogin() {
+    public boolean requiresSasl() {
         return maxLoginBytes > 0;
     }
 }

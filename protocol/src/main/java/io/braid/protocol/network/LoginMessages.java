@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class LoginMessages {
     /** The requests that are allowed before authentication and after the session has expired. */
-    private static final Set<Short> OF_LOGIN =
+    private static final Set<Short> AUTHENTICATION_KEYS =
             Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
     private LoginMessages() {}
@@ -26,9 +26,11 @@ final class LoginMessages {
      * Returns the reason to reject a request without decoding it, if the client has not authenticated or its session
      * has expired.
      */
-    static Optional<String> refusal(ConnectionState state, ByteBuf buffer, int index, int length, long nowNs) {
+    static Optional<String> rejection(ConnectionState state, ByteBuf buffer, int index, int length, long nowNs) {
         boolean ended = state.sessionEnded(nowNs);
-        if ((state.loggedIn() && !ended) || length < Short.BYTES || OF_LOGIN.contains(buffer.getShort(index))) {
+        if ((state.loggedIn() && !ended)
+                || length < Short.BYTES
+                || AUTHENTICATION_KEYS.contains(buffer.getShort(index))) {
             return Optional.empty();
         }
         return Optional.of(

@@ -11,7 +11,7 @@ public interface NetworkListener {
     default void connectionClosed(ConnectionState connection) {}
 
     /** Called when a connection is rejected because a limit was reached. */
-    default void connectionRefused(String listener) {}
+    default void connectionRejected(String listener) {}
 
     /** Called when a request has been decoded, before it is handled. */
     default void requestReceived(ConnectionState connection, Api api, short version, int sizeBytes) {}

@@ -60,21 +60,21 @@ public final class ProtocolClient implements AutoCloseable {
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
-                    protected void initChannel(SocketChannel made) {
+                    protected void initChannel(SocketChannel created) {
                         if (options.tls().isPresent()) {
-                            SslHandler tls = options.tls().get().get().newHandler(made.alloc(), host, port);
+                            SslHandler tls = options.tls().get().get().newHandler(created.alloc(), host, port);
                             tls.setHandshakeTimeoutMillis(
                                     options.handshakeTimeout().toMillis());
                             options.secure(tls.engine());
-                            made.pipeline().addLast(tls, new TlsSender());
+                            created.pipeline().addLast(tls, new TlsSender());
                             tls.handshakeFuture().addListener(done -> settle(secured, done));
                         } else {
                             // Only plaintext is read directly into frame buffers. With TLS, Netty allocates the
                             // buffers.
-                            made.config().setRecvByteBufAllocator(new FrameAllocator(connection.reader()));
+                            created.config().setRecvByteBufAllocator(new FrameAllocator(connection.reader()));
                             secured.complete(null);
                         }
-                        made.pipeline().addLast(connection);
+                        created.pipeline().addLast(connection);
                     }
                 })
                 .connect(host, port);
@@ -120,29 +120,29 @@ public final class ProtocolClient implements AutoCloseable {
      * After a TimeoutException, the connection stays open and a late response is dropped.
      */
     public CompletableFuture<ApiMessage> send(short apiKey, short version, ApiMessage request, Duration timeout) {
-        return send(apiKey, version, request, timeout, ClientConnection.AnswerForm.COPIED);
+        return send(apiKey, version, request, timeout, ClientConnection.ResponseMode.COPIED);
     }
 
     /**
      * Like {@link #send}, but for a request that has no response, such as Produce with acks=0. The future completes
      * with an empty response once the request has been written to the socket, which does not guarantee delivery.
      */
-    public CompletableFuture<ApiMessage> sendUnanswered(
+    public CompletableFuture<ApiMessage> sendWithoutResponse(
             short apiKey, short version, ApiMessage request, Duration timeout) {
-        return send(apiKey, version, request, timeout, ClientConnection.AnswerForm.NONE);
+        return send(apiKey, version, request, timeout, ClientConnection.ResponseMode.NONE);
     }
 
     private CompletableFuture<ApiMessage> send(
-            short apiKey, short version, ApiMessage request, Duration timeout, ClientConnection.AnswerForm form) {
-        CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+            short apiKey, short version, ApiMessage request, Duration timeout, ClientConnection.ResponseMode form) {
+        CompletableFuture<ApiMessage> reply = new CompletableFuture<>();
         connection.send(apiKey, version, request, timeout, form).whenComplete((response, failure) -> {
             if (failure == null) {
-                answer.complete(response.body());
+                reply.complete(response.body());
             } else {
-                answer.completeExceptionally(failure);
+                reply.completeExceptionally(failure);
             }
         });
-        return answer;
+        return reply;
     }
 
     /**
@@ -151,7 +151,7 @@ public final class ProtocolClient implements AutoCloseable {
      */
     public CompletableFuture<LeasedResponse> sendLeased(
             short apiKey, short version, ApiMessage request, Duration timeout) {
-        return connection.send(apiKey, version, request, timeout, ClientConnection.AnswerForm.LEASED);
+        return connection.send(apiKey, version, request, timeout, ClientConnection.ResponseMode.LEASED);
     }
 
     public boolean isOpen() {

@@ -40,10 +40,10 @@ public final class ProtocolServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ProtocolServer.class);
 
     /** The number of connections that one step of the idle scan checks. */
-    private static final int LOOKED_AT_ONCE = 500;
+    private static final int IDLE_SCAN_BATCH = 500;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-    private static final long REFUSAL_WARNING_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REJECTION_WARNING_NS = TimeUnit.SECONDS.toNanos(10);
     private static final AtomicLong CONNECTION_IDS = new AtomicLong();
 
     private final ServerConfig config;
@@ -51,7 +51,7 @@ public final class ProtocolServer implements AutoCloseable {
     private final RequestHandler handler;
     private final NetworkListener listener;
     private final DefaultChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
-    private final AtomicLong refusalWarnedNs = new AtomicLong(System.nanoTime() - REFUSAL_WARNING_NS);
+    private final AtomicLong rejectionWarnedNs = new AtomicLong(System.nanoTime() - REJECTION_WARNING_NS);
     private final TlsTurns handshakes = new TlsTurns();
     private final AtomicBoolean closed = new AtomicBoolean();
     private Channel acceptor; // set once, in bind
@@ -172,7 +172,7 @@ public final class ProtocolServer implements AutoCloseable {
     /** Checks one batch of connections and schedules the rest, so that the event loop keeps serving clients. */
     private void closeIdle(Iterator<Channel> rest) {
         long nowNs = System.nanoTime();
-        for (int i = 0; i < LOOKED_AT_ONCE && rest.hasNext(); i++) {
+        for (int i = 0; i < IDLE_SCAN_BATCH && rest.hasNext(); i++) {
             Channel channel = rest.next();
             connectionOf(channel)
                     .filter(connection -> connection.mayBeOverdue(nowNs))
@@ -207,7 +207,7 @@ public final class ProtocolServer implements AutoCloseable {
             }
             Optional<ClientAddress> from = config.connections().enter(peer.getAddress());
             if (from.isEmpty()) {
-                refuse(channel, peer);
+                reject(channel, peer);
                 return;
             }
             channel.closeFuture().addListener(done -> config.connections().leave(peer.getAddress()));
@@ -217,7 +217,7 @@ public final class ProtocolServer implements AutoCloseable {
                     peer,
                     Principal.ANONYMOUS,
                     channel.eventLoop());
-            if (config.security().wantsLogin()) {
+            if (config.security().requiresSasl()) {
                 state.awaitLogin();
             }
             ServerConnection connection = new ServerConnection(state, from.get(), config, catalog, handler, listener);
@@ -234,17 +234,17 @@ public final class ProtocolServer implements AutoCloseable {
             }
         }
 
-        private void refuse(SocketChannel channel, InetSocketAddress peer) {
+        private void reject(SocketChannel channel, InetSocketAddress peer) {
             long nowNs = System.nanoTime();
-            long warnedNs = refusalWarnedNs.get();
-            if (nowNs - warnedNs > REFUSAL_WARNING_NS && refusalWarnedNs.compareAndSet(warnedNs, nowNs)) {
+            long warnedNs = rejectionWarnedNs.get();
+            if (nowNs - warnedNs > REJECTION_WARNING_NS && rejectionWarnedNs.compareAndSet(warnedNs, nowNs)) {
                 log.warn(
                         "connections rejected, limit reached listener={} limit={} from={}",
                         config.listener(),
                         config.connections().limits().total(),
                         peer.getAddress());
             }
-            listener.connectionRefused(config.listener());
+            listener.connectionRejected(config.listener());
             channel.close();
         }
     }

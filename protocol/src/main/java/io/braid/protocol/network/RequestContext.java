@@ -32,9 +32,9 @@ public final class RequestContext {
     private final ReplySink sink;
     private final FrameLease frame;
     private final boolean forwarded;
-    private volatile long answeredNs;
+    private volatile long completedNs;
     private volatile Object outcome; // null until the request completes
-    private volatile Consumer<ApiMessage> onAnswer; // null if there is no callback
+    private volatile Consumer<ApiMessage> onResponse; // null if there is no callback
     private volatile int muteMs;
     private volatile ResponseGuard guard; // null if the response is not accounted for
     private int heapBytes; // owned by the event loop
@@ -228,9 +228,9 @@ public final class RequestContext {
      * Registers an action that receives the response just before it is sent, on the responding thread. It receives null
      * if there is no response. Call this before passing the request on.
      */
-    public void beforeAnswer(Consumer<ApiMessage> action) {
-        Consumer<ApiMessage> others = onAnswer;
-        onAnswer = others == null ? action : others.andThen(action);
+    public void beforeResponse(Consumer<ApiMessage> action) {
+        Consumer<ApiMessage> others = onResponse;
+        onResponse = others == null ? action : others.andThen(action);
     }
 
     /**
@@ -242,7 +242,7 @@ public final class RequestContext {
     }
 
     /** Pauses the connection's further requests once this response has been sent. Must be called before responding. */
-    public void muteAfterAnswer(int ms) {
+    public void muteAfterResponse(int ms) {
         muteMs = ms;
     }
 
@@ -283,8 +283,8 @@ public final class RequestContext {
         }
     }
 
-    private void aboutToAnswer(ApiMessage response) {
-        Consumer<ApiMessage> action = onAnswer;
+    private void notifyBeforeResponse(ApiMessage response) {
+        Consumer<ApiMessage> action = onResponse;
         if (action != null) {
             action.accept(response);
         }
@@ -301,21 +301,21 @@ public final class RequestContext {
             close("no memory for the response, and no error field to report it");
             return;
         }
-        aboutToAnswer(admitted);
-        answer(admitted);
+        notifyBeforeResponse(admitted);
+        complete(admitted);
         sink.reply(this, admitted);
     }
 
     /** Completes a request that has no response (Produce with acks=0). */
     public void replyNothing() {
-        aboutToAnswer(null);
-        answer(NO_RESPONSE);
+        notifyBeforeResponse(null);
+        complete(NO_RESPONSE);
         sink.replyNothing(this);
     }
 
     /** Closes the connection and logs the reason. Nothing more is sent on it. */
     public void close(String reason) {
-        answer(new Ending(reason));
+        complete(new Ending(reason));
         sink.close(this, reason);
     }
 
@@ -336,13 +336,13 @@ public final class RequestContext {
     /** Logs a fault in the handling of this request, and closes the connection unless the request already has a response. */
     public void fail(Throwable fault) {
         LOG.error("event=request_failed api={} version={} {}", apiKey, apiVersion, connection, fault);
-        if (!answered()) {
+        if (!isCompleted()) {
             close("handler failed: " + fault);
         }
     }
 
-    private void answer(Object result) {
-        answeredNs = System.nanoTime();
+    private void complete(Object result) {
+        completedNs = System.nanoTime();
         if (!OUTCOME.compareAndSet(this, null, result)) {
             throw new IllegalStateException("request with key " + apiKey + " was completed twice on " + connection);
         }
@@ -355,7 +355,7 @@ public final class RequestContext {
     /** The outcome of a request that closes its connection instead of responding. */
     record Ending(String reason) {}
 
-    boolean answered() {
+    boolean isCompleted() {
         return outcome != null;
     }
 
@@ -364,8 +364,8 @@ public final class RequestContext {
         return outcome;
     }
 
-    long answeredNs() {
-        return answeredNs;
+    long completedNs() {
+        return completedNs;
     }
 
     @Override

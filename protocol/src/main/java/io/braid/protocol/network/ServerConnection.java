@@ -64,11 +64,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     private final ArrayDeque<RequestContext> requests = new ArrayDeque<>(4);
     private final AtomicBoolean writeScheduled = new AtomicBoolean();
     /** Completed requests whose responses may be sent out of order. */
-    private final Queue<RequestContext> looseAnswers = new ConcurrentLinkedQueue<>();
+    private final Queue<RequestContext> unorderedResponses = new ConcurrentLinkedQueue<>();
 
-    private int looseRequests; // out-of-order requests whose responses have not been written
+    private int unorderedRequests; // out-of-order requests whose responses have not been written
 
-    private final Arrival arrival;
+    private final ConnectionSetup setup;
 
     private ChannelHandlerContext context;
     private MemoryWaits memoryWaits; // set together with the context
@@ -104,12 +104,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
                 config.maxPlainFrameBytes(),
                 config.budgets().requests().isUnlimited() ? HeapMeter.NONE : requestMemory);
         this.reader = new FrameReader(this, config.inFlightBytes());
-        Arrival.Step first = config.security().tls().isPresent() ? Arrival.Step.HELLO : afterTls();
-        this.arrival = new Arrival(from, first, System.nanoTime());
+        ConnectionSetup.Step first = config.security().tls().isPresent() ? ConnectionSetup.Step.HELLO : afterTls();
+        this.setup = new ConnectionSetup(from, first, System.nanoTime());
     }
 
-    private Arrival.Step afterTls() {
-        return state.loggedIn() ? Arrival.Step.NOTHING : Arrival.Step.LOGIN;
+    private ConnectionSetup.Step afterTls() {
+        return state.loggedIn() ? ConnectionSetup.Step.NOTHING : ConnectionSetup.Step.LOGIN;
     }
 
     FrameReader reader() {
@@ -122,18 +122,18 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
         memoryWaits = new MemoryWaits(this, added, config.inFlightBytes(), requestMemory, unsent);
-        state.onCloseWhenAnswered(() -> later(this::closeGracefully));
+        state.onCloseAfterResponses(() -> later(this::closeGracefully));
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ignored, Object event) {
-        if (event == HandshakeTurn.AWAITED) {
-            arrival.await(Arrival.Step.TURN, System.nanoTime());
-        } else if (event == HandshakeTurn.CAME) {
+        if (event == HandshakeTurn.QUEUED) {
+            setup.await(ConnectionSetup.Step.TURN, System.nanoTime());
+        } else if (event == HandshakeTurn.STARTED) {
             lastActivityNs = System.nanoTime(); // the delay was not the peer's fault
-            arrival.await(Arrival.Step.HANDSHAKE, lastActivityNs);
+            setup.await(ConnectionSetup.Step.HANDSHAKE, lastActivityNs);
         } else if (event instanceof SslHandshakeCompletionEvent done && done.isSuccess()) {
-            arrival.await(afterTls(), System.nanoTime());
+            setup.await(afterTls(), System.nanoTime());
             try {
                 state.identify(config.security()
                         .names()
@@ -153,7 +153,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         if (config.connections().enterUser(state)) {
             return true;
         }
-        listener.connectionRefused(config.listener());
+        listener.connectionRejected(config.listener());
         onViolation(state.principal() + " already has "
                 + config.connections().limits().perUser()
                 + " connections; close some or raise max.connections.per.user");
@@ -219,10 +219,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
             onBareLogin(buffer, index, length, chargedBytes, receivedNs);
             return;
         }
-        Optional<String> refusal = LoginMessages.refusal(state, buffer, index, length, receivedNs);
-        if (refusal.isPresent()) {
+        Optional<String> rejection = LoginMessages.rejection(state, buffer, index, length, receivedNs);
+        if (rejection.isPresent()) {
             config.inFlightBytes().release(chargedBytes);
-            onViolation(refusal.get());
+            onViolation(rejection.get());
             return;
         }
         DecodedRequest request;
@@ -245,15 +245,15 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         FrameLease lease = lease(request, buffer, length, chargedBytes);
         RequestContext received = new RequestContext(state, request, receivedNs, length, this, lease);
         received.heapBytes(requestMemory.onDecoded());
-        if (request.api().answeredInAnyOrder()) {
-            looseRequests++;
+        if (request.api().respondsOutOfOrder()) {
+            unorderedRequests++;
         } else {
             requests.add(received);
             inFlightBytes += length;
         }
         listener.requestReceived(state, request.api(), request.version(), length);
-        if (request.refusal().isPresent()) {
-            received.reply(request.refusal().get());
+        if (request.rejection().isPresent()) {
+            received.reply(request.rejection().get());
         } else {
             handle(received);
         }
@@ -277,7 +277,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     }
 
     private FrameLease lease(DecodedRequest request, ByteBuf buffer, int length, int chargedBytes) {
-        if (request.api().answeredInAnyOrder()) { // its handler accounts for it
+        if (request.api().respondsOutOfOrder()) { // its handler accounts for it
             config.inFlightBytes().release(chargedBytes);
             return request.viewsFrame() ? new FrameLease(buffer.retain(), 0, null) : FrameLease.NONE;
         }
@@ -301,7 +301,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
                     request.apiVersion(),
                     state,
                     e);
-            if (!request.answered()) {
+            if (!request.isCompleted()) {
                 request.close("handler failed: " + e);
             }
         }
@@ -391,12 +391,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void reply(RequestContext request, ApiMessage response) {
-        onAnswered(request);
+        onCompleted(request);
     }
 
     @Override
     public void replyNothing(RequestContext request) {
-        onAnswered(request);
+        onCompleted(request);
     }
 
     @Override
@@ -411,13 +411,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     private void onEnded(String reason) {
         onViolation(reason);
         if (closed) { // channelInactive has run, and did not release a request that had no outcome yet
-            discardAnswered();
+            discardCompleted();
         }
     }
 
-    private void onAnswered(RequestContext request) {
-        if (isLoose(request)) {
-            looseAnswers.add(request);
+    private void onCompleted(RequestContext request) {
+        if (isUnordered(request)) {
+            unorderedResponses.add(request);
         }
         if (context.executor().inEventLoop()) {
             writeReady();
@@ -430,8 +430,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    private boolean isLoose(RequestContext request) {
-        return catalog.api(request.apiKey()).orElseThrow().answeredInAnyOrder();
+    private boolean isUnordered(RequestContext request) {
+        return catalog.api(request.apiKey()).orElseThrow().respondsOutOfOrder();
     }
 
     private void writeScheduled() {
@@ -443,15 +443,18 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     @Override
     public void writeReady() {
         if (closed) {
-            discardAnswered();
+            discardCompleted();
             return;
         }
-        while (context.channel().isWritable() && !looseAnswers.isEmpty()) {
-            looseRequests--;
-            write(looseAnswers.remove()); // never waits: only listeners without budgets have such requests
+        while (context.channel().isWritable() && !unorderedResponses.isEmpty()) {
+            unorderedRequests--;
+            write(unorderedResponses.remove()); // never waits: only listeners without budgets have such requests
         }
         RequestContext head = requests.peek();
-        while (head != null && head.answered() && context.channel().isWritable() && !memoryWaits.responseStillWaits()) {
+        while (head != null
+                && head.isCompleted()
+                && context.channel().isWritable()
+                && !memoryWaits.responseStillWaits()) {
             if (head.outcome() instanceof RequestContext.Ending ending) {
                 onViolation(ending.reason()); // later responses must not be sent
                 return;
@@ -478,7 +481,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
 
     /** Returns whether all responses have been written. */
     private boolean idle() {
-        return requests.isEmpty() && looseRequests == 0;
+        return requests.isEmpty() && unorderedRequests == 0;
     }
 
     private boolean tryChargeResponse(int bytes) {
@@ -492,8 +495,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
 
     /** Returns false, and leaves the request untouched, if its response has to wait for memory. */
     private boolean write(RequestContext request) {
-        if (arrival.awaits(Arrival.Step.LOGIN) && state.loggedIn()) {
-            arrival.await(Arrival.Step.NOTHING, System.nanoTime());
+        if (setup.awaits(ConnectionSetup.Step.LOGIN) && state.loggedIn()) {
+            setup.await(ConnectionSetup.Step.NOTHING, System.nanoTime());
             if (!admitUser()) {
                 release(request);
                 return true;
@@ -503,11 +506,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         long responseBytes = 0;
         if (request == bareLogin) {
             bareLogin = null;
-            Optional<ByteBuf> answer =
+            Optional<ByteBuf> reply =
                     LoginMessages.asMessage(context.alloc(), (SaslAuthenticateResponseData) request.outcome());
-            if (answer.isPresent()) {
-                responseBytes = answer.get().readableBytes();
-                context.write(answer.get(), context.voidPromise());
+            if (reply.isPresent()) {
+                responseBytes = reply.get().readableBytes();
+                context.write(reply.get(), context.voidPromise());
                 unflushed = true;
             }
         } else if (request.outcome() instanceof ApiMessage response) {
@@ -543,7 +546,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
                 api,
                 request.apiVersion(),
                 responseBytes,
-                request.answeredNs() - received,
+                request.completedNs() - received,
                 System.nanoTime() - received);
         return true;
     }
@@ -606,7 +609,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         return idleNs > config.idleTimeout().toNanos()
                 || unsent.isCharged()
                 || (insideFrame && idleNs > frameNs)
-                || arrival.isLate(frameNs, nowNs);
+                || setup.isLate(frameNs, nowNs);
     }
 
     /** Closes the connection if it is idle or has stalled. Must be called on the event loop. */
@@ -616,11 +619,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
                 && !paused
                 && idleNs > config.frameTimeout().toNanos();
         boolean quiet = idle() || !context.channel().isWritable();
-        if (closed || arrival.awaits(Arrival.Step.TURN)) {
+        if (closed || setup.awaits(ConnectionSetup.Step.TURN)) {
             return;
         }
-        if (arrival.isLate(config.frameTimeout().toNanos(), nowNs)) {
-            onViolation(arrival.missing() + " within " + config.frameTimeout());
+        if (setup.isLate(config.frameTimeout().toNanos(), nowNs)) {
+            onViolation(setup.missing() + " within " + config.frameTimeout());
         } else if (stuck) {
             onViolation("incomplete frame without progress for " + config.frameTimeout());
         } else if (unsent.blocksOthers(config.frameTimeout().toNanos(), nowNs)) {
@@ -644,7 +647,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         memoryWaits.onClosed();
         endReading();
         unsent.onClosed();
-        discardAnswered();
+        discardCompleted();
         listener.connectionClosed(state);
         state.markClosed();
     }
@@ -666,14 +669,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         context.close();
     }
 
-    private void discardAnswered() {
-        for (RequestContext loose = looseAnswers.poll(); loose != null; loose = looseAnswers.poll()) {
+    private void discardCompleted() {
+        for (RequestContext loose = unorderedResponses.poll(); loose != null; loose = unorderedResponses.poll()) {
             discard(loose);
             release(loose);
         }
         for (Iterator<RequestContext> all = requests.iterator(); all.hasNext(); ) {
             RequestContext request = all.next();
-            if (request.answered()) {
+            if (request.isCompleted()) {
                 all.remove();
                 discard(request);
                 release(request);

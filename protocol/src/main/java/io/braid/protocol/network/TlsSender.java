@@ -26,7 +26,7 @@ final class TlsSender extends ChannelOutboundHandlerAdapter {
     static final int SLICE_BYTES = 128 << 10;
 
     /** The number of slices after which the sender yields to the event loop's other connections. */
-    private static final int SLICES_A_TURN = 4;
+    private static final int SLICES_PER_TURN = 4;
 
     private ChannelHandlerContext context;
     /** Null while nothing is queued, which is the common case. */
@@ -65,7 +65,7 @@ final class TlsSender extends ChannelOutboundHandlerAdapter {
     }
 
     private void send() {
-        for (int slices = 0; slices < SLICES_A_TURN; slices++) {
+        for (int slices = 0; slices < SLICES_PER_TURN; slices++) {
             try {
                 fillSlice();
             } catch (IOException | OutOfMemoryError e) { // the frame's length has already been sent
@@ -82,18 +82,18 @@ final class TlsSender extends ChannelOutboundHandlerAdapter {
             ChannelFuture taken = context.write(Unpooled.EMPTY_BUFFER);
             flushSlice();
             if (!taken.isSuccess()) {
-                taken.addListener(done -> goOn(done.isSuccess()));
+                taken.addListener(done -> resume(done.isSuccess()));
                 return;
             }
         }
-        goOn(true);
+        resume(true);
     }
 
     /**
      * Continues in the next iteration of the event loop. The task is scheduled because Netty runs many submitted tasks
      * in a row.
      */
-    private void goOn(boolean taken) {
+    private void resume(boolean taken) {
         if (taken) {
             context.executor().schedule(this::send, 0, TimeUnit.NANOSECONDS);
         } else {

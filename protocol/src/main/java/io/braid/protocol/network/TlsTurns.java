@@ -10,11 +10,11 @@ import java.util.function.Supplier;
 
 /**
  * Provides TLS for the connections of one listener, and queues their handshakes on each event loop; see
- * {@link HandshakeLine}. Each listener has its own queues, so a burst of connections on one does not delay another.
+ * {@link HandshakeQueue}. Each listener has its own queues, so a burst of connections on one does not delay another.
  * Thread-safe.
  */
 public final class TlsTurns {
-    private final Map<EventExecutor, HandshakeLine> lines = new ConcurrentHashMap<>();
+    private final Map<EventExecutor, HandshakeQueue> lines = new ConcurrentHashMap<>();
 
     /**
      * Returns the TLS handler for a new connection. The following handlers receive {@link HandshakeTurn} events, and
@@ -28,8 +28,8 @@ public final class TlsTurns {
     }
 
     /** Uses scheduled tasks, which Netty picks up once per iteration, whereas it runs many submitted tasks in a row. */
-    private static HandshakeLine lineOf(EventExecutor loop) {
-        return new HandshakeLine(
+    private static HandshakeQueue lineOf(EventExecutor loop) {
+        return new HandshakeQueue(
                 (task, delayNs) -> {
                     var unused = loop.schedule(task, delayNs, TimeUnit.NANOSECONDS);
                 },
@@ -39,7 +39,7 @@ public final class TlsTurns {
     /** Returns the number of queued handshakes. May be called on any thread. */
     public int waiting() {
         int all = 0;
-        for (HandshakeLine line : lines.values()) {
+        for (HandshakeQueue line : lines.values()) {
             all += line.size();
         }
         return all;

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class DeletePrefixResponse extends PageResponse {
     private int deleted;
     private long partitions;
-    private int refused;
+    private int denied;
     private String next = "";
 
     public DeletePrefixResponse() {
@@ -25,14 +25,14 @@ public final class DeletePrefixResponse extends PageResponse {
      *
      * @param deleted the number of deleted topics
      * @param partitions their total number of partitions
-     * @param refused the number of topics that the caller may not delete
+     * @param denied the number of topics that the caller may not delete
      * @param next the name to continue after, or empty if the deletion is complete
      */
-    public DeletePrefixResponse(int deleted, long partitions, int refused, String next) {
+    public DeletePrefixResponse(int deleted, long partitions, int denied, String next) {
         this();
         this.deleted = deleted;
         this.partitions = partitions;
-        this.refused = refused;
+        this.denied = denied;
         this.next = next;
     }
 
@@ -44,8 +44,8 @@ public final class DeletePrefixResponse extends PageResponse {
         return partitions;
     }
 
-    public int refused() {
-        return refused;
+    public int denied() {
+        return denied;
     }
 
     public String next() {
@@ -54,14 +54,14 @@ public final class DeletePrefixResponse extends PageResponse {
 
     @Override
     List<Object> fields() {
-        return List.of(deleted, partitions, refused, next);
+        return List.of(deleted, partitions, denied, next);
     }
 
     @Override
     void encodePage(ByteWriter out) {
         out.writeVarint(deleted);
         out.writeVarlong(partitions);
-        out.writeVarint(refused);
+        out.writeVarint(denied);
         out.writeString(next);
     }
 
@@ -69,7 +69,7 @@ public final class DeletePrefixResponse extends PageResponse {
     void decodePage(ByteReader in) {
         deleted = in.readVarint();
         partitions = in.readVarlong();
-        refused = in.readVarint();
+        denied = in.readVarint();
         next = in.readString();
     }
 }

@@ -7,7 +7,7 @@ import io.braid.protocol.message.VendorMessage;
 /** Requests one sorted page of a group's assigned or committed partitions from its coordinator. */
 public final class GroupPartitionsRequest extends VendorMessage {
     private String group = "";
-    private TopicPlace from = TopicPlace.START;
+    private PartitionCursor from = PartitionCursor.START;
     private boolean sumsOnly;
 
     public GroupPartitionsRequest() {
@@ -19,7 +19,7 @@ public final class GroupPartitionsRequest extends VendorMessage {
      *
      * @param sumsOnly whether to return only the page's total lag, without the partitions
      */
-    public GroupPartitionsRequest(String group, TopicPlace from, boolean sumsOnly) {
+    public GroupPartitionsRequest(String group, PartitionCursor from, boolean sumsOnly) {
         this();
         this.group = group;
         this.from = from;
@@ -30,7 +30,7 @@ public final class GroupPartitionsRequest extends VendorMessage {
         return group;
     }
 
-    public TopicPlace from() {
+    public PartitionCursor from() {
         return from;
     }
 
@@ -48,7 +48,7 @@ public final class GroupPartitionsRequest extends VendorMessage {
     @Override
     protected void decode(ByteReader in) {
         group = in.readString();
-        from = TopicPlace.read(in);
+        from = PartitionCursor.read(in);
         sumsOnly = in.readBoolean();
     }
 }

@@ -14,7 +14,7 @@ public final class GroupPartitionsResponse extends PageResponse {
     private List<Topic> topics = List.of();
     private List<GroupMember> members = List.of();
     private long lag;
-    private TopicPlace next = TopicPlace.START;
+    private PartitionCursor next = PartitionCursor.START;
 
     /** The partitions of one topic, in ascending order. */
     public record Topic(String name, List<Partition> partitions) {
@@ -55,9 +55,9 @@ public final class GroupPartitionsResponse extends PageResponse {
      *
      * @param members the members that own partitions in this page
      * @param lag the total lag of this page
-     * @param next the start of the next page, or {@link TopicPlace#START} if there is none
+     * @param next the start of the next page, or {@link PartitionCursor#START} if there is none
      */
-    public GroupPartitionsResponse(List<Topic> topics, List<GroupMember> members, long lag, TopicPlace next) {
+    public GroupPartitionsResponse(List<Topic> topics, List<GroupMember> members, long lag, PartitionCursor next) {
         this();
         this.topics = List.copyOf(topics);
         this.members = List.copyOf(members);
@@ -77,7 +77,7 @@ public final class GroupPartitionsResponse extends PageResponse {
         return lag;
     }
 
-    public TopicPlace next() {
+    public PartitionCursor next() {
         return next;
     }
 
@@ -110,7 +110,7 @@ public final class GroupPartitionsResponse extends PageResponse {
                         new Partition(row.readVarint(), row.readSigned(), row.readSigned(), row.readSignedInt()))));
         members = in.readList(GroupMember::read);
         lag = in.readVarlong();
-        next = TopicPlace.read(in);
+        next = PartitionCursor.read(in);
     }
 
     /** Writes the lag of every partition if any lag differs from the difference between the offsets. */

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 public final class ListPageRequest extends VendorMessage {
     private final KafkaList list;
     private String after = "";
-    private ApiMessage question;
+    private ApiMessage request;
 
     /**
      * Creates an empty request to decode into.
@@ -19,43 +19,43 @@ public final class ListPageRequest extends VendorMessage {
     public ListPageRequest(short apiKey) {
         super(apiKey);
         this.list = PageApis.kafkaOf(apiKey);
-        this.question = list.api().messageType.newRequest();
+        this.request = list.api().messageType.newRequest();
     }
 
     /**
      * Creates a request.
      *
      * @param after the cursor from the previous page, or empty for the first page
-     * @param question the Kafka request
+     * @param request the Kafka request
      */
-    public ListPageRequest(short apiKey, String after, ApiMessage question) {
+    public ListPageRequest(short apiKey, String after, ApiMessage request) {
         this(apiKey);
         this.after = after;
-        this.question = question;
+        this.request = request;
     }
 
     public String after() {
         return after;
     }
 
-    public ApiMessage question() {
-        return question;
+    public ApiMessage request() {
+        return request;
     }
 
     @Override
     public ListPageRequest duplicate() {
-        return new ListPageRequest(apiKey(), after, question);
+        return new ListPageRequest(apiKey(), after, request);
     }
 
     @Override
     protected void encode(ByteWriter out) {
         out.writeString(after);
-        list.write(out, question);
+        list.write(out, request);
     }
 
     @Override
     protected void decode(ByteReader in) {
         after = in.readString();
-        question = list.read(in, list.api().messageType.newRequest());
+        request = list.read(in, list.api().messageType.newRequest());
     }
 }

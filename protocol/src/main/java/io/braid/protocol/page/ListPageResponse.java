@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** One page of the Kafka response to a {@link ListPageRequest}. Pages follow the order of the list. */
 public final class ListPageResponse extends PageResponse {
     private final KafkaList list;
-    private ApiMessage answer;
+    private ApiMessage response;
     private String next = "";
 
     public ListPageResponse(short apiKey) {
@@ -19,7 +19,7 @@ public final class ListPageResponse extends PageResponse {
     public ListPageResponse(short apiKey, Errors error) {
         super(apiKey, error);
         this.list = PageApis.kafkaOf(apiKey);
-        this.answer = list.api().messageType.newResponse();
+        this.response = list.api().messageType.newResponse();
     }
 
     /**
@@ -27,15 +27,15 @@ public final class ListPageResponse extends PageResponse {
      *
      * @param next the cursor for the next page, or empty if there is none
      */
-    public ListPageResponse(short apiKey, ApiMessage answer, String next) {
+    public ListPageResponse(short apiKey, ApiMessage response, String next) {
         this(apiKey);
-        this.answer = answer;
+        this.response = response;
         this.next = next;
     }
 
     /** Returns the Kafka response. */
-    public ApiMessage answer() {
-        return answer;
+    public ApiMessage response() {
+        return response;
     }
 
     public String next() {
@@ -44,18 +44,18 @@ public final class ListPageResponse extends PageResponse {
 
     @Override
     List<Object> fields() {
-        return List.of(answer, next);
+        return List.of(response, next);
     }
 
     @Override
     void encodePage(ByteWriter out) {
-        list.write(out, answer);
+        list.write(out, response);
         out.writeString(next);
     }
 
     @Override
     void decodePage(ByteReader in) {
-        answer = list.read(in, list.api().messageType.newResponse());
+        response = list.read(in, list.api().messageType.newResponse());
         next = in.readString();
     }
 }

@@ -12,8 +12,8 @@ public final class TopicSumsRequest extends VendorMessage {
     private String prefix = "";
     private String separator = "";
     private boolean stored;
-    private TopicPlace from = TopicPlace.START;
-    private TopicPlace end = TopicPlace.START;
+    private PartitionCursor from = PartitionCursor.START;
+    private PartitionCursor end = PartitionCursor.START;
 
     public TopicSumsRequest() {
         super(PageApis.TOPIC_SUMS);
@@ -26,9 +26,10 @@ public final class TopicSumsRequest extends VendorMessage {
      *     single total
      * @param stored whether to include records and bytes, which requires visiting each partition
      * @param from the start of the page
-     * @param end the exclusive end of the page, or {@link TopicPlace#START} to let the broker decide
+     * @param end the exclusive end of the page, or {@link PartitionCursor#START} to let the broker decide
      */
-    public TopicSumsRequest(String prefix, String separator, boolean stored, TopicPlace from, TopicPlace end) {
+    public TopicSumsRequest(
+            String prefix, String separator, boolean stored, PartitionCursor from, PartitionCursor end) {
         this();
         this.prefix = prefix;
         this.separator = separator;
@@ -49,11 +50,11 @@ public final class TopicSumsRequest extends VendorMessage {
         return stored;
     }
 
-    public TopicPlace from() {
+    public PartitionCursor from() {
         return from;
     }
 
-    public TopicPlace end() {
+    public PartitionCursor end() {
         return end;
     }
 
@@ -76,7 +77,7 @@ public final class TopicSumsRequest extends VendorMessage {
         prefix = in.readString();
         separator = in.readString();
         stored = in.readBoolean();
-        from = TopicPlace.read(in);
-        end = TopicPlace.read(in);
+        from = PartitionCursor.read(in);
+        end = PartitionCursor.read(in);
     }
 }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** The totals for a range of topics, sorted by prefix. Stored data covers only the partitions that the broker leads. */
 public final class TopicSumsResponse extends PageResponse {
     private List<TopicSum> sums = List.of();
-    private TopicPlace next = TopicPlace.START;
+    private PartitionCursor next = PartitionCursor.START;
 
     public TopicSumsResponse() {
         this(Errors.NONE);
@@ -21,9 +21,9 @@ public final class TopicSumsResponse extends PageResponse {
     /**
      * Creates a successful response.
      *
-     * @param next the end of the range, or {@link TopicPlace#START} if there are no more topics
+     * @param next the end of the range, or {@link PartitionCursor#START} if there are no more topics
      */
-    public TopicSumsResponse(List<TopicSum> sums, TopicPlace next) {
+    public TopicSumsResponse(List<TopicSum> sums, PartitionCursor next) {
         this();
         this.sums = List.copyOf(sums);
         this.next = next;
@@ -33,7 +33,7 @@ public final class TopicSumsResponse extends PageResponse {
         return sums;
     }
 
-    public TopicPlace next() {
+    public PartitionCursor next() {
         return next;
     }
 
@@ -51,6 +51,6 @@ public final class TopicSumsResponse extends PageResponse {
     @Override
     void decodePage(ByteReader in) {
         sums = in.readList(TopicSum::read);
-        next = TopicPlace.read(in);
+        next = PartitionCursor.read(in);
     }
 }

@@ -17,7 +17,7 @@ public final class MetadataWatchResponse extends VendorMessage {
     private boolean full;
     private String clusterId = "";
     private List<Broker> brokers = List.of();
-    private List<Integer> brokersGone = List.of();
+    private List<Integer> removedBrokers = List.of();
     private List<Shard> shards = List.of();
     private List<Topic> topics = List.of();
 
@@ -64,14 +64,14 @@ public final class MetadataWatchResponse extends VendorMessage {
      *
      * @param version the metadata version
      * @param brokers all live brokers if {@code full}; otherwise those that are new or have a new address
-     * @param brokersGone the ids of brokers that are no longer alive; empty if {@code full}
+     * @param removedBrokers the ids of brokers that are no longer alive; empty if {@code full}
      */
     public MetadataWatchResponse(
             long version,
             boolean full,
             String clusterId,
             List<Broker> brokers,
-            List<Integer> brokersGone,
+            List<Integer> removedBrokers,
             List<Shard> shards,
             List<Topic> topics) {
         this();
@@ -79,7 +79,7 @@ public final class MetadataWatchResponse extends VendorMessage {
         this.full = full;
         this.clusterId = clusterId;
         this.brokers = List.copyOf(brokers);
-        this.brokersGone = List.copyOf(brokersGone);
+        this.removedBrokers = List.copyOf(removedBrokers);
         this.shards = List.copyOf(shards);
         this.topics = List.copyOf(topics);
     }
@@ -110,8 +110,8 @@ public final class MetadataWatchResponse extends VendorMessage {
         return brokers;
     }
 
-    public List<Integer> brokersGone() {
-        return brokersGone;
+    public List<Integer> removedBrokers() {
+        return removedBrokers;
     }
 
     public List<Shard> shards() {
@@ -129,7 +129,7 @@ public final class MetadataWatchResponse extends VendorMessage {
         out.writeBoolean(full);
         out.writeString(clusterId);
         out.writeList(brokers, MetadataWatchResponse::encodeBroker);
-        out.writeList(brokersGone, ByteWriter::writeInt32);
+        out.writeList(removedBrokers, ByteWriter::writeInt32);
         out.writeList(shards, MetadataWatchResponse::encodeShard);
         out.writeList(topics, MetadataWatchResponse::encodeTopic);
     }
@@ -171,7 +171,7 @@ public final class MetadataWatchResponse extends VendorMessage {
         clusterId = in.readString();
         brokers = in.readList(
                 from -> new Broker(from.readInt32(), from.readString(), from.readInt32(), from.readString()));
-        brokersGone = in.readList(ByteReader::readInt32);
+        removedBrokers = in.readList(ByteReader::readInt32);
         shards = in.readList(from -> new Shard(from.readInt32(), from.readInt32(), from.readInt32()));
         topics = in.readList(MetadataWatchResponse::decodeTopic);
     }

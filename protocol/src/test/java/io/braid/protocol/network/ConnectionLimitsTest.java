@@ -24,7 +24,7 @@ class ConnectionLimitsTest {
     void peerThatReadsNothingIsNoLongerRead() throws Exception {
         ServerConfig config =
                 TestServer.defaultConfig().withInFlight(64, 1 << 20, 64 << 10, new InFlightBytes(1 << 20));
-        try (TestServer server = new TestServer(config, Frames.everything(), TestRequests::answerAtOnce);
+        try (TestServer server = new TestServer(config, Frames.everything(), TestRequests::respondImmediately);
                 RawClient client = new RawClient(server.server.localAddress(), 4096)) {
             ByteBuffer frames = ByteBuffer.allocate(1000 * (4 + TestRequests.apiVersions(0).length));
             for (int i = 0; i < 1000; i++) {
@@ -44,7 +44,7 @@ class ConnectionLimitsTest {
             });
             sender.start();
             TestServer.await("pause", () -> server.pauses.get() > 0);
-            int answered = server.received.get();
+            int responded = server.received.get();
             try (RawClient other = server.connect()) {
                 other.send(TestRequests.metadata(1));
                 assertThat(other.receive()).isPresent();
@@ -53,7 +53,7 @@ class ConnectionLimitsTest {
                 assertThat(client.receive().orElseThrow().getInt()).isEqualTo(i % 1000);
             }
             sender.join();
-            assertThat(answered).isLessThan(BURSTS * 1000);
+            assertThat(responded).isLessThan(BURSTS * 1000);
             assertThat(sent).hasValue(BURSTS * 1000);
         }
     }
@@ -68,14 +68,14 @@ class ConnectionLimitsTest {
                 client.send(TestRequests.metadata(i));
             }
             TestServer.await("pause", () -> server.pauses.get() > 0);
-            int answered = 0;
-            while (answered < 35) {
-                int seen = answered;
+            int responded = 0;
+            while (responded < 35) {
+                int seen = responded;
                 TestServer.await("a request", () -> held.size() > seen);
-                assertThat(server.received.get() - answered).isLessThanOrEqualTo(10);
-                TestRequests.answerAtOnce(held.get(answered));
-                assertThat(client.receive().orElseThrow().getInt()).isEqualTo(answered);
-                answered++;
+                assertThat(server.received.get() - responded).isLessThanOrEqualTo(10);
+                TestRequests.respondImmediately(held.get(responded));
+                assertThat(client.receive().orElseThrow().getInt()).isEqualTo(responded);
+                responded++;
             }
         }
     }
@@ -94,7 +94,7 @@ class ConnectionLimitsTest {
                 both.putInt(frame.length).put(frame).putInt(frame.length).put(frame);
                 client.sendRaw(both.array()); // both requests arrive in one read
                 TestServer.await("the first request", () -> !held.isEmpty());
-                TestRequests.answerAtOnce(held.get(0));
+                TestRequests.respondImmediately(held.get(0));
                 assertThat(client.receive()).isPresent();
                 if (muteMs > 1_000) {
                     assertThat(held).hasSize(1);
@@ -121,7 +121,7 @@ class ConnectionLimitsTest {
             for (int i = 0; i < 20; i++) {
                 int seen = i;
                 TestServer.await("request", () -> held.size() > seen);
-                TestRequests.answerAtOnce(held.get(i));
+                TestRequests.respondImmediately(held.get(i));
             }
             for (RawClient client : clients) {
                 assertThat(client.receive()).isPresent();
@@ -144,7 +144,7 @@ class ConnectionLimitsTest {
             assertThat(stuck.isClosedByServer()).isTrue();
             assertThat(idle.isClosedByServer()).isTrue();
             TestServer.await("request", () -> held.size() == 1);
-            TestRequests.answerAtOnce(held.get(0)); // its connection is not idle
+            TestRequests.respondImmediately(held.get(0)); // its connection is not idle
             assertThat(waiting.receive().orElseThrow().getInt()).isEqualTo(4);
             assertThat(server.violations).hasSize(1);
         }
@@ -165,7 +165,7 @@ class ConnectionLimitsTest {
                 }
                 TestServer.await("the idle ones", () -> held.size() == 1000 && server.closed.get() == 200);
                 assertThat(server.server.connectionCount()).isEqualTo(1000);
-                held.forEach(TestRequests::answerAtOnce);
+                held.forEach(TestRequests::respondImmediately);
             } finally {
                 for (RawClient client : clients) {
                     client.close();
@@ -181,7 +181,7 @@ class ConnectionLimitsTest {
                                 .withConnections(new ConnectionQuota(
                                         new ConnectionQuota.Limits(2, Integer.MAX_VALUE, Map.of()))),
                         Frames.everything(),
-                        TestRequests::answerAtOnce);
+                        TestRequests::respondImmediately);
                 RawClient first = server.connect();
                 RawClient second = server.connect()) {
             first.send(TestRequests.metadata(1));
@@ -191,7 +191,7 @@ class ConnectionLimitsTest {
             try (RawClient third = server.connect()) {
                 assertThat(third.isClosedByServer()).isTrue();
             }
-            assertThat(server.refused).hasValue(1);
+            assertThat(server.rejected).hasValue(1);
             first.socket().close();
             TestServer.await("room", () -> server.server.connectionCount() == 1);
             try (RawClient fourth = server.connect()) {
@@ -205,7 +205,9 @@ class ConnectionLimitsTest {
     void perAddressLimitsCanChangeAtRuntime() throws Exception {
         ConnectionQuota quota = new ConnectionQuota(new ConnectionQuota.Limits(10, 0, Map.of()));
         try (TestServer server = new TestServer(
-                TestServer.defaultConfig().withConnections(quota), Frames.everything(), TestRequests::answerAtOnce)) {
+                TestServer.defaultConfig().withConnections(quota),
+                Frames.everything(),
+                TestRequests::respondImmediately)) {
             try (RawClient none = server.connect()) {
                 assertThat(none.isClosedByServer()).isTrue();
             }
@@ -224,7 +226,7 @@ class ConnectionLimitsTest {
 
     @Test
     void thousandsOfIdleConnectionsHoldNoMemory() throws Exception {
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce)) {
+        try (TestServer server = new TestServer(TestRequests::respondImmediately)) {
             List<Socket> sockets = new ArrayList<>();
             try {
                 for (int i = 0; i < 2000; i++) {

@@ -15,11 +15,11 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 final class EchoMessage implements ApiMessage {
     static final short KEY = 10_777;
     /** The key for the same message with out-of-order responses. */
-    static final short LOOSE_KEY = 10_778;
+    static final short UNORDERED_KEY = 10_778;
 
     static final ApiCatalog CATALOG = ApiCatalog.builder()
             .vendor(KEY, (short) 0, (short) 2, EchoMessage::new, EchoMessage::new, "ECHO")
-            .vendorInAnyOrder(LOOSE_KEY, (short) 0, (short) 2, EchoMessage::new, EchoMessage::new, "LOOSE_ECHO")
+            .vendorInAnyOrder(UNORDERED_KEY, (short) 0, (short) 2, EchoMessage::new, EchoMessage::new, "LOOSE_ECHO")
             .build();
 
     ByteBuffer payload = ByteBuffer.allocate(0);

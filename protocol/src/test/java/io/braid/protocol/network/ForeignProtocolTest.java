@@ -23,14 +23,14 @@ class ForeignProtocolTest {
     })
     void textProtocolsAreIdentified(String sent, String found) {
         assertThat(ForeignProtocol.of(first(sent)))
-                .hasValueSatisfying(what -> assertThat(what).startsWith(found));
+                .hasValueSatisfying(description -> assertThat(description).startsWith(found));
     }
 
     @Test
     void tlsIsIdentified() {
         for (int version = 0; version <= 3; version++) {
             assertThat(ForeignProtocol.of(0x16030000 | version << 8))
-                    .hasValueSatisfying(what -> assertThat(what).contains("TLS", "security.protocol"));
+                    .hasValueSatisfying(description -> assertThat(description).contains("TLS", "security.protocol"));
         }
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class HandshakeGateTest {
     private final List<Runnable> turns = new ArrayList<>();
-    private final HandshakeLine line = new HandshakeLine((task, delayNs) -> turns.add(task), System::nanoTime);
+    private final HandshakeQueue line = new HandshakeQueue((task, delayNs) -> turns.add(task), System::nanoTime);
     private final List<Object> events = new ArrayList<>();
 
     private EmbeddedChannel connection() throws Exception {
@@ -80,12 +80,13 @@ class HandshakeGateTest {
         for (int recordBytes : new int[] {1, 3, 4, 5, 100, hello.length}) {
             ByteBuf records = inRecords(hello, recordBytes);
             for (int end = 0; end < records.readableBytes(); end++) {
-                assertThat(ClientHello.isWhole(records.slice(0, end))).isFalse();
+                assertThat(ClientHello.isComplete(records.slice(0, end))).isFalse();
             }
-            assertThat(ClientHello.isWhole(records)).isTrue();
-            assertThat(ClientHello.isWhole(records.copy().writeByte(22))).isTrue();
+            assertThat(ClientHello.isComplete(records)).isTrue();
+            assertThat(ClientHello.isComplete(records.copy().writeByte(22))).isTrue();
         }
-        assertThat(ClientHello.isWhole(Unpooled.wrappedBuffer(new byte[] {0}))).isTrue(); // no TLS
+        assertThat(ClientHello.isComplete(Unpooled.wrappedBuffer(new byte[] {0})))
+                .isTrue(); // no TLS
     }
 
     @Test
@@ -96,12 +97,12 @@ class HandshakeGateTest {
         channel.writeInbound(begin);
         assertThat(turns).isEmpty();
         channel.writeInbound(hello);
-        assertThat(events).containsExactly(HandshakeTurn.AWAITED);
+        assertThat(events).containsExactly(HandshakeTurn.QUEUED);
         assertThat(channel.pipeline().get(SslHandler.class)).isNull();
 
         turns.remove(0).run();
 
-        assertThat(events.subList(0, 2)).containsExactly(HandshakeTurn.AWAITED, HandshakeTurn.CAME);
+        assertThat(events.subList(0, 2)).containsExactly(HandshakeTurn.QUEUED, HandshakeTurn.STARTED);
         assertThat(channel.<ByteBuf>readOutbound().getByte(0)).isEqualTo((byte) 22); // the response is a TLS record
         assertThat(begin.refCnt()).isZero();
         assertThat(hello.refCnt()).isZero();
@@ -120,7 +121,7 @@ class HandshakeGateTest {
         assertThat(line.size()).isZero();
         turns.remove(0).run();
         assertThat(turns).isEmpty();
-        assertThat(events).containsExactly(HandshakeTurn.AWAITED);
+        assertThat(events).containsExactly(HandshakeTurn.QUEUED);
     }
 
     @Test

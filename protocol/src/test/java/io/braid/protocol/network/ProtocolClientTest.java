@@ -72,10 +72,11 @@ class ProtocolClientTest {
             CompletableFuture<ApiMessage> ordered =
                     client.send(EchoMessage.KEY, version, EchoMessage.of(heldInOrder), LONG);
             CompletableFuture<ApiMessage> loose =
-                    client.send(EchoMessage.LOOSE_KEY, version, EchoMessage.of(heldLoose), LONG);
+                    client.send(EchoMessage.UNORDERED_KEY, version, EchoMessage.of(heldLoose), LONG);
             List<CompletableFuture<ApiMessage>> quick = new ArrayList<>();
             for (int i = 0; i < 100; i++) { // more than the connection's in-flight limit
-                quick.add(client.send(EchoMessage.LOOSE_KEY, version, EchoMessage.of(new byte[] {1, (byte) i}), LONG));
+                quick.add(client.send(
+                        EchoMessage.UNORDERED_KEY, version, EchoMessage.of(new byte[] {1, (byte) i}), LONG));
             }
             for (int i = 0; i < quick.size(); i++) {
                 assertThat(((EchoMessage) quick.get(i).get(60, TimeUnit.SECONDS)).payload)
@@ -98,7 +99,7 @@ class ProtocolClientTest {
         try (TestServer server = server(held::add);
                 ProtocolClient client = connect(server)) {
             CompletableFuture<ApiMessage> loose =
-                    client.send(EchoMessage.LOOSE_KEY, (short) 1, EchoMessage.of(new byte[1]), LONG);
+                    client.send(EchoMessage.UNORDERED_KEY, (short) 1, EchoMessage.of(new byte[1]), LONG);
             held.take().close("enough");
             assertThatThrownBy(() -> loose.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
         }
@@ -115,8 +116,8 @@ class ProtocolClientTest {
                 threads.add(new Thread(() -> {
                     for (int i = 0; i < 200; i++) {
                         byte[] sent = payload(thread * 1000 + i);
-                        ByteBuffer answer = ((EchoMessage) send(client, sent).join()).payload;
-                        right.addAndGet(answer.equals(ByteBuffer.wrap(sent)) ? 1 : 0);
+                        ByteBuffer response = ((EchoMessage) send(client, sent).join()).payload;
+                        right.addAndGet(response.equals(ByteBuffer.wrap(sent)) ? 1 : 0);
                     }
                 }));
             }
@@ -133,15 +134,15 @@ class ProtocolClientTest {
         BlockingQueue<RequestContext> requests = new LinkedBlockingQueue<>();
         try (TestServer server = server(requests::add);
                 ProtocolClient client = connect(server)) {
-            List<CompletableFuture<ApiMessage>> answers = new ArrayList<>();
+            List<CompletableFuture<ApiMessage>> responses = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
-                answers.add(send(client, payload(i)));
+                responses.add(send(client, payload(i)));
             }
             for (int i = 0; i < 50; i++) {
                 echo(requests.poll(8, TimeUnit.SECONDS));
             }
             for (int i = 0; i < 50; i++) {
-                assertThat(((EchoMessage) answers.get(i).get(60, TimeUnit.SECONDS)).payload)
+                assertThat(((EchoMessage) responses.get(i).get(60, TimeUnit.SECONDS)).payload)
                         .isEqualTo(ByteBuffer.wrap(payload(i)));
             }
         }
@@ -157,9 +158,9 @@ class ProtocolClientTest {
                         .get(60, TimeUnit.SECONDS));
             }
             for (int i = 0; i < 50; i++) {
-                ByteBuffer answer = ((EchoMessage) held.get(i).body()).payload;
-                assertThat(answer.isDirect()).isTrue();
-                assertThat(answer).isEqualTo(ByteBuffer.wrap(payload(i)));
+                ByteBuffer response = ((EchoMessage) held.get(i).body()).payload;
+                assertThat(response.isDirect()).isTrue();
+                assertThat(response).isEqualTo(ByteBuffer.wrap(payload(i)));
                 held.get(i).release();
             }
         }
@@ -199,9 +200,9 @@ class ProtocolClientTest {
                 ProtocolClient client = connect(server)) {
             for (int i = 0; i < 20; i += 2) {
                 CompletableFuture<ApiMessage> unanswered =
-                        client.sendUnanswered(EchoMessage.KEY, (short) 1, EchoMessage.of(new byte[i + 1]), LONG);
-                CompletableFuture<ApiMessage> answered = send(client, new byte[i]);
-                assertThat(((EchoMessage) answered.get(60, TimeUnit.SECONDS)).payload.remaining())
+                        client.sendWithoutResponse(EchoMessage.KEY, (short) 1, EchoMessage.of(new byte[i + 1]), LONG);
+                CompletableFuture<ApiMessage> responded = send(client, new byte[i]);
+                assertThat(((EchoMessage) responded.get(60, TimeUnit.SECONDS)).payload.remaining())
                         .isEqualTo(i);
                 assertThat(unanswered).isCompleted();
             }
@@ -223,7 +224,8 @@ class ProtocolClientTest {
             assertThat(client.isOpen()).isFalse();
             assertThatThrownBy(() -> send(client, payload(2)).get(60, TimeUnit.SECONDS))
                     .hasCauseInstanceOf(IOException.class);
-            assertThatThrownBy(() -> client.sendUnanswered(EchoMessage.KEY, (short) 1, EchoMessage.of(payload(3)), LONG)
+            assertThatThrownBy(() -> client.sendWithoutResponse(
+                                    EchoMessage.KEY, (short) 1, EchoMessage.of(payload(3)), LONG)
                             .get(60, TimeUnit.SECONDS))
                     .hasCauseInstanceOf(IOException.class);
         }
@@ -269,13 +271,13 @@ class ProtocolClientTest {
 
     @Test
     void garbageFromTheServerEndsTheConnection() throws Exception {
-        byte[][] answers = {
+        byte[][] responses = {
             {0, 0, 0, 4, 0, 0, 0, 99}, // wrong correlation id
             {0, 0, 0, 2, 0, 0}, // too short for a correlation id
             {-1, -1, -1, -1},
             {0, 0, 0, 6, 0, 0, 0, 0, 0, 0}, // truncated body
         };
-        for (byte[] answer : answers) {
+        for (byte[] response : responses) {
             try (TestServer loops = server(ProtocolClientTest::echo);
                     ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                     ProtocolClient client = ProtocolClient.connect(
@@ -283,7 +285,7 @@ class ProtocolClientTest {
                             .get(60, TimeUnit.SECONDS);
                     Socket accepted = peer.accept()) {
                 CompletableFuture<ApiMessage> waiting = send(client, payload(1));
-                accepted.getOutputStream().write(answer);
+                accepted.getOutputStream().write(response);
                 assertThatThrownBy(() -> waiting.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
                 assertThat(client.isOpen()).isFalse();
             }
@@ -292,11 +294,11 @@ class ProtocolClientTest {
 
     @Test
     void requestNeedsNoSocket() {
-        List<ApiMessage> answers = new ArrayList<>();
+        List<ApiMessage> responses = new ArrayList<>();
         ReplySink sink = new ReplySink() {
             @Override
             public void reply(RequestContext request, ApiMessage response) {
-                answers.add(response);
+                responses.add(response);
             }
 
             @Override
@@ -308,6 +310,6 @@ class ProtocolClientTest {
         ConnectionState local = new ConnectionState(
                 1, "IN-PROCESS", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Principal.ANONYMOUS);
         echo(new RequestContext(local, EchoMessage.KEY, (short) 1, "me", EchoMessage.of(payload(5)), sink));
-        assertThat(answers).hasSize(1);
+        assertThat(responses).hasSize(1);
     }
 }

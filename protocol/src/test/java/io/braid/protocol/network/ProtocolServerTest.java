@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ProtocolServerTest {
     @Test
     void pipelinedRequestsGetResponsesInOrder() throws Exception {
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce);
+        try (TestServer server = new TestServer(TestRequests::respondImmediately);
                 RawClient client = server.connect()) {
             for (int i = 0; i < 500; i++) {
                 client.send(i % 2 == 0 ? TestRequests.metadata(i) : TestRequests.apiVersions(i));
@@ -55,7 +55,7 @@ class ProtocolServerTest {
                 List<RequestContext> shuffled = new ArrayList<>(held);
                 held.clear();
                 Collections.shuffle(shuffled, new Random(round));
-                shuffled.parallelStream().forEach(TestRequests::answerAtOnce);
+                shuffled.parallelStream().forEach(TestRequests::respondImmediately);
                 for (int i = 0; i < 30; i++) {
                     assertThat(client.receive().orElseThrow().getInt()).isEqualTo(i);
                 }
@@ -70,7 +70,7 @@ class ProtocolServerTest {
                     if (request.apiKey() == ApiKeys.PRODUCE.id) {
                         request.replyNothing();
                     } else {
-                        TestRequests.answerAtOnce(request);
+                        TestRequests.respondImmediately(request);
                     }
                 });
                 RawClient client = server.connect()) {
@@ -94,7 +94,7 @@ class ProtocolServerTest {
                     RequestContext first = requests.take();
                     RequestContext second = requests.take();
                     Future<?> closed = other.submit(() -> first.close("on purpose"));
-                    TestRequests.answerAtOnce(second);
+                    TestRequests.respondImmediately(second);
                     assertThat(client.receive()).isEmpty();
                     closed.get();
                 }
@@ -111,8 +111,9 @@ class ProtocolServerTest {
                 RawClient client = server.connect()) {
             client.send(TestRequests.metadata(1));
             RequestContext request = requests.take();
-            TestRequests.answerAtOnce(request);
-            assertThatThrownBy(() -> TestRequests.answerAtOnce(request)).isInstanceOf(IllegalStateException.class);
+            TestRequests.respondImmediately(request);
+            assertThatThrownBy(() -> TestRequests.respondImmediately(request))
+                    .isInstanceOf(IllegalStateException.class);
             assertThatThrownBy(request::replyNothing).isInstanceOf(IllegalStateException.class);
             assertThat(client.receive().orElseThrow().getInt()).isEqualTo(1);
         }
@@ -141,13 +142,13 @@ class ProtocolServerTest {
                     "close", () -> ended.get() == 1 && request.connection().closed());
             request.connection().onClose(ended::incrementAndGet);
             assertThat(ended).hasValue(2);
-            TestRequests.answerAtOnce(request); // the response is dropped
+            TestRequests.respondImmediately(request); // the response is dropped
         }
     }
 
     @Test
     void invalidFrameClosesOnlyItsConnection() throws Exception {
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce);
+        try (TestServer server = new TestServer(TestRequests::respondImmediately);
                 RawClient other = server.connect()) {
             List<byte[]> inputs = new ArrayList<>();
             inputs.add("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -181,7 +182,7 @@ class ProtocolServerTest {
 
     @Test
     void requestsBeforeGarbageGetResponses() throws Exception {
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce);
+        try (TestServer server = new TestServer(TestRequests::respondImmediately);
                 RawClient client = server.connect()) {
             ByteBuffer bytes = ByteBuffer.allocate(100);
             bytes.putInt(TestRequests.metadata(8).length)
@@ -196,7 +197,7 @@ class ProtocolServerTest {
     @Test
     void randomInputNeverStopsTheServer() throws Exception {
         Random random = new Random(5);
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce)) {
+        try (TestServer server = new TestServer(TestRequests::respondImmediately)) {
             for (int i = 0; i < 150; i++) {
                 byte[] garbage = new byte[1 + random.nextInt(3000)];
                 random.nextBytes(garbage);
@@ -219,14 +220,14 @@ class ProtocolServerTest {
 
     @Test
     void unknownApiVersionsVersionGetsResponseAndKeepsTheConnection() throws Exception {
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce);
+        try (TestServer server = new TestServer(TestRequests::respondImmediately);
                 RawClient client = server.connect()) {
             byte[] frame = Frames.request(ApiKeys.API_VERSIONS, (short) 4, 5, "c", new byte[] {1, 1, 0});
             ByteBuffer.wrap(frame).putShort(2, (short) 127);
             client.send(frame);
-            ByteBuffer answer = client.receive().orElseThrow();
-            assertThat(answer.getInt()).isEqualTo(5);
-            ApiVersionsResponseData body = new ApiVersionsResponseData(new ByteBufferAccessor(answer), (short) 0);
+            ByteBuffer response = client.receive().orElseThrow();
+            assertThat(response.getInt()).isEqualTo(5);
+            ApiVersionsResponseData body = new ApiVersionsResponseData(new ByteBufferAccessor(response), (short) 0);
             assertThat(body.errorCode()).isEqualTo((short) 35);
             assertThat(body.apiKeys().find(ApiKeys.API_VERSIONS.id)).isNotNull();
             client.send(TestRequests.apiVersions(6));
@@ -236,7 +237,7 @@ class ProtocolServerTest {
 
     @Test
     void requestMayArriveOneByteAtATime() throws Exception {
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce);
+        try (TestServer server = new TestServer(TestRequests::respondImmediately);
                 RawClient client = server.connect()) {
             byte[] frame = TestRequests.metadata(77);
             for (byte b : ByteBuffer.allocate(4 + frame.length)
@@ -251,7 +252,7 @@ class ProtocolServerTest {
 
     @Test
     void halfClosedConnectionGetsItsPendingResponses() throws Exception {
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce);
+        try (TestServer server = new TestServer(TestRequests::respondImmediately);
                 RawClient client = server.connect()) {
             client.send(TestRequests.metadata(3));
             client.socket().shutdownOutput();
@@ -266,7 +267,7 @@ class ProtocolServerTest {
                     if (request.correlationId() == 13) {
                         throw new IllegalStateException("a bug");
                     }
-                    TestRequests.answerAtOnce(request);
+                    TestRequests.respondImmediately(request);
                 });
                 RawClient client = server.connect();
                 RawClient other = server.connect()) {
@@ -298,7 +299,7 @@ class ProtocolServerTest {
             closer.start();
             TestServer.await("the listener to stop accepting", () -> !canConnect(server.server.localAddress()));
             assertThat(closer.isAlive()).isTrue();
-            TestRequests.answerAtOnce(request);
+            TestRequests.respondImmediately(request);
             assertThat(client.receive().orElseThrow().getInt()).isEqualTo(1);
             assertThat(client.isClosedByServer()).isTrue();
             closer.join(8000);
@@ -316,7 +317,7 @@ class ProtocolServerTest {
             server.server.close(Duration.ofMillis(20));
             assertThat(client.isClosedByServer()).isTrue();
             server.close();
-            TestRequests.answerAtOnce(request); // the connection is already closed
+            TestRequests.respondImmediately(request); // the connection is already closed
         }
     }
 
@@ -330,13 +331,13 @@ class ProtocolServerTest {
 
     @Test
     void portInUseIsNamedInTheError() throws Exception {
-        try (TestServer server = new TestServer(TestRequests::answerAtOnce)) {
+        try (TestServer server = new TestServer(TestRequests::respondImmediately)) {
             int port = server.server.localAddress().getPort();
             assertThatThrownBy(() -> ProtocolServer.bind(
                             ServerConfig.of("X", "127.0.0.1", port),
                             Frames.everything(),
                             server.group,
-                            TestRequests::answerAtOnce,
+                            TestRequests::respondImmediately,
                             NetworkListener.NONE))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("127.0.0.1:" + port);

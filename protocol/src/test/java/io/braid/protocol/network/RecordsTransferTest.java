@@ -26,15 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Records in requests and responses arrive intact, and their files and buffers are released exactly once. */
 class RecordsTransferTest {
     private static FetchResponseData fetched(FetchedRecords... partitions) {
-        List<FetchResponseData.PartitionData> answers = new ArrayList<>();
+        List<FetchResponseData.PartitionData> responses = new ArrayList<>();
         for (FetchedRecords records : partitions) {
-            answers.add(new FetchResponseData.PartitionData().setRecords(records));
+            responses.add(new FetchResponseData.PartitionData().setRecords(records));
         }
         FetchResponseData response = new FetchResponseData();
         response.responses()
                 .add(new FetchResponseData.FetchableTopicResponse()
                         .setTopic("t")
-                        .setPartitions(answers));
+                        .setPartitions(responses));
         return response;
     }
 
@@ -183,7 +183,7 @@ class RecordsTransferTest {
                     assertThat(records.get()).isEqualTo((byte) i);
                 }
             }
-            held.forEach(TestRequests::answerAtOnce);
+            held.forEach(TestRequests::respondImmediately);
             TestServer.await("release", () -> server.config.inFlightBytes().usedBytes() == 0);
         }
     }

@@ -43,7 +43,7 @@ final class TestRequests {
     }
 
     /** Returns a response to one of these requests. */
-    private static ApiMessage answer(RequestContext request) {
+    private static ApiMessage response(RequestContext request) {
         return switch (ApiKeys.forId(request.apiKey())) {
             case API_VERSIONS -> Frames.everything().apiVersionsResponse();
             case METADATA -> new MetadataResponseData();
@@ -53,7 +53,7 @@ final class TestRequests {
         };
     }
 
-    static void answerAtOnce(RequestContext request) {
-        request.reply(answer(request));
+    static void respondImmediately(RequestContext request) {
+        request.reply(response(request));
     }
 }

@@ -23,7 +23,7 @@ final class TestServer implements AutoCloseable, NetworkListener {
     final AtomicInteger received = new AtomicInteger();
     final AtomicInteger completed = new AtomicInteger();
     final AtomicInteger pauses = new AtomicInteger();
-    final AtomicInteger refused = new AtomicInteger();
+    final AtomicInteger rejected = new AtomicInteger();
     final ServerConfig config;
     final ProtocolServer server;
 
@@ -45,8 +45,8 @@ final class TestServer implements AutoCloseable, NetworkListener {
         return new RawClient(server.localAddress());
     }
 
-    static void await(String what, BooleanSupplier condition) {
-        Awaitility.await(what)
+    static void await(String description, BooleanSupplier condition) {
+        Awaitility.await(description)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofSeconds(60))
@@ -64,8 +64,8 @@ final class TestServer implements AutoCloseable, NetworkListener {
     }
 
     @Override
-    public void connectionRefused(String listener) {
-        refused.incrementAndGet();
+    public void connectionRejected(String listener) {
+        rejected.incrementAndGet();
     }
 
     @Override

@@ -29,7 +29,7 @@ class PageMessagesTest {
 
     static Stream<Arguments> messages() {
         GroupMember member = new GroupMember("m", "i", "c", "/h");
-        TopicPlace place = new TopicPlace("t", 300);
+        PartitionCursor place = new PartitionCursor("t", 300);
         return Stream.of(
                 Arguments.of(
                         new GroupsPageRequest("p", "a", List.of("Stable"), List.of()), "017001610106537461626c650000"),
@@ -53,7 +53,8 @@ class PageMessagesTest {
                                 4,
                                 place),
                         "0001017402010a12000201010101016d01690163022f68040174ac0200"),
-                Arguments.of(new TopicSumsRequest("p", ".", true, TopicPlace.START, place), "0170012e0100000174ac0200"),
+                Arguments.of(
+                        new TopicSumsRequest("p", ".", true, PartitionCursor.START, place), "0170012e0100000174ac0200"),
                 Arguments.of(
                         new TopicSumsResponse(List.of(new TopicSum("p", 1, 2, 3, 400, 5)), place),
                         "000101700102039003050174ac0200"),
@@ -75,17 +76,17 @@ class PageMessagesTest {
     void embeddedKafkaMessagesUseAFixedVersion() {
         ListPageRequest request = new ListPageRequest(PageApis.QUOTAS, "a", new DescribeClientQuotasRequestData());
         assertThat(hex(request)).isEqualTo("01610301000000");
-        ListPageRequest asked = new ListPageRequest(PageApis.QUOTAS);
-        asked.read(accessor("01610301000000"), PageApis.VERSION);
-        assertThat(asked).usingRecursiveComparison().isEqualTo(request);
+        ListPageRequest requested = new ListPageRequest(PageApis.QUOTAS);
+        requested.read(accessor("01610301000000"), PageApis.VERSION);
+        assertThat(requested).usingRecursiveComparison().isEqualTo(request);
 
         String bytes = "0009000000000000010100017400";
         ListPageResponse response =
                 new ListPageResponse(PageApis.TRANSACTIONS, new ListTransactionsResponseData(), "t");
         assertThat(hex(response)).isEqualTo(bytes);
-        ListPageResponse answered = new ListPageResponse(PageApis.TRANSACTIONS);
-        answered.read(accessor(bytes), PageApis.VERSION);
-        assertThat(answered).usingRecursiveComparison().isEqualTo(response);
+        ListPageResponse responded = new ListPageResponse(PageApis.TRANSACTIONS);
+        responded.read(accessor(bytes), PageApis.VERSION);
+        assertThat(responded).usingRecursiveComparison().isEqualTo(response);
 
         assertThatThrownBy(() -> new ListPageRequest(PageApis.ACLS).read(accessor("01610301000000"), PageApis.VERSION))
                 .isInstanceOf(MalformedException.class);

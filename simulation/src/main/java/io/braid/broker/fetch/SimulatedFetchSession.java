@@ -2,7 +2,7 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ReadQuota;
-import io.braid.broker.shard.ShardLooks;
+import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.view.TopicNames;
 import io.braid.protocol.network.SharedBudget;
 import io.braid.protocol.records.FetchedRecords;
@@ -30,7 +30,7 @@ public final class SimulatedFetchSession {
 
     /** @param readers runs the reads, some time after the shard has taken its snapshot */
     public SimulatedFetchSession(
-            int brokerId, ShardLooks shards, MetadataSource metadata, TopicNames names, Executor readers) {
+            int brokerId, ShardAccess shards, MetadataSource metadata, TopicNames names, Executor readers) {
         this.service = new FetchService(
                 shards,
                 metadata,
@@ -60,8 +60,9 @@ public final class SimulatedFetchSession {
                 .filter(key -> !offsets.containsKey(key.partition()))
                 .forEach(session::forget);
         offsets.forEach((partition, offset) ->
-                session.ask(new FetchKey(topic, "", partition)).ask(offset, partitionMaxBytes, -1, -1));
-        FetchTerms terms = new FetchTerms(true, false, committed, 1, maxBytes, 0, name -> true, prefix -> true, "", "");
+                session.addOrGet(new FetchKey(topic, "", partition)).update(offset, partitionMaxBytes, -1, -1));
+        FetchParams terms =
+                new FetchParams(true, false, committed, 1, maxBytes, 0, name -> true, prefix -> true, "", "");
         new FetchRound(
                         service,
                         session,
@@ -83,7 +84,7 @@ public final class SimulatedFetchSession {
             }
         }
         records.release();
-        partition.told();
+        partition.markSent();
         return new Result(partition.key().partition(), partition.error(), MemoryRecords.readableRecords(bytes.flip()));
     }
 }

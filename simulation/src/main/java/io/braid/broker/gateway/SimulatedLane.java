@@ -13,14 +13,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Runs the package-private {@link Lane} for the produce requests of one connection, in place of {@link GatewayClient}. */
+/** Runs the package-private {@link RequestPipeline} for the produce requests of one connection, in place of {@link GatewayClient}. */
 public final class SimulatedLane {
     private static final short VERSION = 13;
     private static final long HOLD_MS = 1_500;
     private static final ProduceRouting ROUTING = new ProduceRouting();
 
     private final Host host;
-    private final Lane<Request> lane = new Lane<>(new Shell(), HOLD_MS);
+    private final RequestPipeline<Request> lane = new RequestPipeline<>(new Shell(), HOLD_MS);
     private final ReturnedBatches returned = new ReturnedBatches();
     private boolean awaitsChange;
 
@@ -57,8 +57,8 @@ public final class SimulatedLane {
     public void submit(Request request) {
         ProduceRequestData body = body(request);
         returned.onRequest(body);
-        lane.onRequest(
-                new Passage<>(request, ROUTING, VERSION, body, request.batch().remaining(), host.nowMs()));
+        lane.onRequest(new ForwardedRequest<>(
+                request, ROUTING, VERSION, body, request.batch().remaining(), host.nowMs()));
     }
 
     /** The client's connection has closed. */
@@ -83,35 +83,35 @@ public final class SimulatedLane {
                 .setIndex(request.partition())
                 .setErrorCode(error.code())
                 .setBaseOffset(baseOffset);
-        return ROUTING.response(0, List.of(new Row<>("", request.topicId(), request.partition(), result)));
+        return ROUTING.response(0, List.of(new RoutedItem<>("", request.topicId(), request.partition(), result)));
     }
 
-    private final class Shell implements Lane.Shell<Request> {
+    private final class Shell implements RequestPipeline.Shell<Request> {
         @Override
         public ClusterMap map() {
             return new ClusterMap(host.image(), host.brokerId());
         }
 
         @Override
-        public void send(Passage<Request> passage, int broker, ApiMessage part) {
-            if (passage.stage == Passage.Stage.REPEATED && returned.precede((ProduceRequestData) part)) {
-                lane.onAnswer(passage, part, Optional.of(ROUTING.allFailed(part, ROUTING.lost())), host.nowMs());
+        public void send(ForwardedRequest<Request> passage, int broker, ApiMessage part) {
+            if (passage.stage == ForwardedRequest.Stage.RETRYING && returned.precede((ProduceRequestData) part)) {
+                lane.onResponse(passage, part, Optional.of(ROUTING.allFailed(part, ROUTING.lost())), host.nowMs());
                 return;
             }
             Request request = passage.request();
             request.forward(
                     broker,
                     (error, offset) ->
-                            lane.onAnswer(passage, part, Optional.of(response(request, error, offset)), host.nowMs()),
+                            lane.onResponse(passage, part, Optional.of(response(request, error, offset)), host.nowMs()),
                     () -> lane.onLost(passage, part, host.nowMs()));
         }
 
         @Override
-        public void answer(Request request, Optional<ApiMessage> answer) {
-            answer.map(ProduceResponseData.class::cast).ifPresent(response -> {
+        public void respond(Request request, Optional<ApiMessage> reply) {
+            reply.map(ProduceResponseData.class::cast).ifPresent(response -> {
                 returned.onResponse(body(request), response);
                 PartitionProduceResponse result =
-                        ROUTING.answered(response).get(0).data();
+                        ROUTING.responseItems(response).get(0).data();
                 request.respond(Errors.forCode(result.errorCode()), result.baseOffset());
             });
         }

@@ -1,6 +1,6 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.peer.Decider;
+import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
@@ -20,7 +20,7 @@ public final class SimulatedDeletions {
     private final ShardDeletions deletions;
 
     public SimulatedDeletions(
-            Participation.Host host,
+            TransactionParticipant.Host host,
             ShardStore store,
             ShardReplica replica,
             Supplier<RetentionScan> scans,
@@ -35,11 +35,11 @@ public final class SimulatedDeletions {
     }
 
     /** Returns the leader epoch in which the topic was closed, or -1. */
-    public int close(Uuid topic, Decider decider, Supplier<ClusterImage> image, long nowMs) {
+    public int close(Uuid topic, DeletionOwner decider, Supplier<ClusterImage> image, long nowMs) {
         return closed.close(topic, decider, ends -> true, image, nowMs);
     }
 
-    public void open(Uuid topic, Decider decider, long nowMs) {
+    public void open(Uuid topic, DeletionOwner decider, long nowMs) {
         closed.open(topic, decider, nowMs);
     }
 

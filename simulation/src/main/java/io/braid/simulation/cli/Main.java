@@ -156,7 +156,7 @@ public final class Main implements Callable<Integer> {
                     events.addAndGet(outcome.steps());
                     simulatedMs.addAndGet(outcome.simulatedMs());
                     synchronized (tally) {
-                        outcome.tally().forEach((what, times) -> tally.merge(what, times, Long::sum));
+                        outcome.tally().forEach((description, times) -> tally.merge(description, times, Long::sum));
                     }
                 })
                 .filter(outcome -> outcome.violation() != null)
@@ -170,7 +170,7 @@ public final class Main implements Callable<Integer> {
                 events.get(),
                 simulatedMs.get() / 3_600_000.0,
                 (System.nanoTime() - started) / 1e9);
-        tally.forEach((what, times) -> out.printf("  %-32s %d%n", what, times));
+        tally.forEach((description, times) -> out.printf("  %-32s %d%n", description, times));
         out.flush();
         return broken.isEmpty() ? 0 : 1;
     }

@@ -56,7 +56,7 @@ record ClusterSize(int brokers, int racks, int topics, long partitions, int shar
 
     /** Returns the fields for a result line. */
     Map<String, Object> describe() {
-        return Figures.of(
+        return ResultFields.of(
                 "brokers", brokers,
                 "topics", topics,
                 "partitions", partitions,

@@ -3,7 +3,7 @@ package io.braid.simulation.scale;
 import java.util.Map;
 
 /**
- * CPU costs in nanoseconds. {@link CostsOfCode} measures the shipped code in the same run where possible. The remaining
+ * CPU costs in nanoseconds. {@link CostMeasurement} measures the shipped code in the same run where possible. The remaining
  * costs are constants, as are all costs in a reproducible run.
  *
  * @param messageNs sending or receiving a message, including system call, framing and dispatch; a constant
@@ -42,7 +42,7 @@ record Costs(
         }
 
         private Map<String, Object> describe() {
-            return Figures.of("fixedNs", Figures.rounded(fixedNs), "eachNs", Figures.rounded(eachNs));
+            return ResultFields.of("fixedNs", ResultFields.rounded(fixedNs), "eachNs", ResultFields.rounded(eachNs));
         }
     }
 
@@ -60,7 +60,7 @@ record Costs(
             3_000);
 
     Map<String, Object> describe() {
-        return Figures.of(
+        return ResultFields.of(
                 "messageNs", messageNs,
                 "raftEntryNs", raftEntryNs,
                 "command", command.describe(),

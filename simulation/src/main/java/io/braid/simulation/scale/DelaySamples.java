@@ -26,7 +26,7 @@ final class DelaySamples {
         }
         long[] sorted = Arrays.copyOf(samplesNs, count);
         Arrays.sort(sorted);
-        return Figures.rounded(sorted[(int) Math.max(0, Math.ceil(share * count) - 1)] / 1e6);
+        return ResultFields.rounded(sorted[(int) Math.max(0, Math.ceil(share * count) - 1)] / 1e6);
     }
 
     /** @param of the prefix of the field names */

@@ -1,6 +1,6 @@
 package io.braid.simulation.scale;
 
-import io.braid.simulation.Chance;
+import io.braid.simulation.SeededRandom;
 import io.braid.simulation.Timeline;
 
 /**
@@ -13,10 +13,10 @@ final class Fabric {
 
     private final Timeline timeline = new Timeline();
     private final LinkModel links;
-    private final Chance chance;
+    private final SeededRandom chance;
     private final Costs costs;
 
-    Fabric(LinkModel links, Chance chance, Costs costs) {
+    Fabric(LinkModel links, SeededRandom chance, Costs costs) {
         this.links = links;
         this.chance = chance;
         this.costs = costs;
@@ -26,7 +26,7 @@ final class Fabric {
         return costs;
     }
 
-    Chance chance() {
+    SeededRandom chance() {
         return chance;
     }
 

@@ -12,12 +12,12 @@ import java.util.List;
 final class Follower {
     private final int id;
     private final Host host;
-    private final Spreading world;
+    private final Propagation world;
     private final WatchHistory history = new WatchHistory();
     private final List<Watcher> waiting = new ArrayList<>();
     private ClusterImage image;
 
-    Follower(int id, Host host, Spreading world, ClusterImage image) {
+    Follower(int id, Host host, Propagation world, ClusterImage image) {
         this.id = id;
         this.host = host;
         this.world = world;
@@ -50,7 +50,7 @@ final class Follower {
             for (Watcher watcher : waited) {
                 boolean behind = watcher.table().version() < next.version();
                 if (behind && world.concerns(watcher.subscription(), difference, before, next)) {
-                    tell(watcher, before.version());
+                    notifyWatcher(watcher, before.version());
                 } else {
                     waiting.add(watcher);
                 }
@@ -67,7 +67,7 @@ final class Follower {
     void onWatch(Watcher watcher) {
         long after = watcher.table().version();
         if (after < image.version() && concerned(watcher, after)) {
-            tell(watcher, after);
+            notifyWatcher(watcher, after);
         } else {
             waiting.add(watcher);
         }
@@ -79,14 +79,14 @@ final class Follower {
                 || watcher.subscription().concernedBy(state.difference().get(), image);
     }
 
-    private void tell(Watcher watcher, long newsAfter) {
-        ClusterImage told = image;
-        Spreading.News news = world.news(watcher, told, history);
+    private void notifyWatcher(Watcher watcher, long afterVersion) {
+        ClusterImage current = image;
+        Propagation.Update update = world.updates(watcher, current, history);
         Fabric fabric = world.fabric();
         fabric.work(
                 host,
                 Host.Worker.NETWORK,
-                fabric.costs().watch().of(news.bytes()),
-                () -> fabric.send(host, watcher.host(), news.bytes(), () -> watcher.onNews(news, newsAfter)));
+                fabric.costs().watch().of(update.bytes()),
+                () -> fabric.send(host, watcher.host(), update.bytes(), () -> watcher.onUpdate(update, afterVersion)));
     }
 }

@@ -20,9 +20,9 @@ final class GossipDissemination implements Dissemination {
     private static final int HEADER_BYTES = 24;
     private static final int TRIES = 20;
 
-    private final Spreading world;
+    private final Propagation world;
     private final int fanOut;
-    private final Shared<Long, ClusterImage> images;
+    private final SharedResults<Long, ClusterImage> images;
     private final List<Peer> peers = new ArrayList<>();
     private final Map<Integer, Peer> running = new HashMap<>();
     private final List<Change> committed = new ArrayList<>();
@@ -33,7 +33,7 @@ final class GossipDissemination implements Dissemination {
     private long lostMessages;
     private long peerBytes;
     private long repairs;
-    private int mostHops;
+    private int maxHops;
 
     /** The gossip state of one broker. */
     private static final class Peer {
@@ -54,10 +54,10 @@ final class GossipDissemination implements Dissemination {
         }
     }
 
-    GossipDissemination(Spreading world, int fanOut, boolean sharing) {
+    GossipDissemination(Propagation world, int fanOut, boolean sharing) {
         this.world = world;
         this.fanOut = fanOut;
-        this.images = new Shared<>(sharing);
+        this.images = new SharedResults<>(sharing);
         this.leaderImage = world.before();
         for (Follower follower : world.followers()) {
             Peer peer = new Peer(follower);
@@ -101,16 +101,16 @@ final class GossipDissemination implements Dissemination {
             redundantBytes += change.delta().length + HEADER_BYTES;
             return;
         }
-        mostHops = Math.max(mostHops, hops);
+        maxHops = Math.max(maxHops, hops);
         Follower follower = peer.follower;
         for (int i = 0; i < fanOut; i++) {
             send(follower.host(), pick(follower.image(), follower.id()), change, hops + 1);
         }
-        take(peer, change);
+        enqueue(peer, change);
     }
 
     /** Applies a change once all earlier changes are applied. */
-    private void take(Peer peer, Change change) {
+    private void enqueue(Peer peer, Change change) {
         peer.early.put(change.before().version(), change);
         for (Change next = peer.early.remove(peer.queued); next != null; next = peer.early.remove(peer.queued)) {
             Change applied = next;
@@ -138,25 +138,29 @@ final class GossipDissemination implements Dissemination {
         }
         int brokers = world.brokers();
         if (world.fabric().chance().below(brokers + 1) == brokers) {
-            ask(peer, world.leader(), () -> leaderImage.version());
+            requestRepair(peer, world.leader(), () -> leaderImage.version());
         } else {
             Peer other = running.get(pick(peer.follower.image(), peer.follower.id()));
             if (other != null) {
-                ask(peer, other.follower.host(), () -> other.queued);
+                requestRepair(peer, other.follower.host(), () -> other.queued);
             }
         }
         world.fabric().at(world.fabric().nowNs() + ANTI_ENTROPY_NS, () -> antiEntropy(peer));
     }
 
-    private void ask(Peer peer, Host asked, LongSupplier newest) {
-        Host asking = peer.follower.host();
+    private void requestRepair(Peer peer, Host source, LongSupplier newest) {
+        Host requester = peer.follower.host();
         long has = peer.queued;
-        world.fabric().send(asking, asked, DIGEST_BYTES, () -> {
+        world.fabric().send(requester, source, DIGEST_BYTES, () -> {
             for (Change change : committed) {
                 if (change.before().version() >= has && change.after().version() <= newest.getAsLong()) {
                     repairs++;
                     world.fabric()
-                            .send(asked, asking, change.delta().length + HEADER_BYTES, () -> onRepair(peer, change));
+                            .send(
+                                    source,
+                                    requester,
+                                    change.delta().length + HEADER_BYTES,
+                                    () -> onRepair(peer, change));
                 }
             }
         });
@@ -166,7 +170,7 @@ final class GossipDissemination implements Dissemination {
         if (peer.has(change)) {
             redundantBytes += change.delta().length + HEADER_BYTES;
         } else {
-            take(peer, change);
+            enqueue(peer, change);
         }
     }
 
@@ -191,7 +195,7 @@ final class GossipDissemination implements Dissemination {
         into.put("messagesLost", lostMessages);
         into.put("redundantMessages", redundantMessages);
         into.put("redundantBytes", redundantBytes);
-        into.put("hops", mostHops);
+        into.put("hops", maxHops);
         into.put("repairs", repairs);
     }
 }

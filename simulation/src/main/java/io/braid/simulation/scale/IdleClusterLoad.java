@@ -22,11 +22,11 @@ final class IdleClusterLoad {
     private IdleClusterLoad() {}
 
     static Map<String, Object> of(ClusterSize size, Costs costs) {
-        long heartbeat = bytes(
-                WatchedTopics.encode(new BrokerHeartbeatRequest(1, VERSION, VERSION, BrokerHeartbeatRequest.Wish.SERVE))
-                                .remaining()
-                        + WatchedTopics.encode(new BrokerHeartbeatResponse(Errors.NONE, "", LEADER, false, VERSION))
-                                .remaining());
+        long heartbeat = bytes(WatchedTopics.encode(new BrokerHeartbeatRequest(
+                                1, VERSION, VERSION, BrokerHeartbeatRequest.DesiredState.SERVE))
+                        .remaining()
+                + WatchedTopics.encode(new BrokerHeartbeatResponse(Errors.NONE, "", LEADER, false, VERSION))
+                        .remaining());
         long poll = bytes(WatchedTopics.encode(new FetchMetadataRequest(1, VERSION, 1_500, 8 << 20))
                         .remaining()
                 + WatchedTopics.encode(FetchMetadataResponse.of(List.of(), LEADER))
@@ -35,11 +35,11 @@ final class IdleClusterLoad {
         double polls = POLLS_PER_SECOND * size.brokers();
         double cpuNs = heartbeats * (2 * costs.messageNs() + costs.heartbeatNs())
                 + polls * (2 * costs.messageNs() + costs.feedNs());
-        return Figures.of(
+        return ResultFields.of(
                 "heartbeatsPerSecond", heartbeats,
-                "pollsPerSecond", Figures.rounded(polls),
+                "pollsPerSecond", ResultFields.rounded(polls),
                 "bytesPerSecond", Math.round(heartbeats * heartbeat + polls * poll),
-                "cpuSecondsPerSecond", Figures.rounded(cpuNs / 1e9));
+                "cpuSecondsPerSecond", ResultFields.rounded(cpuNs / 1e9));
     }
 
     private static long bytes(int ofBoth) {

@@ -32,9 +32,9 @@ record Measured(long ns, long allocatedBytes) {
         long least = Long.MAX_VALUE;
         for (int i = -WARM_UP; i < repetitions; i++) {
             long allocated = THREADS.getCurrentThreadAllocatedBytes();
-            long began = THREADS.getCurrentThreadCpuTime();
+            long started = THREADS.getCurrentThreadCpuTime();
             sink = operation.get();
-            long took = THREADS.getCurrentThreadCpuTime() - began;
+            long took = THREADS.getCurrentThreadCpuTime() - started;
             least = Math.min(least, THREADS.getCurrentThreadAllocatedBytes() - allocated);
             if (i >= 0) {
                 times[i] = took;
@@ -48,10 +48,10 @@ record Measured(long ns, long allocatedBytes) {
     /** Measures a single run. */
     static Measured once(Runnable operation) {
         long allocated = THREADS.getCurrentThreadAllocatedBytes();
-        long began = THREADS.getCurrentThreadCpuTime();
+        long started = THREADS.getCurrentThreadCpuTime();
         operation.run();
         return new Measured(
-                THREADS.getCurrentThreadCpuTime() - began, THREADS.getCurrentThreadAllocatedBytes() - allocated);
+                THREADS.getCurrentThreadCpuTime() - started, THREADS.getCurrentThreadAllocatedBytes() - allocated);
     }
 
     /** Returns the additional heap bytes that each created object retains. */

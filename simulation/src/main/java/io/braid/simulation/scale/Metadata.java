@@ -62,12 +62,12 @@ final class Metadata {
         Measured cost = Measured.once(() -> applied[0] = before.apply(index, proposal));
         state = applied[0].state();
         CommandResult result = applied[0].result();
-        Optional<CommandResult.Item> refused = result.items().stream()
+        Optional<CommandResult.Item> rejected = result.items().stream()
                 .filter(item -> item.error() != Errors.NONE)
                 .findFirst();
-        if (!result.ok() || refused.isPresent()) {
+        if (!result.ok() || rejected.isPresent()) {
             throw new IllegalStateException(
-                    command.getClass().getSimpleName() + " was rejected: " + result.message() + refused);
+                    command.getClass().getSimpleName() + " was rejected: " + result.message() + rejected);
         }
         if (!applied[0].records().isEmpty()) {
             changes.add(new Change(command, entry.length, cost, before.image(), state.image(), applied[0].records()));

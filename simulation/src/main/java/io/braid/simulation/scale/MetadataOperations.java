@@ -35,22 +35,22 @@ final class MetadataOperations {
     }
 
     /** Restarts a fenced broker and adds it to every ISR, with one command per leader. Then balances the leaders. */
-    void comeBack(int broker, boolean stoppedInOrder) {
-        long clean = stoppedInOrder ? epoch(broker) : -1;
+    void restart(int broker, boolean cleanShutdown) {
+        long clean = cleanShutdown ? epoch(broker) : -1;
         metadata.apply(SizedCluster.registration(broker, size, ++incarnations, clean));
         metadata.apply(new Command.UnfenceBroker(broker, epoch(broker)));
         Map<Integer, List<InSyncChange>> byLeader = new TreeMap<>();
         for (ShardImage shard : metadata.image().shards()) {
             if (shard.replicas().contains(broker) && !shard.isr().contains(broker)) {
                 byLeader.computeIfAbsent(shard.leader(), leader -> new ArrayList<>())
-                        .add(letIn(broker, shard));
+                        .add(expandIsr(broker, shard));
             }
         }
         byLeader.forEach((leader, changes) -> metadata.apply(new Command.AlterShards(leader, epoch(leader), changes)));
         LeaderBalance.due(metadata.image()).ifPresent(metadata::apply);
     }
 
-    private InSyncChange letIn(int broker, ShardImage shard) {
+    private InSyncChange expandIsr(int broker, ShardImage shard) {
         List<InSyncReplica> members = new ArrayList<>();
         shard.isr().forEach(id -> members.add(new InSyncReplica(id, epoch(id))));
         members.add(new InSyncReplica(broker, epoch(broker)));

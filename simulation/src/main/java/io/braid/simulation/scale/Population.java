@@ -2,7 +2,7 @@ package io.braid.simulation.scale;
 
 import io.braid.client.routing.RoutingTable;
 import io.braid.image.ClusterImage;
-import io.braid.simulation.Chance;
+import io.braid.simulation.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /** The clients, grouped into kinds. Clients of one kind watch the same randomly chosen topics. Immutable. */
 final class Population {
-    private static final int MOST_KINDS = 100;
+    private static final int MAX_KINDS = 100;
 
     private final int clients;
     private final List<WatchedTopics> kinds;
@@ -20,9 +20,9 @@ final class Population {
         this.kinds = kinds;
     }
 
-    static Population of(ClusterSize size, Chance chance) {
+    static Population of(ClusterSize size, SeededRandom chance) {
         List<WatchedTopics> kinds = new ArrayList<>();
-        for (int kind = 0; kind < Math.min(MOST_KINDS, size.clients()); kind++) {
+        for (int kind = 0; kind < Math.min(MAX_KINDS, size.clients()); kind++) {
             Set<String> topics = new TreeSet<>();
             int wanted = Math.min(size.topicsPerClient(), size.topics());
             while (topics.size() < wanted) {

@@ -21,20 +21,20 @@ final class PullDissemination implements Dissemination {
     private static final int MAX_WAIT_MS = 1_500;
     private static final Leader LEADER = new Leader(1, "controller-1.eu-west-1.kafka.example.net", 9_094);
 
-    private final Spreading world;
+    private final Propagation world;
     private final MetadataFeed feed = new MetadataFeed();
-    private final Shared<Part, Answer> answers;
+    private final SharedResults<Part, Response> responses;
     private final long requestBytes;
     private List<Follower> waiting = new ArrayList<>();
     private long polls;
 
     private record Part(long from, int batches) {}
 
-    private record Answer(long bytes, int records, ClusterImage image) {}
+    private record Response(long bytes, int records, ClusterImage image) {}
 
-    PullDissemination(Spreading world, boolean sharing) {
+    PullDissemination(Propagation world, boolean sharing) {
         this.world = world;
-        this.answers = new Shared<>(sharing);
+        this.responses = new SharedResults<>(sharing);
         feed.replace(world.before());
         waiting.addAll(world.followers());
         requestBytes = WatchedTopics.encode(
@@ -50,53 +50,54 @@ final class PullDissemination implements Dissemination {
     @Override
     public void onCommitted(Change change) {
         feed.add(change.before(), change.after(), change.records());
-        List<Follower> asked = waiting;
+        List<Follower> polling = waiting;
         waiting = new ArrayList<>();
-        asked.forEach(this::answer);
+        polling.forEach(this::respond);
     }
 
     /** Looks up the next batches on the controller's thread and encodes the response on a network thread. */
-    private void answer(Follower follower) {
+    private void respond(Follower follower) {
         Fabric fabric = world.fabric();
         fabric.work(world.leader(), Host.Worker.METADATA, fabric.costs().feedNs(), () -> {
             ClusterImage have = follower.image();
             List<byte[]> batches =
                     feed.after(have.version(), 8 << 20).orElseThrow(() -> new IllegalStateException("feed too short"));
-            Answer answer = answers.get(new Part(have.version(), batches.size()), () -> make(have, batches));
+            Response response =
+                    responses.get(new Part(have.version(), batches.size()), () -> buildResponse(have, batches));
             polls++;
             fabric.work(
                     world.leader(),
                     Host.Worker.NETWORK,
-                    fabric.costs().encode().of(answer.bytes()),
+                    fabric.costs().encode().of(response.bytes()),
                     () -> fabric.send(
-                            world.leader(), follower.host(), answer.bytes(), () -> onAnswer(follower, answer)));
+                            world.leader(), follower.host(), response.bytes(), () -> onResponse(follower, response)));
         });
     }
 
-    private static Answer make(ClusterImage have, List<byte[]> batches) {
+    private static Response buildResponse(ClusterImage have, List<byte[]> batches) {
         ByteBuffer bytes = WatchedTopics.encode(FetchMetadataResponse.of(batches, LEADER));
         int size = bytes.remaining();
         FetchMetadataResponse received = new FetchMetadataResponse();
         received.read(new ByteBufferAccessor(bytes), (short) 0);
-        ClusterImage image = new MetadataPuller(1, MAX_WAIT_MS).onAnswer(received, have);
+        ClusterImage image = new MetadataPuller(1, MAX_WAIT_MS).onResponse(received, have);
         int records = batches.stream()
                 .mapToInt(batch -> RecordBatch.decode(batch).records().size())
                 .sum();
-        return new Answer(size, records, image);
+        return new Response(size, records, image);
     }
 
-    private void onAnswer(Follower follower, Answer answer) {
+    private void onResponse(Follower follower, Response response) {
         Fabric fabric = world.fabric();
         fabric.work(
-                follower.host(), Host.Worker.METADATA, fabric.costs().apply().of(answer.records()), () -> {
-                    follower.advance(answer.image(), answer.records());
+                follower.host(), Host.Worker.METADATA, fabric.costs().apply().of(response.records()), () -> {
+                    follower.advance(response.image(), response.records());
                     fabric.send(follower.host(), world.leader(), requestBytes, () -> onPoll(follower));
                 });
     }
 
     private void onPoll(Follower follower) {
         if (follower.image().version() < feed.image().version()) {
-            answer(follower);
+            respond(follower);
         } else {
             waiting.add(follower);
         }

@@ -114,18 +114,18 @@ public final class ScaleCommand implements Callable<Integer> {
                 LinkModel.DEFAULT,
                 fanOuts,
                 List.of(
-                        Happening.BROKER_LOSS,
-                        Happening.BROKER_RETURN,
-                        Happening.RACK_LOSS,
-                        Happening.BIG_TOPIC,
-                        Happening.MANY_TOPICS),
-                List.of(Happening.values()),
+                        Scenario.BROKER_LOSS,
+                        Scenario.BROKER_RETURN,
+                        Scenario.RACK_LOSS,
+                        Scenario.BIG_TOPIC,
+                        Scenario.MANY_TOPICS),
+                List.of(Scenario.values()),
                 true,
                 true);
     }
 
     private Plan seriesPlan() {
-        List<Happening> losses = List.of(Happening.BROKER_LOSS, Happening.BIG_TOPIC);
+        List<Scenario> losses = List.of(Scenario.BROKER_LOSS, Scenario.BIG_TOPIC);
         return new Plan(costs, LinkModel.DEFAULT, List.of(4), losses, losses, true, true);
     }
 }

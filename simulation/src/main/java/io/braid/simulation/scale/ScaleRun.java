@@ -1,6 +1,6 @@
 package io.braid.simulation.scale;
 
-import io.braid.simulation.Chance;
+import io.braid.simulation.SeededRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,14 +23,14 @@ final class ScaleRun {
      *
      * @param fanOuts the gossip fan-outs to compare with pull
      * @param spreading the events whose propagation is simulated
-     * @param sharing see {@link Shared}
+     * @param sharing see {@link SharedResults}
      */
     record Plan(
             CostsFrom costs,
             LinkModel links,
             List<Integer> fanOuts,
-            List<Happening> spreading,
-            List<Happening> happenings,
+            List<Scenario> spreading,
+            List<Scenario> scenarios,
             boolean sharing,
             boolean sizes) {}
 
@@ -50,42 +50,45 @@ final class ScaleRun {
     }
 
     void run() {
-        Metadata[] made = new Metadata[1];
-        Measured making = Measured.once(() -> made[0] = SizedCluster.make(size));
-        Metadata metadata = made[0];
-        line("making", Figures.of("makeMs", making.ns() / 1_000_000, "makeAllocatedBytes", making.allocatedBytes()));
-        Population population = Population.of(size, new Chance(seed));
-        Costs costs = plan.costs() == CostsFrom.STATED ? Costs.STATED : new CostsOfCode(metadata, population).measure();
+        Metadata[] created = new Metadata[1];
+        Measured making = Measured.once(() -> created[0] = SizedCluster.create(size));
+        Metadata metadata = created[0];
+        line(
+                "making",
+                ResultFields.of("makeMs", making.ns() / 1_000_000, "makeAllocatedBytes", making.allocatedBytes()));
+        Population population = Population.of(size, new SeededRandom(seed));
+        Costs costs =
+                plan.costs() == CostsFrom.STATED ? Costs.STATED : new CostMeasurement(metadata, population).measure();
         line("costs", costs.describe());
         line("steady", IdleClusterLoad.of(size, costs));
         if (plan.sizes()) {
             sizes(metadata);
         }
-        for (Happening happening : plan.happenings()) {
-            Wave wave = Wave.of(happening, metadata, size);
+        for (Scenario scenario : plan.scenarios()) {
+            ChangeSet wave = ChangeSet.of(scenario, metadata, size);
             line("happening", wave.figures(size));
-            if (plan.spreading().contains(happening)) {
+            if (plan.spreading().contains(scenario)) {
                 spread(wave, population, costs);
             }
         }
     }
 
     private void sizes(Metadata metadata) {
-        SizeFigures sizes = new SizeFigures(metadata, size, plan.links());
-        Chance chance = new Chance(seed);
+        SizeMeasurements sizes = new SizeMeasurements(metadata, size, plan.links());
+        SeededRandom chance = new SeededRandom(seed);
         line("image", sizes.image());
         line("subscription", sizes.subscription("one topic", sizes.topics(1, chance), metadata.image()));
         line("subscription", sizes.subscription("ten topics", sizes.topics(10, chance), metadata.image()));
         line("subscription", sizes.subscription("a thousand topics", sizes.topics(1_000, chance), metadata.image()));
         Metadata more = metadata.fork();
-        more.apply(SizedCluster.creation(size, "clicks", 0, 1, Happening.BIG_TOPIC_PARTITIONS));
+        more.apply(SizedCluster.creation(size, "clicks", 0, 1, Scenario.BIG_TOPIC_PARTITIONS));
         WatchedTopics big = new WatchedTopics(List.of(SizedCluster.topic("clicks", 0)));
         line("subscription", sizes.subscription("a topic of 10,000,000 partitions", big, more.image()));
     }
 
     /** Propagates the same changes by pull, and by gossip with each fan-out. */
-    private void spread(Wave wave, Population population, Costs costs) {
-        List<Spread> spreads = new ArrayList<>();
+    private void spread(ChangeSet wave, Population population, Costs costs) {
+        List<PropagationResult> spreads = new ArrayList<>();
         spreads.add(world(wave, population, costs).run(world -> new PullDissemination(world, plan.sharing())));
         for (int fanOut : plan.fanOuts()) {
             spreads.add(world(wave, population, costs)
@@ -94,8 +97,8 @@ final class ScaleRun {
         spreads.forEach(spread -> line("spreading", spread.figures()));
     }
 
-    private Spreading world(Wave wave, Population population, Costs costs) {
-        return new Spreading(size, wave, population, costs, plan.links(), seed, plan.sharing());
+    private Propagation world(ChangeSet wave, Population population, Costs costs) {
+        return new Propagation(size, wave, population, costs, plan.links(), seed, plan.sharing());
     }
 
     private void line(String experiment, Map<String, Object> figures) {

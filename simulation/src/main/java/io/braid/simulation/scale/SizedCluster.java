@@ -27,7 +27,7 @@ final class SizedCluster {
 
     private SizedCluster() {}
 
-    static Metadata make(ClusterSize size) {
+    static Metadata create(ClusterSize size) {
         Metadata metadata = new Metadata();
         metadata.apply(new Command.CreateCluster("scale", MetadataVersion.LATEST));
         for (int id = 0; id < size.brokers(); id++) {

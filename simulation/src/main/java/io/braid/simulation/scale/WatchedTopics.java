@@ -2,8 +2,8 @@ package io.braid.simulation.scale;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.metadata.WatchAnswers;
 import io.braid.broker.metadata.WatchHistory;
+import io.braid.broker.metadata.WatchResponses;
 import io.braid.broker.metadata.WatchScope;
 import io.braid.client.routing.RoutingNews;
 import io.braid.client.routing.RoutingTable;
@@ -32,8 +32,8 @@ import org.apache.kafka.common.protocol.MessageUtil;
  */
 final class WatchedTopics {
     private static final int WAIT_MS = 10_000;
-    private static final int MOST_CHECKED = 100;
-    private static final WatchAnswers ANSWERS = new WatchAnswers(Authorizer.ALLOW_ALL);
+    private static final int MAX_CHECKED_PARTITIONS = 100;
+    private static final WatchResponses RESPONSES = new WatchResponses(Authorizer.ALLOW_ALL);
     private static final Caller CALLER = new Caller(
             Principal.ANONYMOUS, SizedCluster.LISTENER, InetSocketAddress.createUnresolved("client", 1), "scale");
 
@@ -66,24 +66,24 @@ final class WatchedTopics {
     }
 
     boolean concernedBy(WatchHistory.Difference difference, ClusterImage image) {
-        return WatchAnswers.concerns(difference, names, WatchScope.of(image, topics));
+        return WatchResponses.affects(difference, names, WatchScope.of(image, topics));
     }
 
     /** Returns the encoded response. */
-    static ByteBuffer answer(
+    static ByteBuffer respond(
             MetadataWatchRequest request, ClusterImage image, Optional<WatchHistory.Difference> difference) {
-        return encode(ANSWERS.answer(CALLER, image, request, difference));
+        return encode(RESPONSES.response(CALLER, image, request, difference));
     }
 
-    static RoutingTable apply(RoutingTable table, ByteBuffer answer) {
+    static RoutingTable apply(RoutingTable table, ByteBuffer reply) {
         MetadataWatchResponse response = new MetadataWatchResponse();
-        response.read(new ByteBufferAccessor(answer.duplicate()), WatchApi.VERSION);
+        response.read(new ByteBufferAccessor(reply.duplicate()), WatchApi.VERSION);
         return RoutingNews.apply(table, response);
     }
 
     /** Returns the routing table after a client's first response. */
     RoutingTable tableOf(ClusterImage image) {
-        return apply(RoutingTable.EMPTY, answer(firstRequest(), image, Optional.empty()));
+        return apply(RoutingTable.EMPTY, respond(firstRequest(), image, Optional.empty()));
     }
 
     /** @throws IllegalStateException if the table disagrees with the image */
@@ -92,7 +92,7 @@ final class WatchedTopics {
             TopicImage truth = image.topic(name).orElseThrow();
             TopicRoute route = table.topic(name)
                     .orElseThrow(() -> new IllegalStateException("the routing table lacks topic " + name));
-            int step = Math.max(1, truth.partitionCount() / MOST_CHECKED);
+            int step = Math.max(1, truth.partitionCount() / MAX_CHECKED_PARTITIONS);
             for (int partition = 0; partition < truth.partitionCount(); partition += step) {
                 ShardImage shard = image.shardOf(truth, partition);
                 if (route.partitionCount() != truth.partitionCount()

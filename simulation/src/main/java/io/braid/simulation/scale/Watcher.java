@@ -7,12 +7,12 @@ final class Watcher {
     private final Host host;
     private final int kind;
     private final WatchedTopics subscription;
-    private final Spreading world;
+    private final Propagation world;
     private final Follower broker;
     private RoutingTable table;
 
     /** @param kind the client's kind; clients of one kind watch the same topics */
-    Watcher(Host host, int kind, WatchedTopics subscription, Spreading world, Follower broker, RoutingTable table) {
+    Watcher(Host host, int kind, WatchedTopics subscription, Propagation world, Follower broker, RoutingTable table) {
         this.host = host;
         this.kind = kind;
         this.subscription = subscription;
@@ -37,11 +37,11 @@ final class Watcher {
         return table;
     }
 
-    void onNews(Spreading.News news, long newsAfter) {
+    void onUpdate(Propagation.Update update, long afterVersion) {
         Fabric fabric = world.fabric();
-        fabric.work(host, Host.Worker.METADATA, fabric.costs().route().of(news.bytes()), () -> {
-            table = news.table();
-            world.onTold(newsAfter);
+        fabric.work(host, Host.Worker.METADATA, fabric.costs().route().of(update.bytes()), () -> {
+            table = update.table();
+            world.onClientUpdated(afterVersion);
             fabric.send(host, broker.host(), world.requestBytes(this), () -> broker.onWatch(this));
         });
     }

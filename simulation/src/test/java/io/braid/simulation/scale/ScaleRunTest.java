@@ -2,7 +2,7 @@ package io.braid.simulation.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.simulation.Chance;
+import io.braid.simulation.SeededRandom;
 import io.braid.simulation.scale.ScaleRun.CostsFrom;
 import io.braid.simulation.scale.ScaleRun.Plan;
 import java.nio.file.Files;
@@ -21,30 +21,30 @@ import org.junit.jupiter.api.io.TempDir;
 class ScaleRunTest {
     private static final ClusterSize SMALL = new ClusterSize(12, 4, 30, 600, 40, 25, 3);
 
-    private static final List<Happening> LOSSES =
-            List.of(Happening.BROKER_LOSS, Happening.BROKER_RETURN, Happening.RACK_LOSS);
+    private static final List<Scenario> LOSSES =
+            List.of(Scenario.BROKER_LOSS, Scenario.BROKER_RETURN, Scenario.RACK_LOSS);
 
-    private static Plan plan(List<Happening> happenings, boolean sharing, boolean sizes) {
+    private static Plan plan(List<Scenario> happenings, boolean sharing, boolean sizes) {
         return new Plan(CostsFrom.STATED, LinkModel.DEFAULT, List.of(1, 3), happenings, happenings, sharing, sizes);
     }
 
-    private static List<Map<String, Object>> run(long seed, List<Happening> happenings, boolean sharing) {
+    private static List<Map<String, Object>> run(long seed, List<Scenario> happenings, boolean sharing) {
         List<Map<String, Object>> lines = new ArrayList<>();
         new ScaleRun("full", SMALL, plan(happenings, sharing, false), seed, lines::add).run();
-        return new Lines(lines).where("experiment", "spreading").all();
+        return new ResultLines(lines).where("experiment", "spreading").all();
     }
 
-    private static Spread spread(Happening happening, long seed, Function<Spreading, Dissemination> way) {
-        Wave wave = Wave.of(happening, SizedCluster.make(SMALL), SMALL);
-        Population population = Population.of(SMALL, new Chance(seed));
-        return new Spreading(SMALL, wave, population, Costs.STATED, LinkModel.DEFAULT, seed, false).run(way);
+    private static PropagationResult spread(Scenario happening, long seed, Function<Propagation, Dissemination> way) {
+        ChangeSet wave = ChangeSet.of(happening, SizedCluster.create(SMALL), SMALL);
+        Population population = Population.of(SMALL, new SeededRandom(seed));
+        return new Propagation(SMALL, wave, population, Costs.STATED, LinkModel.DEFAULT, seed, false).run(way);
     }
 
     @Test
     void everyScenarioReachesAllParticipantsWithEveryStrategy() {
-        List<Map<String, Object>> spreads = run(1, List.of(Happening.values()), false);
+        List<Map<String, Object>> spreads = run(1, List.of(Scenario.values()), false);
 
-        assertThat(spreads).hasSize(3 * Happening.values().length);
+        assertThat(spreads).hasSize(3 * Scenario.values().length);
         for (Map<String, Object> spread : spreads) {
             assertThat((double) spread.get("brokerP50Ms")).as("%s", spread).isPositive();
             assertThat((double) spread.get("brokerMaxMs")).as("%s", spread).isGreaterThanOrEqualTo((double)
@@ -65,8 +65,8 @@ class ScaleRunTest {
 
     @Test
     void everyBrokerReceivesEveryChangeOnce() {
-        Spread pull = spread(Happening.RACK_LOSS, 5, world -> new PullDissemination(world, false));
-        Spread gossip = spread(Happening.RACK_LOSS, 5, world -> new GossipDissemination(world, 3, false));
+        PropagationResult pull = spread(Scenario.RACK_LOSS, 5, world -> new PullDissemination(world, false));
+        PropagationResult gossip = spread(Scenario.RACK_LOSS, 5, world -> new GossipDissemination(world, 3, false));
 
         int changesTimesLive = 3 * 9;
         assertThat(pull.brokerDelays().count()).isEqualTo(changesTimesLive);
@@ -80,7 +80,8 @@ class ScaleRunTest {
     @Test
     void changeSentOnlyToDeadBrokersStillReachesAllBrokers() {
         for (long seed = 1; seed <= 20; seed++) {
-            Spread gossip = spread(Happening.RACK_LOSS, seed, world -> new GossipDissemination(world, 1, false));
+            PropagationResult gossip =
+                    spread(Scenario.RACK_LOSS, seed, world -> new GossipDissemination(world, 1, false));
 
             assertThat(gossip.brokerDelays().count()).as("seed %d", seed).isEqualTo(3 * 9);
         }
@@ -88,11 +89,11 @@ class ScaleRunTest {
 
     @Test
     void recordCountOfABrokerLossDependsOnItsShards() {
-        Wave wave = Wave.of(Happening.BROKER_LOSS, SizedCluster.make(SMALL), SMALL);
+        ChangeSet wave = ChangeSet.of(Scenario.BROKER_LOSS, SizedCluster.create(SMALL), SMALL);
 
         assertThat(wave.changes()).hasSize(1);
         assertThat(wave.records()).isBetween(1L, 2L + 2L * SMALL.shardsPerBroker());
-        Wave big = Wave.of(Happening.BIG_TOPIC, SizedCluster.make(SMALL), SMALL);
+        ChangeSet big = ChangeSet.of(Scenario.BIG_TOPIC, SizedCluster.create(SMALL), SMALL);
         assertThat(big.records())
                 .as("records for a topic with ten million partitions")
                 .isEqualTo(1);

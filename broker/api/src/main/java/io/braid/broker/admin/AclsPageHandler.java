@@ -3,9 +3,9 @@ package io.braid.broker.admin;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.acl.AclFilters;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.NextEntries;
+import io.braid.broker.handler.PageCollector;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.AclGrant;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.ListPageResponse;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
  * Handles DescribeAclsPage, which is DescribeAcls with pagination, ordered by principal and resource. Each page scans
  * the resources of all principals.
  */
-final class AclsPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
+final class AclsPageHandler implements RespondingHandler<ListPageRequest, ListPageResponse> {
     static final int PAGE = 10_000;
 
     private final MetadataSource metadata;
@@ -45,33 +45,33 @@ final class AclsPageHandler implements AnsweringHandler<ListPageRequest, ListPag
     }
 
     @Override
-    public CompletableFuture<ListPageResponse> answer(Caller caller, short version, ListPageRequest request) {
-        return CompletableFuture.completedFuture(answerNow(caller, version, request));
+    public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {
+        return CompletableFuture.completedFuture(respondNow(caller, version, request));
     }
 
-    private ListPageResponse answerNow(Caller caller, short version, ListPageRequest request) {
+    private ListPageResponse respondNow(Caller caller, short version, ListPageRequest request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
         }
         if (!enabled) {
             return failure(version, request, Errors.SECURITY_DISABLED);
         }
-        AclBindingFilter filter = AclFilters.of((DescribeAclsRequestData) request.question());
+        AclBindingFilter filter = AclFilters.of((DescribeAclsRequestData) request.request());
         if (filter.isUnknown()) {
             return failure(version, request, Errors.INVALID_REQUEST);
         }
-        NextEntries<AclBinding> next = new NextEntries<>(request.after(), PAGE);
+        PageCollector<AclBinding> next = new PageCollector<>(request.after(), PAGE);
         metadata.image().acls().forEachGrant(grant -> {
-            String prefix = begin(grant);
-            if (next.reaches(prefix)) {
+            String prefix = keyPrefix(grant);
+            if (next.mayInclude(prefix)) {
                 grant.forEach(acl -> {
                     if (filter.matches(acl)) {
-                        next.offer(prefix + end(acl), acl);
+                        next.offer(prefix + keySuffix(acl), acl);
                     }
                 });
             }
         });
-        NextEntries.Page<AclBinding> page = next.page();
+        PageCollector.Page<AclBinding> page = next.page();
         return new ListPageResponse(
                 PageApis.ACLS,
                 new DescribeAclsResponseData().setResources(DescribeAclsResponse.aclsResources(page.entries())),
@@ -82,7 +82,7 @@ final class AclsPageHandler implements AnsweringHandler<ListPageRequest, ListPag
      * Returns the prefix of the sort key. A NUL ends each string, so that strings compare before the fields that follow
      * them.
      */
-    private static String begin(AclGrant grant) {
+    private static String keyPrefix(AclGrant grant) {
         return grant.principal()
                 + '\0'
                 + (char) grant.pattern().type()
@@ -91,7 +91,7 @@ final class AclsPageHandler implements AnsweringHandler<ListPageRequest, ListPag
                 + (grant.pattern().prefixed() ? 'p' : 'l');
     }
 
-    private static String end(AclBinding acl) {
+    private static String keySuffix(AclBinding acl) {
         return "" + (char) acl.entry().permissionType().code()
                 + (char) acl.entry().operation().code() + acl.entry().host();
     }

@@ -85,11 +85,11 @@ public record AdminHandlers(
         TopicCreator creator = new TopicCreator(nodeId, metadata, topicConfigs, defaults(), policy);
         NodeConfig.Topics topics = node.topics();
         AccessConfig access = AccessConfig.of(values);
-        table.knowing(ApiKeys.API_VERSIONS, catalog -> new ApiVersionsHandler(catalog, nodeId, metadata))
+        table.kafkaWithCatalog(ApiKeys.API_VERSIONS, catalog -> new ApiVersionsHandler(catalog, nodeId, metadata))
                 .kafka(
                         ApiKeys.METADATA,
                         new MetadataHandler(
-                                views, authorizer, new TopicAutoCreator(creator), this::mayAppear, background))
+                                views, authorizer, new TopicAutoCreator(creator), this::mayAutoCreate, background))
                 .kafka(
                         ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
                         new DescribeTopicPartitionsHandler(
@@ -138,7 +138,7 @@ public record AdminHandlers(
     }
 
     /** Returns whether a Metadata request may auto-create the topic. */
-    private boolean mayAppear(ClusterImage image, String topic) {
+    private boolean mayAutoCreate(ClusterImage image, String topic) {
         String fromRule = image.prefixRules().settings(topic, Configs.EMPTY).get(RuleKeys.AUTO_CREATE.name());
         return fromRule == null
                 ? node.topics().autoCreate()
@@ -149,12 +149,12 @@ public record AdminHandlers(
         NodeConfig.Topics topics = node.topics();
         ConfigValues given = node.values();
         return new TopicDefaults(
-                given.isGiven(TopicDefaultKeys.NUM_PARTITIONS.name())
+                given.isSet(TopicDefaultKeys.NUM_PARTITIONS.name())
                         ? topics.numPartitions()
-                        : TopicDefaults.OF_THE_CLUSTER,
-                given.isGiven(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
+                        : TopicDefaults.CLUSTER_DEFAULT,
+                given.isSet(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
                         ? topics.defaultReplicationFactor()
-                        : TopicDefaults.OF_THE_CLUSTER,
+                        : TopicDefaults.CLUSTER_DEFAULT,
                 topics.maxPartitions());
     }
 }

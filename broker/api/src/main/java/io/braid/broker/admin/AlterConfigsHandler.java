@@ -3,7 +3,7 @@ package io.braid.broker.admin;
 import io.braid.broker.access.Caller;
 import io.braid.broker.admin.ConfigAlterer.Alteration;
 import io.braid.broker.admin.ConfigAlterer.Edit;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.ConfigChange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles the legacy AlterConfigs API, which replaces all configs of a resource with the given ones. */
-public final class AlterConfigsHandler implements AnsweringHandler<AlterConfigsRequestData, AlterConfigsResponseData> {
+public final class AlterConfigsHandler implements RespondingHandler<AlterConfigsRequestData, AlterConfigsResponseData> {
 
     private final ConfigAlterer alterer;
 
@@ -24,7 +24,7 @@ public final class AlterConfigsHandler implements AnsweringHandler<AlterConfigsR
     }
 
     @Override
-    public CompletableFuture<AlterConfigsResponseData> answer(
+    public CompletableFuture<AlterConfigsResponseData> respond(
             Caller caller, short version, AlterConfigsRequestData request) {
         List<Alteration> alterations = request.resources().stream()
                 .map(resource -> new Alteration(

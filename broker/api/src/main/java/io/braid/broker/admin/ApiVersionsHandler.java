@@ -1,8 +1,8 @@
 package io.braid.broker.admin;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.TransactionVersion;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
  *
  * <p>Unsupported request versions never reach this handler; the network layer responds to them in version 0.
  */
-public final class ApiVersionsHandler implements AnsweringHandler<ApiVersionsRequestData, ApiVersionsResponseData> {
+public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRequestData, ApiVersionsResponseData> {
 
     private static final short FIRST_VERSION_WITH_FEATURES = 3;
     /** Clients of older versions fail on a supported feature whose minimum level is 0 (KAFKA-17011). */
@@ -42,13 +42,13 @@ public final class ApiVersionsHandler implements AnsweringHandler<ApiVersionsReq
     }
 
     @Override
-    public CompletableFuture<ApiVersionsResponseData> answer(
+    public CompletableFuture<ApiVersionsResponseData> respond(
             Caller caller, short version, ApiVersionsRequestData request) {
         if (!new ApiVersionsRequest(request, version).isValid()) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
         }
         ClusterImage image = metadata.image();
-        if (isMeantForAnother(image, request)) {
+        if (isMisrouted(image, request)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.REBOOTSTRAP_REQUIRED));
         }
         ApiVersionsResponseData response = catalog.apiVersionsResponse();
@@ -66,7 +66,7 @@ public final class ApiVersionsHandler implements AnsweringHandler<ApiVersionsReq
         return new ApiVersionsResponseData().setErrorCode(error.code());
     }
 
-    private boolean isMeantForAnother(ClusterImage image, ApiVersionsRequestData request) {
+    private boolean isMisrouted(ClusterImage image, ApiVersionsRequestData request) {
         boolean otherCluster = request.clusterId() != null
                 && !image.clusterId().isEmpty()
                 && !request.clusterId().equals(image.clusterId());

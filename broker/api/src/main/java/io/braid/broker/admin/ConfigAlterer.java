@@ -79,21 +79,21 @@ public final class ConfigAlterer {
         List<Integer> positions = new ArrayList<>();
         List<ConfigChange> changes = new ArrayList<>();
         for (Alteration alteration : alterations) {
-            Optional<ApiError> refusal = times.get(alteration.resource()) > 1
+            Optional<ApiError> rejection = times.get(alteration.resource()) > 1
                     ? error(Errors.INVALID_REQUEST, "Each resource must appear at most once.")
-                    : refusal(caller, image, alteration);
-            if (refusal.isEmpty() && alteration.resource().type() == ConfigResource.Type.BROKER_LOGGER) {
+                    : validate(caller, image, alteration);
+            if (rejection.isEmpty() && alteration.resource().type() == ConfigResource.Type.BROKER_LOGGER) {
                 if (!validateOnly) {
                     loggers.change(alteration.edits());
                 }
-            } else if (refusal.isEmpty()) {
+            } else if (rejection.isEmpty()) {
                 if (!validateOnly) {
                     warnOfUnknownKeys(alteration);
                 }
                 positions.add(results.size());
                 changes.add(change(image, alteration));
             }
-            results.add(refusal.orElse(ApiError.NONE));
+            results.add(rejection.orElse(ApiError.NONE));
         }
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(results);
@@ -115,16 +115,16 @@ public final class ConfigAlterer {
                         "event=unknown_key_set broker=\"{}\" key=\"{}\" effect=none like={}",
                         alteration.resourceName(),
                         edit.key(),
-                        configs.like(edit.key()).orElse("nothing"));
+                        configs.suggestKey(edit.key()).orElse("nothing"));
             }
         }
     }
 
-    private Optional<ApiError> refusal(Caller caller, ClusterImage image, Alteration alteration) {
+    private Optional<ApiError> validate(Caller caller, ClusterImage image, Alteration alteration) {
         ConfigResource resource = alteration.resource();
         return ConfigAccess.denied(authorizer, caller, AclOperation.ALTER_CONFIGS, resource)
                 .or(() -> malformed(alteration))
-                .or(() -> configs.refusal(resource))
+                .or(() -> configs.validateResource(resource))
                 .or(() -> invalid(image, alteration));
     }
 
@@ -151,7 +151,7 @@ public final class ConfigAlterer {
     private Optional<ApiError> invalid(ClusterImage image, Alteration alteration) {
         ConfigResource resource = alteration.resource();
         if (resource.type() == ConfigResource.Type.BROKER_LOGGER) {
-            return loggers.refusal(alteration);
+            return loggers.validate(alteration);
         }
         for (Edit edit : alteration.edits()) {
             Kind kind = Kind.of(edit.kind());
@@ -171,7 +171,7 @@ public final class ConfigAlterer {
     /** Returns the resource's configs after all edits, which must be valid. */
     private Map<String, String> after(ClusterImage image, Alteration alteration) {
         ConfigResource resource = alteration.resource();
-        Map<String, String> now = ConfigPlace.of(resource).in(image);
+        Map<String, String> now = ConfigLocation.of(resource).in(image);
         Map<String, String> after = new HashMap<>(alteration.replaceAll() ? Map.of() : now);
         for (Edit edit : alteration.edits()) {
             switch (Kind.of(edit.kind())) {
@@ -196,7 +196,7 @@ public final class ConfigAlterer {
                             Errors.INVALID_CONFIG,
                             "Can't " + kind + " to key " + edit.key() + " because its type is not LIST.");
         }
-        String now = ConfigPlace.of(resource)
+        String now = ConfigLocation.of(resource)
                 .in(image)
                 .getOrDefault(edit.key(), key.get().value());
         String then = kind == Kind.APPEND ? ListEdit.append(now, edit.value()) : ListEdit.subtract(now, edit.value());
@@ -216,7 +216,7 @@ public final class ConfigAlterer {
                         edit.value() == null ? "" : edit.value(),
                         inherited.getOrDefault(edit.key(), "")))
                 .toList();
-        ConfigPlace location = ConfigPlace.of(alteration.resource());
+        ConfigLocation location = ConfigLocation.of(alteration.resource());
         return new ConfigChange(location.type(), location.name(), alteration.replaceAll(), operations);
     }
 

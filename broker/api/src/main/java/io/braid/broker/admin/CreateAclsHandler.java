@@ -2,9 +2,9 @@ package io.braid.broker.admin;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.HostPattern;
@@ -28,7 +28,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * Handles CreateAcls. Creates the valid ACLs; as in Kafka, an ACL that already exists counts as a success. Returns
  * {@link Errors#SECURITY_DISABLED} if the node has no authorizer.
  */
-public final class CreateAclsHandler implements AnsweringHandler<CreateAclsRequestData, CreateAclsResponseData> {
+public final class CreateAclsHandler implements RespondingHandler<CreateAclsRequestData, CreateAclsResponseData> {
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -41,7 +41,7 @@ public final class CreateAclsHandler implements AnsweringHandler<CreateAclsReque
     }
 
     @Override
-    public CompletableFuture<CreateAclsResponseData> answer(
+    public CompletableFuture<CreateAclsResponseData> respond(
             Caller caller, short version, CreateAclsRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
@@ -55,7 +55,7 @@ public final class CreateAclsHandler implements AnsweringHandler<CreateAclsReque
         for (AclCreation creation : request.creations()) {
             AclCreationResult result = new AclCreationResult();
             results.add(result);
-            String problem = fault(creation);
+            String problem = validate(creation);
             if (problem.isEmpty()) {
                 valid.add(CreateAclsRequest.aclBinding(creation));
                 submitted.add(result);
@@ -80,7 +80,7 @@ public final class CreateAclsHandler implements AnsweringHandler<CreateAclsReque
     }
 
     /** Returns why an ACL is invalid, using Kafka's message where there is one, or "" if it is valid. */
-    private static String fault(AclCreation acl) {
+    private static String validate(AclCreation acl) {
         ResourceType type = ResourceType.fromCode(acl.resourceType());
         PatternType patternType = PatternType.fromCode(acl.resourcePatternType());
         AclOperation operation = AclOperation.fromCode(acl.operation());
@@ -101,16 +101,16 @@ public final class CreateAclsHandler implements AnsweringHandler<CreateAclsReque
             return "Invalid operation " + operation;
         }
         return switch (permission) {
-            case ALLOW, DENY -> faultOfCaller(acl.principal(), acl.host());
+            case ALLOW, DENY -> validatePrincipalAndHost(acl.principal(), acl.host());
             case UNKNOWN, ANY -> "Invalid permissionType " + permission;
         };
     }
 
-    private static String faultOfCaller(String principal, String host) {
+    private static String validatePrincipalAndHost(String principal, String host) {
         if (principal.indexOf(':') <= 0) {
             return "expected a string in format principalType:principalName but got " + principal;
         }
-        return HostPattern.of(host).isBrokenNetwork()
+        return HostPattern.of(host).isMalformedNetwork()
                 ? host + " is not a valid network in CIDR notation, such as 10.0.0.0/8"
                 : "";
     }

@@ -49,7 +49,7 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
     }
 
     @Override
-    public CompletableFuture<DeleteAclsResponseData> answer(
+    public CompletableFuture<DeleteAclsResponseData> respond(
             Caller caller, short version, DeleteAclsRequestData request, ResponseMemory memory) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
@@ -90,12 +90,12 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
                 acl -> memory.charge(bytesOf(acl)));
         Set<AclBinding> all = new LinkedHashSet<>();
         found.forEach(all::addAll);
-        if (all.size() > Limits.MAX_ACLS_AT_ONCE) {
+        if (all.size() > Limits.MAX_ACLS_PER_REQUEST) {
             return CompletableFuture.completedFuture(failure(
                     request,
                     new ApiError(
                             Errors.INVALID_REQUEST,
-                            "Cannot remove more than " + Limits.MAX_ACLS_AT_ONCE
+                            "Cannot remove more than " + Limits.MAX_ACLS_PER_REQUEST
                                     + " acls in a single delete operation.")));
         }
         if (all.isEmpty()) {

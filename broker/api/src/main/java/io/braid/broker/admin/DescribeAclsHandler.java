@@ -3,8 +3,8 @@ package io.braid.broker.admin;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.acl.AclFilters;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
  * Handles DescribeAcls: returns the ACLs that match a filter. Returns {@link Errors#SECURITY_DISABLED} if the node has
  * no authorizer.
  */
-public final class DescribeAclsHandler implements AnsweringHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
+public final class DescribeAclsHandler implements RespondingHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -40,12 +40,12 @@ public final class DescribeAclsHandler implements AnsweringHandler<DescribeAclsR
     }
 
     @Override
-    public CompletableFuture<DescribeAclsResponseData> answer(
+    public CompletableFuture<DescribeAclsResponseData> respond(
             Caller caller, short version, DescribeAclsRequestData request) {
-        return CompletableFuture.completedFuture(answerNow(caller, version, request));
+        return CompletableFuture.completedFuture(respondNow(caller, version, request));
     }
 
-    private DescribeAclsResponseData answerNow(Caller caller, short version, DescribeAclsRequestData request) {
+    private DescribeAclsResponseData respondNow(Caller caller, short version, DescribeAclsRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
         }

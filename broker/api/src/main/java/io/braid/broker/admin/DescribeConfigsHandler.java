@@ -51,20 +51,21 @@ public final class DescribeConfigsHandler
     }
 
     @Override
-    public CompletableFuture<DescribeConfigsResponseData> answer(
+    public CompletableFuture<DescribeConfigsResponseData> respond(
             Caller caller, short version, DescribeConfigsRequestData request, ResponseMemory memory) {
         ClusterImage image = metadata.image();
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        Map<Likeness, List<DescribeConfigsResourceResult>> cache = new HashMap<>();
+        Map<CacheKey, List<DescribeConfigsResourceResult>> cache = new HashMap<>();
         for (DescribeConfigsResource requested : request.resources()) {
             ConfigResource resource =
                     new ConfigResource(ConfigResource.Type.forId(requested.resourceType()), requested.resourceName());
-            Optional<ApiError> refusal = ConfigAccess.denied(
+            Optional<ApiError> rejection = ConfigAccess.denied(
                             authorizer, caller, AclOperation.DESCRIBE_CONFIGS, resource)
-                    .or(() -> configs.refusal(resource))
+                    .or(() -> configs.validateResource(resource))
                     .or(() -> missing(image, resource));
             response.results()
-                    .add(refusal.map(error -> failed(requested, error))
+                    .add(rejection
+                            .map(error -> failed(requested, error))
                             .orElseGet(() -> described(image, request, requested, resource, cache, memory)));
         }
         return CompletableFuture.completedFuture(response);
@@ -86,14 +87,14 @@ public final class DescribeConfigsHandler
     }
 
     /** The cache key for topics with identical descriptions, because a request may list thousands of them. */
-    private record Likeness(Map<String, String> own, List<PrefixRules.Rule> rules, Set<String> keys) {}
+    private record CacheKey(Map<String, String> own, List<PrefixRules.Rule> rules, Set<String> keys) {}
 
     private DescribeConfigsResult described(
             ClusterImage image,
             DescribeConfigsRequestData request,
             DescribeConfigsResource requested,
             ConfigResource resource,
-            Map<Likeness, List<DescribeConfigsResourceResult>> cache,
+            Map<CacheKey, List<DescribeConfigsResourceResult>> cache,
             ResponseMemory memory) {
         Set<String> keys =
                 requested.configurationKeys() == null ? Set.of() : new HashSet<>(requested.configurationKeys());
@@ -101,8 +102,10 @@ public final class DescribeConfigsHandler
                 && RuleName.prefix(resource).isEmpty();
         List<DescribeConfigsResourceResult> entries = topic
                 ? cache.computeIfAbsent(
-                        new Likeness(
-                                ConfigPlace.of(resource).in(image), TopicCreator.rules(image, resource.name()), keys),
+                        new CacheKey(
+                                ConfigLocation.of(resource).in(image),
+                                TopicCreator.rules(image, resource.name()),
+                                keys),
                         cacheKey -> entries(image, request, resource, keys, memory))
                 : entries(image, request, resource, keys, memory);
         return new DescribeConfigsResult()
@@ -133,7 +136,7 @@ public final class DescribeConfigsHandler
             ConfigEntry entry, boolean withSynonyms, boolean withDocumentation) {
         DescribeConfigsResourceResult result = new DescribeConfigsResourceResult()
                 .setName(entry.name())
-                .setValue(shown(entry, entry.value()))
+                .setValue(wireValue(entry, entry.value()))
                 .setReadOnly(entry.readOnly())
                 .setIsSensitive(entry.isSensitive())
                 .setConfigSource(entry.source().id())
@@ -144,7 +147,7 @@ public final class DescribeConfigsHandler
                 result.synonyms()
                         .add(new DescribeConfigsSynonym()
                                 .setName(synonym.name())
-                                .setValue(shown(entry, synonym.value()))
+                                .setValue(wireValue(entry, synonym.value()))
                                 .setSource(synonym.source().id()));
             }
         }
@@ -152,7 +155,7 @@ public final class DescribeConfigsHandler
     }
 
     /** Returns the wire value: null for a secret, and for "" (unset) unless the key is a list, which may be empty. */
-    private static String shown(ConfigEntry entry, String value) {
+    private static String wireValue(ConfigEntry entry, String value) {
         boolean unset = value.isEmpty() && entry.key().type().wire() != ConfigType.Wire.LIST;
         return unset || entry.isSensitive() ? null : value;
     }

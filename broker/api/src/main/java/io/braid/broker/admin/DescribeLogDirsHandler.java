@@ -2,8 +2,8 @@ package io.braid.broker.admin;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.topic.LogDirs;
 import io.braid.broker.topic.LogDirs.Partition;
 import io.braid.broker.topic.LogDirs.Stored;
@@ -32,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
  * for all partitions omits those without data, because they use no space and there may be millions.
  */
 public final class DescribeLogDirsHandler
-        implements AnsweringHandler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
+        implements RespondingHandler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
 
     private final int nodeId;
     private final MetadataSource metadata;
@@ -59,13 +59,14 @@ public final class DescribeLogDirsHandler
     }
 
     @Override
-    public CompletableFuture<DescribeLogDirsResponseData> answer(
+    public CompletableFuture<DescribeLogDirsResponseData> respond(
             Caller caller, short version, DescribeLogDirsRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
         }
         ClusterImage image = metadata.image();
-        Map<Integer, List<Partition>> wanted = request.topics() == null ? shardsHere(image) : askedFor(image, request);
+        Map<Integer, List<Partition>> wanted =
+                request.topics() == null ? localShards(image) : requestedPartitions(image, request);
         Map<Integer, CompletableFuture<List<Stored>>> stored = new LinkedHashMap<>();
         wanted.forEach((shard, partitions) -> stored.put(shard, logDirs.stored(shard, partitions)));
         return CompletableFuture.allOf(stored.values().toArray(CompletableFuture[]::new))
@@ -78,7 +79,7 @@ public final class DescribeLogDirsHandler
     }
 
     /** Returns every shard with a replica on this broker, each with an empty list, which selects all its partitions. */
-    private Map<Integer, List<Partition>> shardsHere(ClusterImage image) {
+    private Map<Integer, List<Partition>> localShards(ClusterImage image) {
         Map<Integer, List<Partition>> wanted = new LinkedHashMap<>();
         for (ShardImage shard : image.shards()) {
             if (shard.replicas().contains(nodeId)) {
@@ -89,7 +90,7 @@ public final class DescribeLogDirsHandler
     }
 
     /** Returns the requested partitions that have a replica on this broker, by shard. */
-    private Map<Integer, List<Partition>> askedFor(ClusterImage image, DescribeLogDirsRequestData request) {
+    private Map<Integer, List<Partition>> requestedPartitions(ClusterImage image, DescribeLogDirsRequestData request) {
         Map<Integer, List<Partition>> wanted = new LinkedHashMap<>();
         request.topics().forEach(requested -> image.topic(requested.topic()).ifPresent(topic -> {
             for (int partition : requested.partitions()) {

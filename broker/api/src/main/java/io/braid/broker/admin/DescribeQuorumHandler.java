@@ -2,7 +2,7 @@ package io.braid.broker.admin;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.quorum.message.QuorumInfo;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
  * because only it knows the progress of the other nodes.
  */
 public final class DescribeQuorumHandler
-        implements AnsweringHandler<DescribeQuorumRequestData, DescribeQuorumResponseData> {
+        implements RespondingHandler<DescribeQuorumRequestData, DescribeQuorumResponseData> {
 
     private static final String RAFT_LISTENER = "RAFT";
     private static final short FIRST_VERSION_WITH_NODES = 2;
@@ -48,12 +48,12 @@ public final class DescribeQuorumHandler
     }
 
     @Override
-    public CompletableFuture<DescribeQuorumResponseData> answer(
+    public CompletableFuture<DescribeQuorumResponseData> respond(
             Caller caller, short version, DescribeQuorumRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
         }
-        if (!asksForMetadata(request)) {
+        if (!isForMetadataPartition(request)) {
             return CompletableFuture.completedFuture(unknownPartitions(request));
         }
         return quorum.get().thenApply(info -> describe(version, info));
@@ -64,7 +64,7 @@ public final class DescribeQuorumHandler
         return new DescribeQuorumResponseData().setErrorCode(error.code()).setErrorMessage(error.message());
     }
 
-    private static boolean asksForMetadata(DescribeQuorumRequestData request) {
+    private static boolean isForMetadataPartition(DescribeQuorumRequestData request) {
         return request.topics().size() == 1
                 && request.topics().get(0).topicName().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
                 && request.topics().get(0).partitions().size() == 1

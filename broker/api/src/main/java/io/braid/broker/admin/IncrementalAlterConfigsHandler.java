@@ -3,7 +3,7 @@ package io.braid.broker.admin;
 import io.braid.broker.access.Caller;
 import io.braid.broker.admin.ConfigAlterer.Alteration;
 import io.braid.broker.admin.ConfigAlterer.Edit;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Handles IncrementalAlterConfigs (KIP-339), which sets, deletes, appends to or subtracts from individual keys. */
 public final class IncrementalAlterConfigsHandler
-        implements AnsweringHandler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> {
+        implements RespondingHandler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> {
 
     private final ConfigAlterer alterer;
 
@@ -24,7 +24,7 @@ public final class IncrementalAlterConfigsHandler
     }
 
     @Override
-    public CompletableFuture<IncrementalAlterConfigsResponseData> answer(
+    public CompletableFuture<IncrementalAlterConfigsResponseData> respond(
             Caller caller, short version, IncrementalAlterConfigsRequestData request) {
         List<Alteration> alterations = request.resources().stream()
                 .map(resource -> new Alteration(

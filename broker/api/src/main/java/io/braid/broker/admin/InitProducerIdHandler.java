@@ -2,8 +2,8 @@ package io.braid.broker.admin;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.ProducerIds;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.TransactionalProducers;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * Requests with a transactional id go to the coordinator.
  */
 public final class InitProducerIdHandler
-        implements AnsweringHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
+        implements RespondingHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
 
     private static final short FIRST_VERSION_WITH_FENCED = 4;
 
@@ -33,11 +33,11 @@ public final class InitProducerIdHandler
     }
 
     @Override
-    public CompletableFuture<InitProducerIdResponseData> answer(
+    public CompletableFuture<InitProducerIdResponseData> respond(
             Caller caller, short version, InitProducerIdRequestData request) {
-        Errors refusal = refusal(caller, request);
-        if (refusal != Errors.NONE) {
-            return CompletableFuture.completedFuture(failure(version, request, refusal));
+        Errors rejection = validate(caller, request);
+        if (rejection != Errors.NONE) {
+            return CompletableFuture.completedFuture(failure(version, request, rejection));
         }
         if (request.transactionalId() != null) {
             return transactional.init(caller, request);
@@ -60,7 +60,7 @@ public final class InitProducerIdHandler
                 .setProducerEpoch(RecordBatch.NO_PRODUCER_EPOCH);
     }
 
-    private Errors refusal(Caller caller, InitProducerIdRequestData request) {
+    private Errors validate(Caller caller, InitProducerIdRequestData request) {
         String transactionalId = request.transactionalId();
         if (transactionalId != null) {
             if (!authorizer.allows(caller, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)) {
@@ -71,17 +71,19 @@ public final class InitProducerIdHandler
                             caller, AclOperation.TWO_PHASE_COMMIT, ResourceType.TRANSACTIONAL_ID, transactionalId)) {
                 return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
             }
-            return transactionalId.isEmpty() || !isWhole(request) ? Errors.INVALID_REQUEST : Errors.NONE;
+            return transactionalId.isEmpty() || !hasConsistentIdAndEpoch(request)
+                    ? Errors.INVALID_REQUEST
+                    : Errors.NONE;
         }
         if (!authorizer.quietly().allowsOnCluster(caller, AclOperation.IDEMPOTENT_WRITE)
                 && !authorizer.allowsOnSome(caller, AclOperation.WRITE, ResourceType.TOPIC)) {
             return Errors.CLUSTER_AUTHORIZATION_FAILED;
         }
-        return isWhole(request) ? Errors.NONE : Errors.INVALID_REQUEST;
+        return hasConsistentIdAndEpoch(request) ? Errors.NONE : Errors.INVALID_REQUEST;
     }
 
     /** Returns whether the request has both a producer id and an epoch, or neither. */
-    private static boolean isWhole(InitProducerIdRequestData request) {
+    private static boolean hasConsistentIdAndEpoch(InitProducerIdRequestData request) {
         boolean hasId = request.producerId() != RecordBatch.NO_PRODUCER_ID;
         boolean hasEpoch = request.producerEpoch() != RecordBatch.NO_PRODUCER_EPOCH;
         return hasId == hasEpoch;

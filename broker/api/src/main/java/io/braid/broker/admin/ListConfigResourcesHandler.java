@@ -3,8 +3,8 @@ package io.braid.broker.admin;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.RuleName;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import java.util.EnumSet;
@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
  * selects only prefix rules.
  */
 public final class ListConfigResourcesHandler
-        implements AnsweringHandler<ListConfigResourcesRequestData, ListConfigResourcesResponseData> {
+        implements RespondingHandler<ListConfigResourcesRequestData, ListConfigResourcesResponseData> {
 
     private static final Set<ConfigResource.Type> ALL = EnumSet.complementOf(EnumSet.of(ConfigResource.Type.UNKNOWN));
 
@@ -45,7 +45,7 @@ public final class ListConfigResourcesHandler
     }
 
     @Override
-    public CompletableFuture<ListConfigResourcesResponseData> answer(
+    public CompletableFuture<ListConfigResourcesResponseData> respond(
             Caller caller, short version, ListConfigResourcesRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE_CONFIGS)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));

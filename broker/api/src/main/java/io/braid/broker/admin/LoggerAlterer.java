@@ -22,13 +22,13 @@ final class LoggerAlterer {
     }
 
     /** Returns the first validation error, or empty if the changes are valid. */
-    Optional<ApiError> refusal(Alteration alteration) {
+    Optional<ApiError> validate(Alteration alteration) {
         if (alteration.replaceAll()) {
             return Optional.of(new ApiError(
                     Errors.INVALID_REQUEST, "AlterConfigs cannot change log levels; use IncrementalAlterConfigs."));
         }
         return alteration.edits().stream()
-                .flatMap(edit -> refusal(edit).stream())
+                .flatMap(edit -> validate(edit).stream())
                 .findFirst();
     }
 
@@ -42,7 +42,7 @@ final class LoggerAlterer {
         }
     }
 
-    private Optional<ApiError> refusal(Edit edit) {
+    private Optional<ApiError> validate(Edit edit) {
         Kind kind = Kind.of(edit.kind());
         return switch (kind) {
             case SET ->

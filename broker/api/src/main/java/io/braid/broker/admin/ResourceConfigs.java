@@ -49,7 +49,7 @@ public final class ResourceConfigs {
     }
 
     /** Returns an error if the resource name is invalid on this broker, whether or not the resource exists. */
-    Optional<ApiError> refusal(ConfigResource resource) {
+    Optional<ApiError> validateResource(ConfigResource resource) {
         String name = resource.name();
         return switch (resource.type()) {
             case TOPIC ->
@@ -68,10 +68,10 @@ public final class ResourceConfigs {
     }
 
     /**
-     * Returns all configs of a resource that passed {@link #refusal}. For broker "", returns only those that are set.
+     * Returns all configs of a resource that passed {@link #validateResource}. For broker "", returns only those that are set.
      */
     List<ConfigEntry> describe(ClusterImage image, ConfigResource resource) {
-        Map<String, String> set = ConfigPlace.of(resource).in(image);
+        Map<String, String> set = ConfigLocation.of(resource).in(image);
         return resource.type() == ConfigResource.Type.BROKER && resource.name().isEmpty()
                 ? brokers.describeClusterDefaults(set)
                 : describe(image, resource, set);
@@ -101,7 +101,7 @@ public final class ResourceConfigs {
                 brokers.checkAlter(key, value)
                         .or(() -> CleanupPolicy.checkItems(key, value))
                         .flatMap(problem -> error(Errors.INVALID_REQUEST, problem.message()));
-            default -> refusal(resource);
+            default -> validateResource(resource);
         };
     }
 
@@ -125,8 +125,8 @@ public final class ResourceConfigs {
     }
 
     /** Returns the broker config of which an unknown key is probably a misspelling. */
-    Optional<String> like(String key) {
-        return brokers.like(key);
+    Optional<String> suggestKey(String key) {
+        return brokers.nearestKey(key);
     }
 
     LoggerLevels loggers() {
@@ -146,13 +146,13 @@ public final class ResourceConfigs {
             case TOPIC ->
                 RuleName.prefix(resource)
                         .map(prefix -> topics.describeRule(set, shorter(image, prefix), dynamic).stream()
-                                .map(entry -> asItApplies(image, entry))
+                                .map(entry -> withEffectiveDefault(image, entry))
                                 .toList())
                         .orElseGet(() -> topics.describe(set, TopicCreator.rules(image, resource.name()), dynamic));
             case GROUP -> groups.describe(set, dynamic);
             case BROKER ->
                 brokers.describe(brokerConfigs(dynamic, resource, set)).stream()
-                        .map(entry -> asItApplies(image, entry))
+                        .map(entry -> withEffectiveDefault(image, entry))
                         .toList();
             case CLIENT_METRICS -> clientMetrics.describe(set);
             case BROKER_LOGGER -> loggers.describe();
@@ -181,7 +181,7 @@ public final class ResourceConfigs {
     }
 
     /** Replaces a default that depends on the number of brokers with its current value. */
-    private static ConfigEntry asItApplies(ClusterImage image, ConfigEntry entry) {
+    private static ConfigEntry withEffectiveDefault(ClusterImage image, ConfigEntry entry) {
         return entry.isDefault() && entry.name().equals(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
                 ? entry.withDefault(Integer.toString(NewTopicDefaults.replicationFactor(image)))
                 : entry;

@@ -31,7 +31,7 @@ public final class ResponseLimits {
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** APIs whose clients retry after {@link Errors#COORDINATOR_LOAD_IN_PROGRESS}, but not after a timeout. */
-    private static final BitSet OF_COORDINATORS = keys(
+    private static final BitSet COORDINATOR_APIS = keys(
             ApiKeys.OFFSET_FETCH.id,
             ApiKeys.DESCRIBE_GROUPS.id,
             ApiKeys.CONSUMER_GROUP_DESCRIBE.id,
@@ -80,7 +80,7 @@ public final class ResponseLimits {
     public RequestHandler before(RequestHandler next) {
         return request -> {
             short key = request.apiKey();
-            if ((OF_COORDINATORS.get(key) || MEASURED.get(key) || SELF_LIMITED.get(key))
+            if ((COORDINATOR_APIS.get(key) || MEASURED.get(key) || SELF_LIMITED.get(key))
                     && request.responseGuard().isEmpty()) {
                 request.guardResponse(new LimitedResponse(request));
             }
@@ -104,7 +104,7 @@ public final class ResponseLimits {
                     budget,
                     request.principal(),
                     request.isForwarded(),
-                    OF_COORDINATORS.get(request.apiKey())
+                    COORDINATOR_APIS.get(request.apiKey())
                             ? Errors.COORDINATOR_LOAD_IN_PROGRESS
                             : Errors.REQUEST_TIMED_OUT);
             this.request = request;
@@ -136,13 +136,13 @@ public final class ResponseLimits {
             warn(exceedsWireLimit());
         }
 
-        private Optional<ApiMessage> rejected(ApiException why) {
-            warn(why);
+        private Optional<ApiMessage> rejected(ApiException reason) {
+            warn(reason);
             if (listsAllTopics()) {
                 return Optional.empty(); // clients would read the error response as a cluster without topics
             }
-            ApiMessage failure = handlers.failure(request.apiVersion(), request.body(), Errors.forException(why));
-            ErrorMessages.set(failure, request.apiVersion(), why.getMessage());
+            ApiMessage failure = handlers.failure(request.apiVersion(), request.body(), Errors.forException(reason));
+            ErrorMessages.set(failure, request.apiVersion(), reason.getMessage());
             return Optional.of(failure);
         }
 
@@ -154,7 +154,7 @@ public final class ResponseLimits {
                             && page.topics().isEmpty());
         }
 
-        private void warn(ApiException why) {
+        private void warn(ApiException reason) {
             long nowNs = System.nanoTime();
             long lastNs = warnedNs.get();
             if (nowNs - lastNs >= WARNING_INTERVAL_NS && warnedNs.compareAndSet(lastNs, nowNs)) {
@@ -163,7 +163,7 @@ public final class ResponseLimits {
                         handlers.catalog().name(request.apiKey()),
                         request.principal(),
                         request.connection(),
-                        why.getMessage());
+                        reason.getMessage());
             }
         }
     }

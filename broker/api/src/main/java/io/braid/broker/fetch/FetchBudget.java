@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class FetchBudget {
     /** The number of bytes that a response may read even when the budget is exhausted. */
-    static final int SMALL_ANSWER_BYTES = 64 * 1024;
+    static final int SMALL_RESPONSE_BYTES = 64 * 1024;
 
     private final long maxBytes;
     private final AtomicLong held;
@@ -33,17 +33,17 @@ final class FetchBudget {
 
     /** Returns whether the budget is exhausted and this connection already holds more than a small response. */
     boolean excludesConnection() {
-        return heldByConnection.get() > SMALL_ANSWER_BYTES && held.get() >= maxBytes;
+        return heldByConnection.get() > SMALL_RESPONSE_BYTES && held.get() >= maxBytes;
     }
 
     /**
-     * Reserves up to {@code wanted} bytes and returns the amount, which the caller must pass to {@link #give} later.
-     * The first {@link #SMALL_ANSWER_BYTES} are granted even if the budget is exhausted.
+     * Reserves up to {@code wanted} bytes and returns the amount, which the caller must pass to {@link #release} later.
+     * The first {@link #SMALL_RESPONSE_BYTES} are granted even if the budget is exhausted.
      */
-    int take(int wanted) {
+    int reserve(int wanted) {
         while (true) {
             long now = held.get();
-            int granted = (int) Math.min(wanted, Math.max(maxBytes - now, Math.min(wanted, SMALL_ANSWER_BYTES)));
+            int granted = (int) Math.min(wanted, Math.max(maxBytes - now, Math.min(wanted, SMALL_RESPONSE_BYTES)));
             if (held.compareAndSet(now, now + granted)) {
                 heldByConnection.addAndGet(granted);
                 return granted;
@@ -57,7 +57,7 @@ final class FetchBudget {
         heldByConnection.addAndGet(bytes);
     }
 
-    void give(long bytes) {
+    void release(long bytes) {
         add(-bytes);
     }
 

@@ -216,20 +216,20 @@ public final class FetchHandler implements ApiHandler {
         boolean byId = namesById(ctx);
         for (FetchRequestData.FetchTopic topic : request.topics()) {
             for (FetchRequestData.FetchPartition p : topic.partitions()) {
-                session.ask(key(byId, topic.topicId(), topic.topic(), p.partition()))
-                        .ask(p.fetchOffset(), p.partitionMaxBytes(), p.currentLeaderEpoch(), p.lastFetchedEpoch());
+                session.addOrGet(key(byId, topic.topicId(), topic.topic(), p.partition()))
+                        .update(p.fetchOffset(), p.partitionMaxBytes(), p.currentLeaderEpoch(), p.lastFetchedEpoch());
             }
         }
-        List<FetchPartition> gone = new ArrayList<>();
+        List<FetchPartition> removed = new ArrayList<>();
         for (FetchRequestData.ForgottenTopic topic : request.forgottenTopicsData()) {
             for (int partition : topic.partitions()) {
                 FetchPartition forgotten = session.forget(key(byId, topic.topicId(), topic.topic(), partition));
                 if (forgotten != null) {
-                    gone.add(forgotten);
+                    removed.add(forgotten);
                 }
             }
         }
-        FetchRound.removeInterests(service, gone);
+        FetchRound.removeInterests(service, removed);
     }
 
     private static boolean namesById(RequestContext ctx) {
@@ -240,7 +240,7 @@ public final class FetchHandler implements ApiHandler {
         return byId ? new FetchKey(id, "", partition) : new FetchKey(Uuid.ZERO_UUID, name, partition);
     }
 
-    private void run(Client client, RequestContext ctx, FetchSession session, boolean keeps, boolean answersAll) {
+    private void run(Client client, RequestContext ctx, FetchSession session, boolean keeps, boolean fullResponse) {
         FetchRequestData request = (FetchRequestData) ctx.body();
         Caller caller = Caller.of(ctx);
         int maxBytes = Math.min(request.maxBytes(), service.limits().maxResponseBytes());
@@ -249,9 +249,9 @@ public final class FetchHandler implements ApiHandler {
                 client.service,
                 session,
                 client.eventLoop,
-                new FetchTerms(
+                new FetchParams(
                         keeps,
-                        answersAll,
+                        fullResponse,
                         request.isolationLevel() == READ_COMMITTED,
                         minBytes,
                         maxBytes,
@@ -302,7 +302,7 @@ public final class FetchHandler implements ApiHandler {
                 last = p.key();
             }
             topic.partitions().add(partition(ctx, response, p));
-            p.told();
+            p.markSent();
         }
         if (ctx.apiVersion() >= FIRST_FLEXIBLE_VERSION) {
             MetadataVersionTag.add(response, service.image().version());
@@ -317,7 +317,7 @@ public final class FetchHandler implements ApiHandler {
     private FetchResponseData.PartitionData partition(
             RequestContext ctx, FetchResponseData response, FetchPartition p) {
         if (p.error() != Errors.NONE) {
-            traffic.refused(ApiKeys.FETCH, p.error());
+            traffic.rejected(ApiKeys.FETCH, p.error());
         } else if (p.records().sizeInBytes() > 0) {
             traffic.fetched(
                     p.topicId(), p.key().partition(), p.shardId(), p.records().sizeInBytes());

@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class FetchPartition implements FetchInterest {
     /** A byte count large enough to end any wait. */
-    private static final int AT_ONCE = 1 << 30;
+    private static final int WAKE_IMMEDIATELY = 1 << 30;
 
     static final int NO_SHARD = -1;
 
@@ -68,7 +68,7 @@ final class FetchPartition implements FetchInterest {
     }
 
     /** Stores the parameters from a request that lists this partition. */
-    void ask(long offset, int maximumBytes, int leaderEpoch, int fetchedEpoch) {
+    void update(long offset, int maximumBytes, int leaderEpoch, int fetchedEpoch) {
         fetchOffset = offset;
         maxBytes = maximumBytes;
         currentLeaderEpoch = leaderEpoch;
@@ -109,7 +109,7 @@ final class FetchPartition implements FetchInterest {
 
     @Override
     public void onChange() {
-        onData(AT_ONCE);
+        onData(WAKE_IMMEDIATELY);
     }
 
     int interestShard() {
@@ -123,10 +123,10 @@ final class FetchPartition implements FetchInterest {
     // ---- one round
 
     /** Starts a pass with the partition's current shard, or with the error that explains why it has none. */
-    void locate(Uuid id, int shard, Errors why) {
+    void locate(Uuid id, int shard, Errors cause) {
         topicId = id;
         shardId = shard;
-        error = why;
+        error = cause;
         snapshot = null;
         preferredReplica = ReplicaSelector.LEADER;
         divergence = Optional.empty();
@@ -167,12 +167,12 @@ final class FetchPartition implements FetchInterest {
      *
      * @param wantsCommitted whether the client uses {@code read_committed}
      */
-    void found(PartitionSnapshot answer, boolean wantsCommitted) {
-        snapshot = answer;
+    void onSnapshot(PartitionSnapshot current, boolean wantsCommitted) {
+        snapshot = current;
         committed = wantsCommitted;
-        endOffset = answer.endOffset(wantsCommitted);
-        error = source.seek(answer, fetchOffset);
-        if (error == Errors.OFFSET_OUT_OF_RANGE && namesEpoch() && fetchOffset >= answer.logStartOffset()) {
+        endOffset = current.endOffset(wantsCommitted);
+        error = source.seek(current, fetchOffset);
+        if (error == Errors.OFFSET_OUT_OF_RANGE && checksDivergence() && fetchOffset >= current.logStartOffset()) {
             error = Errors.NONE; // the response will report the diverging epoch instead
         }
     }
@@ -181,13 +181,13 @@ final class FetchPartition implements FetchInterest {
      * Returns whether the client sent its last fetched epoch and this replica is the leader, which alone can detect
      * divergence.
      */
-    private boolean namesEpoch() {
+    private boolean checksDivergence() {
         return lastFetchedEpoch >= 0 && snapshot.leads();
     }
 
     /** Returns whether {@link #compareEpochs} can finish without reading from disk. */
-    boolean comparesEpochsAtOnce() {
-        return error != Errors.NONE || !namesEpoch() || lastFetchedEpoch >= snapshot.leaderEpoch();
+    boolean comparesEpochsInMemory() {
+        return error != Errors.NONE || !checksDivergence() || lastFetchedEpoch >= snapshot.leaderEpoch();
     }
 
     /**
@@ -195,7 +195,7 @@ final class FetchPartition implements FetchInterest {
      * offset (KIP-595). May block.
      */
     void compareEpochs() throws IOException {
-        if (error != Errors.NONE || !namesEpoch()) {
+        if (error != Errors.NONE || !checksDivergence()) {
             return;
         }
         Optional<EpochEnd> end = snapshot.endOfEpoch(lastFetchedEpoch);
@@ -213,8 +213,8 @@ final class FetchPartition implements FetchInterest {
         return divergence;
     }
 
-    void fail(Errors why) {
-        error = why;
+    void fail(Errors cause) {
+        error = cause;
     }
 
     Uuid topicId() {
@@ -235,7 +235,7 @@ final class FetchPartition implements FetchInterest {
     }
 
     boolean hasDataToRead() {
-        return error == Errors.NONE && !isSentElsewhere() && snapshot.view().isPresent() && fetchOffset < endOffset;
+        return error == Errors.NONE && !isRedirected() && snapshot.view().isPresent() && fetchOffset < endOffset;
     }
 
     /** Returns the first offset that the client may not read. */
@@ -300,20 +300,20 @@ final class FetchPartition implements FetchInterest {
     }
 
     /** Returns whether the client must continue at another offset or on another replica. */
-    boolean isSentElsewhere() {
+    boolean isRedirected() {
         return preferredReplica != ReplicaSelector.LEADER || divergence.isPresent();
     }
 
     /** Returns whether an incremental response must include this partition even without records. */
-    boolean hasNews() {
+    boolean hasChanges() {
         return error != Errors.NONE
-                || isSentElsewhere()
+                || isRedirected()
                 || highWatermark() != sentHighWatermark
                 || lastStableOffset() != sentLastStable
                 || snapshot.logStartOffset() != sentLogStart;
     }
 
-    void told() {
+    void markSent() {
         if (snapshot != null && error == Errors.NONE) {
             sentHighWatermark = highWatermark();
             sentLastStable = lastStableOffset();

@@ -53,7 +53,7 @@ final class FetchRound {
     private final FetchService service;
     private final FetchSession session;
     private final EventExecutor eventLoop;
-    private final FetchTerms terms;
+    private final FetchParams params;
     private final ReadQuota quota;
     private final Responder responder;
 
@@ -81,17 +81,17 @@ final class FetchRound {
             FetchService service,
             FetchSession session,
             EventExecutor eventLoop,
-            FetchTerms terms,
+            FetchParams params,
             ReadQuota quota,
             Responder responder) {
         this.service = service;
         this.session = session;
         this.eventLoop = eventLoop;
-        this.terms = terms;
+        this.params = params;
         this.quota = quota;
-        this.deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(terms.maxWaitMs());
+        this.deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(params.maxWaitMs());
         this.responder = responder;
-        this.interested = terms.keepsInterests();
+        this.interested = params.keepsInterests();
     }
 
     void start() {
@@ -109,7 +109,7 @@ final class FetchRound {
         }
         state = State.READING;
         passes++;
-        candidates = terms.answersAll() ? all() : session.takeReady();
+        candidates = params.fullResponse() ? all() : session.takeReady();
         ClusterImage image = service.image();
         seenVersion = image.version();
         Map<Integer, List<FetchPartition>> byShard = new LinkedHashMap<>();
@@ -117,7 +117,7 @@ final class FetchRound {
             locate(p, image);
             if (p.error() == Errors.NONE) {
                 if (p.source().supportsFollowerReads()) {
-                    p.prefer(service.selector().select(image, p.shardId(), terms.rack(), terms.listener()));
+                    p.prefer(service.selector().select(image, p.shardId(), params.rack(), params.listener()));
                 }
                 byShard.computeIfAbsent(p.shardId(), id -> new ArrayList<>()).add(p);
             } else if (passes == 1) {
@@ -136,23 +136,24 @@ final class FetchRound {
         boolean register = interested;
         boolean few = candidates.size() <= FEW_PARTITIONS
                 && candidates.stream().allMatch(p -> p.source().hasCheapSnapshot());
-        boolean followerRead = !terms.rack().isEmpty();
+        boolean followerRead = !params.rack().isEmpty();
         Runnable onSnapshots = () -> {
             if (left.decrementAndGet() == 0) {
                 eventLoop.execute(this::evaluate);
             }
         };
         byShard.forEach((shard, partitions) -> {
-            Shards.ShardLook look = (snapshots, removal) -> {
+            Shards.ShardRead look = (snapshots, removal) -> {
                 for (FetchPartition p : partitions) {
                     p.armSignal();
-                    p.found(p.source().snapshot(snapshots, p, followerRead, register ? p : null), terms.committed());
+                    p.onSnapshot(
+                            p.source().snapshot(snapshots, p, followerRead, register ? p : null), params.committed());
                 }
             };
             if (few) {
-                service.shards().glance(shard, look, onSnapshots);
+                service.shards().readInline(shard, look, onSnapshots);
             } else {
-                service.shards().look(shard, look, onSnapshots);
+                service.shards().read(shard, look, onSnapshots);
             }
         });
         if (register) {
@@ -184,19 +185,19 @@ final class FetchRound {
     private void locate(FetchPartition p, ClusterImage image) {
         FetchKey key = p.key();
         Optional<TopicImage> topic = key.byId() ? image.topic(key.topicId()) : image.topic(key.topic());
-        if (!key.byId() && !terms.mayRead().test(key.topic())) {
+        if (!key.byId() && !params.mayRead().test(key.topic())) {
             p.locate(Uuid.ZERO_UUID, -1, Errors.TOPIC_AUTHORIZATION_FAILED);
         } else if (topic.isEmpty()) {
             p.locate(key.topicId(), -1, key.byId() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        } else if (key.byId() && !terms.mayRead().test(topic.get().name())) {
+        } else if (key.byId() && !params.mayRead().test(topic.get().name())) {
             p.locate(topic.get().id(), -1, Errors.TOPIC_AUTHORIZATION_FAILED);
         } else if (key.partition() < 0 || key.partition() >= topic.get().partitionCount()) {
             p.locate(topic.get().id(), -1, Errors.UNKNOWN_TOPIC_OR_PARTITION);
         } else if (topic.get().isView()
-                && !terms.mayReadPrefix().test(topic.get().viewOf())) {
+                && !params.mayReadPrefix().test(topic.get().viewOf())) {
             p.locate(topic.get().id(), -1, Errors.TOPIC_AUTHORIZATION_FAILED);
         } else {
-            p.source(FetchSource.of(topic.get(), terms.committed(), p.source(), service));
+            p.source(FetchSource.of(topic.get(), params.committed(), p.source(), service));
             p.locate(topic.get().id(), topic.get().shardOf(key.partition()), Errors.NONE);
         }
     }
@@ -210,38 +211,38 @@ final class FetchRound {
                 p.fail(Errors.NOT_LEADER_OR_FOLLOWER);
             }
         }
-        if (FetchReading.allHot(candidates)) {
+        if (FetchReader.allHot(candidates)) {
             conclude(read(candidates));
         } else {
             List<FetchPartition> reading = candidates;
             service.readers().execute(() -> {
-                FetchReading.Found found = read(reading);
+                FetchReader.ReadResult found = read(reading);
                 eventLoop.execute(() -> conclude(found));
             });
         }
     }
 
-    private FetchReading.Found read(List<FetchPartition> partitions) {
+    private FetchReader.ReadResult read(List<FetchPartition> partitions) {
         // The quota is checked and charged here and not on arrival, because many fetches may wait for the same records.
         int allowedBytes = quota.allowedBytes();
         if (allowedBytes == 0 || service.budget().excludesConnection()) {
-            return FetchReading.readNothing(partitions);
+            return FetchReader.readNothing(partitions);
         }
-        int maxBytes = Math.min(terms.maxBytes(), allowedBytes);
-        FetchReading.Found found =
-                FetchReading.read(partitions, terms.minBytes(), maxBytes, service.allocator(), service.budget());
+        int maxBytes = Math.min(params.maxBytes(), allowedBytes);
+        FetchReader.ReadResult found =
+                FetchReader.read(partitions, params.minBytes(), maxBytes, service.allocator(), service.budget());
         quota.charge(found.bytes());
         return found;
     }
 
-    private void conclude(FetchReading.Found found) {
+    private void conclude(FetchReader.ReadResult found) {
         if (state == State.DONE) {
             releaseRecords(found);
             return;
         }
         boolean mustRespond =
                 found.full() || allRejected() || candidates.stream().anyMatch(this::endsWait);
-        if (mustRespond || found.bytes() >= terms.minBytes() || System.nanoTime() - deadlineNs >= 0) {
+        if (mustRespond || found.bytes() >= params.minBytes() || System.nanoTime() - deadlineNs >= 0) {
             respond(found);
         } else {
             releaseRecords(found);
@@ -250,7 +251,7 @@ final class FetchRound {
                     session.markReady(p);
                 }
             });
-            await(terms.minBytes() - found.bytes());
+            await(params.minBytes() - found.bytes());
         }
     }
 
@@ -260,14 +261,14 @@ final class FetchRound {
 
     private boolean endsWait(FetchPartition p) {
         if (p.error() == Errors.NONE) {
-            return p.isSentElsewhere();
+            return p.isRedirected();
         }
         return p.shardId() != FetchPartition.NO_SHARD || !rejected.contains(p);
     }
 
-    private void respond(FetchReading.Found found) {
+    private void respond(FetchReader.ReadResult found) {
         end();
-        if (!terms.keepsInterests() && interested) {
+        if (!params.keepsInterests() && interested) {
             removeInterests(service, session.partitions());
         }
         List<FetchPartition> named = new ArrayList<>();
@@ -276,7 +277,7 @@ final class FetchRound {
                 p.addProgressBatch(service.allocator());
             }
             boolean read = p.records().sizeInBytes() > 0;
-            if (terms.answersAll() || read || p.hasNews()) {
+            if (params.fullResponse() || read || p.hasChanges()) {
                 named.add(p);
             }
             // Partitions that did not fit come first in the next round.
@@ -370,14 +371,14 @@ final class FetchRound {
             }
         }
         byShard.forEach((shard, removed) -> service.shards()
-                .look(
+                .read(
                         shard,
                         (snapshots, removal) -> removed.forEach(
                                 p -> removal.remove(p.topicId(), p.key().partition(), p)),
                         () -> {}));
     }
 
-    private void releaseRecords(FetchReading.Found found) {
+    private void releaseRecords(FetchReader.ReadResult found) {
         quota.charge(-found.bytes());
         candidates.forEach(p -> p.takeRecords().release());
     }

@@ -1,7 +1,7 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.shard.ShardLooks;
+import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import io.netty.buffer.ByteBufAllocator;
@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param waiting the number of rounds that are waiting for data, for metrics
  */
 record FetchService(
-        ShardLooks shards,
+        ShardAccess shards,
         MetadataSource metadata,
         TopicNames names,
         ReplicaSelector selector,

@@ -25,7 +25,7 @@ final class FetchSession {
     /** The session id of a sessionless request. */
     static final int NO_SESSION = 0;
 
-    private static final long NOBODY_WAITS = Long.MAX_VALUE;
+    private static final long NOT_WAITING = Long.MAX_VALUE;
 
     private final int id;
     private final boolean byTopicId;
@@ -36,7 +36,7 @@ final class FetchSession {
     // Shared with shard threads.
     private final Queue<FetchPartition> signalled = new ConcurrentLinkedQueue<>();
     private final AtomicLong newBytes = new AtomicLong();
-    private volatile long wakeAtBytes = NOBODY_WAITS;
+    private volatile long wakeAtBytes = NOT_WAITING;
 
     private int epoch;
     private long heapBytes;
@@ -67,7 +67,7 @@ final class FetchSession {
     }
 
     /** Returns the partition with this key, adding it if necessary, and marks it ready. */
-    FetchPartition ask(FetchKey key) {
+    FetchPartition addOrGet(FetchKey key) {
         int before = partitions.size();
         FetchPartition partition = partitions.computeIfAbsent(key, k -> new FetchPartition(this, k));
         if (partitions.size() > before) {
@@ -79,12 +79,12 @@ final class FetchSession {
 
     /** Removes a partition and returns it, or returns null if the session does not contain it. */
     FetchPartition forget(FetchKey key) {
-        FetchPartition gone = partitions.remove(key);
-        if (gone != null) {
+        FetchPartition removed = partitions.remove(key);
+        if (removed != null) {
             heapBytes -= HeapMeter.sessionBytes(key.topic());
-            gone.inReadyList(false); // takeReady skips it; removal would take linear time
+            removed.inReadyList(false); // takeReady skips it; removal would take linear time
         }
-        return gone;
+        return removed;
     }
 
     /** Returns the estimated heap usage of the session's partitions. */
@@ -135,7 +135,7 @@ final class FetchSession {
 
     void stopWaiting() {
         waiting = null;
-        wakeAtBytes = NOBODY_WAITS;
+        wakeAtBytes = NOT_WAITING;
     }
 
     /**

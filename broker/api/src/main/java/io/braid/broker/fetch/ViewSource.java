@@ -25,7 +25,7 @@ record ViewSource(ViewReader reader) implements FetchSource {
     @Override
     public PartitionSnapshot snapshot(
             Shards.Snapshots shard, FetchPartition p, boolean followerRead, FetchInterest interest) {
-        return shard.whole(p.topicId(), p.currentLeaderEpoch(), p.fetchOffset(), reader::at, interest);
+        return shard.sharedLog(p.topicId(), p.currentLeaderEpoch(), p.fetchOffset(), reader::at, interest);
     }
 
     /** Continues at the log start offset if the fetch offset is below it, because most deleted entries were not in the view. */
@@ -66,6 +66,6 @@ record ViewSource(ViewReader reader) implements FetchSource {
 
     @Override
     public FetchedRecords progressBatch(ByteBufAllocator allocator) {
-        return reader.moveOn(allocator);
+        return reader.skipBatch(allocator);
     }
 }

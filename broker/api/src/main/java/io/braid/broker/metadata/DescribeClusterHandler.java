@@ -2,7 +2,7 @@ package io.braid.broker.metadata;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -16,7 +16,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * endpoints are not supported.
  */
 public final class DescribeClusterHandler
-        implements AnsweringHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
+        implements RespondingHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
 
     private static final byte BROKERS = 1;
     private static final byte CONTROLLERS = 2;
@@ -30,7 +30,7 @@ public final class DescribeClusterHandler
     }
 
     @Override
-    public CompletableFuture<DescribeClusterResponseData> answer(
+    public CompletableFuture<DescribeClusterResponseData> respond(
             Caller caller, short version, DescribeClusterRequestData request) {
         if (request.endpointType() != BROKERS) {
             return CompletableFuture.completedFuture(wrongEndpoint(request.endpointType()));

@@ -2,7 +2,7 @@ package io.braid.broker.metadata;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.topic.SortedTopicNames;
 import io.braid.image.TopicImage;
 import io.braid.protocol.ViewTag;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * leader replicas are not supported, so those fields are empty lists.
  */
 public final class DescribeTopicPartitionsHandler
-        implements AnsweringHandler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
+        implements RespondingHandler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
 
     private final ListenerViews views;
     private final Authorizer authorizer;
@@ -58,11 +58,11 @@ public final class DescribeTopicPartitionsHandler
 
     @Override
     public Executor executorFor(short version, DescribeTopicPartitionsRequestData request) {
-        return request.topics().isEmpty() ? background : HERE;
+        return request.topics().isEmpty() ? background : INLINE;
     }
 
     @Override
-    public CompletableFuture<DescribeTopicPartitionsResponseData> answer(
+    public CompletableFuture<DescribeTopicPartitionsResponseData> respond(
             Caller caller, short version, DescribeTopicPartitionsRequestData request) {
         DescribeTopicPartitionsRequestData.Cursor cursor = request.cursor();
         if (cursor != null && cursor.partitionIndex() < 0) {

@@ -22,13 +22,13 @@ import java.util.stream.Collectors;
  */
 public final class DirectBrokersHandler implements ApiHandler {
     private final MetadataSource metadata;
-    private final WatchAnswers answers;
+    private final WatchResponses responses;
     private final Map<String, String> direct;
 
     /** @param direct maps each gateway listener to the listener whose addresses are returned */
     public DirectBrokersHandler(MetadataSource metadata, Authorizer authorizer, Map<String, String> direct) {
         this.metadata = metadata;
-        this.answers = new WatchAnswers(authorizer);
+        this.responses = new WatchResponses(authorizer);
         this.direct = Map.copyOf(direct);
     }
 
@@ -45,6 +45,6 @@ public final class DirectBrokersHandler implements ApiHandler {
         Caller caller = new Caller(
                 ctx.principal(), direct.getOrDefault(ctx.listener(), ""), ctx.remoteAddress(), ctx.clientId());
         MetadataWatchRequest all = new MetadataWatchRequest(MetadataWatchRequest.FROM_NOTHING, 0, List.of(), List.of());
-        ctx.reply(answers.answer(caller, metadata.image(), all, Optional.empty()));
+        ctx.reply(responses.response(caller, metadata.image(), all, Optional.empty()));
     }
 }

@@ -103,9 +103,9 @@ final class ListenerView {
                 led ? node.id() : NONE,
                 shard.leaderEpoch(),
                 led ? Errors.NONE : Errors.LEADER_NOT_AVAILABLE,
-                node.shown(shard.replicas(), leader),
-                node.shown(shard.isr(), leader),
-                node.shown(offline, leader));
+                node.advertisedId(shard.replicas(), leader),
+                node.advertisedId(shard.isr(), leader),
+                node.advertisedId(offline, leader));
     }
 
     ClusterImage image() {

@@ -87,11 +87,11 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
                 partitions += find(image, topic).map(TopicImage::partitionCount).orElse(1);
             }
         }
-        return partitions > SMALL_PARTITIONS ? background : HERE;
+        return partitions > SMALL_PARTITIONS ? background : INLINE;
     }
 
     @Override
-    public CompletableFuture<MetadataResponseData> answer(
+    public CompletableFuture<MetadataResponseData> respond(
             Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
         if (wantsAll(version, request)) {
             return CompletableFuture.completedFuture(allTopics(caller, version, request, memory));
@@ -290,18 +290,19 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
 
     private MetadataResponseTopic describe(
             Caller caller, short version, boolean operations, ListenerView view, TopicImage topic, int maxPartitions) {
-        MetadataResponseTopic answer = new MetadataResponseTopic()
+        MetadataResponseTopic response = new MetadataResponseTopic()
                 .setName(topic.name())
                 .setTopicId(topic.id())
                 .setIsInternal(topic.internal());
         if (topic.partitionCount() > maxPartitions) {
-            return answer.setErrorCode(Errors.POLICY_VIOLATION.code());
+            return response.setErrorCode(Errors.POLICY_VIOLATION.code());
         }
-        answer.setPartitions(new MetadataPartitions(view, topic, version));
+        response.setPartitions(new MetadataPartitions(view, topic, version));
         if (operations) {
-            answer.setTopicAuthorizedOperations(authorizer.allowedOperations(caller, ResourceType.TOPIC, topic.name()));
+            response.setTopicAuthorizedOperations(
+                    authorizer.allowedOperations(caller, ResourceType.TOPIC, topic.name()));
         }
-        return answer;
+        return response;
     }
 
     private static MetadataResponseTopic noTopic(Errors error, String name) {

@@ -42,7 +42,7 @@ public final class WatchHandler implements ApiHandler {
 
     private final MetadataSource metadata;
     private final Executor background;
-    private final WatchAnswers answers;
+    private final WatchResponses responses;
     private final WatchHistory history = new WatchHistory();
     private final Set<Watcher> waiting = ConcurrentHashMap.newKeySet();
     private final AtomicInteger waitingTopics = new AtomicInteger();
@@ -52,7 +52,7 @@ public final class WatchHandler implements ApiHandler {
     public WatchHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
         this.metadata = metadata;
         this.background = background;
-        this.answers = new WatchAnswers(authorizer);
+        this.responses = new WatchResponses(authorizer);
         metadata.onImage(this::onImage);
     }
 
@@ -72,7 +72,7 @@ public final class WatchHandler implements ApiHandler {
 
         void park(RequestContext ctx, ClusterImage image, int waitMs) {
             MetadataWatchRequest request = request(ctx);
-            List<String> visible = answers.visible(Caller.of(ctx), request.known());
+            List<String> visible = responses.visible(Caller.of(ctx), request.known());
             names = new HashSet<>(visible);
             scope = WatchScope.of(image, visible);
             topics = request.known().size();
@@ -80,7 +80,7 @@ public final class WatchHandler implements ApiHandler {
             parked = Optional.of(ctx);
             waiting.add(this);
             deadline = connection.eventLoop().schedule(() -> end(ctx), waitMs, TimeUnit.MILLISECONDS);
-            look(); // a change may have arrived between the first check and parking
+            check(); // a change may have arrived between the first check and parking
         }
 
         /** Completes the parked request, even without changes. */
@@ -96,9 +96,9 @@ public final class WatchHandler implements ApiHandler {
         }
 
         /** Completes the parked request if there are changes. */
-        void look() {
+        void check() {
             parked.ifPresent(ctx -> {
-                if (stopped || isNews(ctx, state(request(ctx)))) {
+                if (stopped || hasChanges(ctx, state(request(ctx)))) {
                     end(ctx);
                 }
             });
@@ -111,16 +111,16 @@ public final class WatchHandler implements ApiHandler {
             parked = Optional.empty();
         }
 
-        void lookSoon() {
+        void scheduleCheck() {
             try {
-                connection.eventLoop().execute(this::look);
+                connection.eventLoop().execute(this::check);
             } catch (RejectedExecutionException e) { // the node is stopping
                 waiting.remove(this);
             }
         }
 
-        boolean concernedBy(WatchHistory.Difference difference) {
-            return WatchAnswers.concerns(difference, names, scope);
+        boolean isAffectedBy(WatchHistory.Difference difference) {
+            return WatchResponses.affects(difference, names, scope);
         }
     }
 
@@ -140,7 +140,7 @@ public final class WatchHandler implements ApiHandler {
         if (lagging) {
             waitMs = Math.min(waitMs, LAG_WAIT_MS);
         }
-        if (waitMs == 0 || !request.added().isEmpty() || stopped || isNews(ctx, state)) {
+        if (waitMs == 0 || !request.added().isEmpty() || stopped || hasChanges(ctx, state)) {
             reply(ctx);
         } else if (waitingTopics.get() + request.known().size() > MAX_WAITING_TOPICS || ctx.isMemoryScarce()) {
             ctx.reply(MetadataWatchResponse.failed(Errors.THROTTLING_QUOTA_EXCEEDED));
@@ -175,7 +175,7 @@ public final class WatchHandler implements ApiHandler {
     }
 
     /** Returns whether there are changes to report for the request. */
-    private boolean isNews(RequestContext ctx, WatchHistory.State state) {
+    private boolean hasChanges(RequestContext ctx, WatchHistory.State state) {
         MetadataWatchRequest request = request(ctx);
         if (request.afterVersion() > state.image().version()) {
             return false;
@@ -183,8 +183,8 @@ public final class WatchHandler implements ApiHandler {
         if (state.difference().isEmpty()) {
             return true;
         }
-        List<String> visible = answers.visible(Caller.of(ctx), request.known());
-        return WatchAnswers.concerns(
+        List<String> visible = responses.visible(Caller.of(ctx), request.known());
+        return WatchResponses.affects(
                 state.difference().get(), new HashSet<>(visible), WatchScope.of(state.image(), visible));
     }
 
@@ -196,7 +196,7 @@ public final class WatchHandler implements ApiHandler {
         MetadataWatchRequest request = request(ctx);
         Runnable task = ctx.confined(() -> {
             WatchHistory.State state = state(request);
-            ctx.reply(answers.answer(Caller.of(ctx), state.image(), request, state.difference()));
+            ctx.reply(responses.response(Caller.of(ctx), state.image(), request, state.difference()));
         });
         if (request.known().size() + request.added().size() <= FEW_TOPICS) {
             task.run();
@@ -212,8 +212,8 @@ public final class WatchHandler implements ApiHandler {
     private void onImage(ClusterImage before, ClusterImage after) {
         WatchHistory.Difference difference = history.add(before, after);
         for (Watcher watcher : waiting) {
-            if (watcher.concernedBy(difference)) {
-                watcher.lookSoon();
+            if (watcher.isAffectedBy(difference)) {
+                watcher.scheduleCheck();
             }
         }
     }
@@ -226,6 +226,6 @@ public final class WatchHandler implements ApiHandler {
     /** Completes all waiting watches and prevents further waits, because the node is stopping. */
     public void stop() {
         stopped = true;
-        waiting.forEach(Watcher::lookSoon);
+        waiting.forEach(Watcher::scheduleCheck);
     }
 }

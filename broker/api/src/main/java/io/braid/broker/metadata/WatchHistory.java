@@ -17,7 +17,7 @@ import java.util.Set;
  */
 public final class WatchHistory {
     static final int MAX_CHANGES = 1_024;
-    static final int MAX_THINGS = 100_000;
+    static final int MAX_ENTRIES = 100_000;
 
     /**
      * The difference between two versions.
@@ -27,7 +27,7 @@ public final class WatchHistory {
     public record Difference(ShardIds shards, Set<String> topics, Set<Integer> brokers) {
         private static final Difference NOTHING = new Difference(ShardIds.NONE, Set.of(), Set.of());
 
-        int things() {
+        int entries() {
             return shards.size() + topics.size() + brokers.size() + 1;
         }
     }
@@ -42,7 +42,7 @@ public final class WatchHistory {
     private record Change(long version, Difference difference) {}
 
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
-    private int things;
+    private int entries;
     private long from = -1; // the changes after this version are known; -1 if none are
     private Optional<ClusterImage> newest = Optional.empty(); // the image after the last change
 
@@ -61,18 +61,18 @@ public final class WatchHistory {
     /** Like {@link #add(ClusterImage, ClusterImage)}, with a precomputed difference. */
     public synchronized void add(ClusterImage before, ClusterImage after, Difference difference) {
         newest = Optional.of(after);
-        if (from < 0 || difference.things() > MAX_THINGS) {
+        if (from < 0 || difference.entries() > MAX_ENTRIES) {
             changes.clear();
-            things = 0;
-            from = difference.things() > MAX_THINGS ? after.version() : before.version();
+            entries = 0;
+            from = difference.entries() > MAX_ENTRIES ? after.version() : before.version();
         }
-        if (difference.things() <= MAX_THINGS) {
+        if (difference.entries() <= MAX_ENTRIES) {
             changes.addLast(new Change(after.version(), difference));
-            things += difference.things();
+            entries += difference.entries();
         }
-        while (changes.size() > MAX_CHANGES || things > MAX_THINGS) {
+        while (changes.size() > MAX_CHANGES || entries > MAX_ENTRIES) {
             Change oldest = changes.removeFirst();
-            things -= oldest.difference().things();
+            entries -= oldest.difference().entries();
             from = oldest.version();
         }
     }
@@ -102,10 +102,10 @@ public final class WatchHistory {
             }
             newer.add(change.difference());
         }
-        return Optional.of(newer.size() == 1 ? newer.get(0) : together(newer));
+        return Optional.of(newer.size() == 1 ? newer.get(0) : merge(newer));
     }
 
-    private static Difference together(List<Difference> differences) {
+    private static Difference merge(List<Difference> differences) {
         Set<String> topics = new HashSet<>();
         Set<Integer> brokers = new HashSet<>();
         differences.forEach(each -> {

@@ -2,8 +2,8 @@ package io.braid.broker.offset;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.TopicSettings;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.Deadline;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
  * record of each key. Thread-safe.
  */
 public final class DeleteRecordsHandler
-        implements AnsweringHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
+        implements RespondingHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
     private static final long HIGH_WATERMARK = -1;
 
     private final PartitionLookup lookup;
@@ -39,18 +39,19 @@ public final class DeleteRecordsHandler
 
     /** The result for one partition. */
     private record Outcome(Errors error, long lowWatermark) {
-        static Outcome refused(Errors error) {
+        static Outcome failed(Errors error) {
             return new Outcome(error, -1);
         }
     }
 
     @Override
-    public CompletableFuture<DeleteRecordsResponseData> answer(
+    public CompletableFuture<DeleteRecordsResponseData> respond(
             Caller caller, short version, DeleteRecordsRequestData request) {
-        List<PartitionLookup.Asked<Long>> requested = new ArrayList<>();
+        List<PartitionLookup.RequestedPartition<Long>> requested = new ArrayList<>();
         for (DeleteRecordsRequestData.DeleteRecordsTopic topic : request.topics()) {
             for (DeleteRecordsRequestData.DeleteRecordsPartition p : topic.partitions()) {
-                requested.add(new PartitionLookup.Asked<>(topic.name(), p.partitionIndex(), -1, p.offset()));
+                requested.add(
+                        new PartitionLookup.RequestedPartition<>(topic.name(), p.partitionIndex(), -1, p.offset()));
             }
         }
         lookup.locate(requested, caller, AclOperation.DELETE);
@@ -60,10 +61,10 @@ public final class DeleteRecordsHandler
         return Deadline.within(request.timeoutMs(), all).handle((done, late) -> response(requested, outcomes));
     }
 
-    private CompletableFuture<Outcome> delete(PartitionLookup.Asked<Long> partition) {
-        Errors refusal = partition.error == Errors.NONE ? refusal(partition) : partition.error;
-        if (refusal != Errors.NONE) {
-            return CompletableFuture.completedFuture(Outcome.refused(refusal));
+    private CompletableFuture<Outcome> delete(PartitionLookup.RequestedPartition<Long> partition) {
+        Errors rejection = partition.error == Errors.NONE ? validate(partition) : partition.error;
+        if (rejection != Errors.NONE) {
+            return CompletableFuture.completedFuture(Outcome.failed(rejection));
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         lookup.shards()
@@ -76,7 +77,7 @@ public final class DeleteRecordsHandler
         return outcome;
     }
 
-    private Errors refusal(PartitionLookup.Asked<Long> partition) {
+    private Errors validate(PartitionLookup.RequestedPartition<Long> partition) {
         ClusterImage image = lookup.image();
         TopicImage topic = image.topic(partition.topicId).orElse(null);
         if (topic == null) {
@@ -96,15 +97,15 @@ public final class DeleteRecordsHandler
     public DeleteRecordsResponseData failure(short version, DeleteRecordsRequestData request, Errors error) {
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
         request.topics().forEach(topic -> topic.partitions()
-                .forEach(p -> add(response, topic.name(), p.partitionIndex(), Outcome.refused(error))));
+                .forEach(p -> add(response, topic.name(), p.partitionIndex(), Outcome.failed(error))));
         return response;
     }
 
     private static DeleteRecordsResponseData response(
-            List<PartitionLookup.Asked<Long>> requested, List<CompletableFuture<Outcome>> outcomes) {
+            List<PartitionLookup.RequestedPartition<Long>> requested, List<CompletableFuture<Outcome>> outcomes) {
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
         for (int i = 0; i < requested.size(); i++) {
-            Outcome outcome = outcomes.get(i).getNow(Outcome.refused(Errors.REQUEST_TIMED_OUT));
+            Outcome outcome = outcomes.get(i).getNow(Outcome.failed(Errors.REQUEST_TIMED_OUT));
             add(response, requested.get(i).topic, requested.get(i).partition, outcome);
         }
         return response;

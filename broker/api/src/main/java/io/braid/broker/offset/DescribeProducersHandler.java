@@ -1,7 +1,7 @@
 package io.braid.broker.offset;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
  * thread only takes a snapshot, and a reader thread scans it. Thread-safe.
  */
 public final class DescribeProducersHandler
-        implements AnsweringHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
+        implements RespondingHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
     private static final int NO_EPOCH = -1;
 
     private final PartitionLookup lookup;
@@ -33,17 +33,19 @@ public final class DescribeProducersHandler
     }
 
     @Override
-    public CompletableFuture<DescribeProducersResponseData> answer(
+    public CompletableFuture<DescribeProducersResponseData> respond(
             Caller caller, short version, DescribeProducersRequestData request) {
-        List<PartitionLookup.Asked<String>> requested = new ArrayList<>();
+        List<PartitionLookup.RequestedPartition<String>> requested = new ArrayList<>();
         request.topics().forEach(topic -> {
-            String invalid = whyInvalid(topic.name());
+            String invalid = nameError(topic.name());
             topic.partitionIndexes()
-                    .forEach(p -> requested.add(new PartitionLookup.Asked<>(topic.name(), p, NO_EPOCH, invalid)));
+                    .forEach(p -> requested.add(
+                            new PartitionLookup.RequestedPartition<>(topic.name(), p, NO_EPOCH, invalid)));
         });
-        Map<PartitionLookup.Asked<String>, ProducerDescriptions.Known> producers = new ConcurrentHashMap<>();
-        CompletableFuture<DescribeProducersResponseData> answer = new CompletableFuture<>();
-        lookup.look(
+        Map<PartitionLookup.RequestedPartition<String>, ProducerDescriptions.Known> producers =
+                new ConcurrentHashMap<>();
+        CompletableFuture<DescribeProducersResponseData> response = new CompletableFuture<>();
+        lookup.snapshot(
                 requested,
                 caller,
                 AclOperation.READ,
@@ -51,13 +53,13 @@ public final class DescribeProducersHandler
                     a.snapshot = snapshots.readable(a.topicId, a.partition, NO_EPOCH, null);
                     snapshots.producers(a.topicId, a.partition).ifPresent(known -> producers.put(a, known::newest));
                 },
-                () -> answer.completeAsync(
-                        () -> response(request, new ProducerDescriptions(requested, producers)), HERE));
-        return answer;
+                () -> response.completeAsync(
+                        () -> response(request, new ProducerDescriptions(requested, producers)), INLINE));
+        return response;
     }
 
     /** Returns why a topic name is invalid, or "" if it is valid. */
-    private static String whyInvalid(String topic) {
+    private static String nameError(String topic) {
         try {
             Topic.validate(topic);
             return "";

@@ -3,7 +3,7 @@ package io.braid.broker.offset;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.view.ViewedLog;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.ReadableRecords;
 import io.braid.protocol.ViewQuery;
@@ -40,7 +40,7 @@ public final class ListOffsetsHandler implements ApiHandler {
     private static final short FIRST_VERSION_WITH_EPOCH = 4;
     private static final OffsetAndTimestamp UNKNOWN = new OffsetAndTimestamp(-1, -1, NO_EPOCH);
 
-    private record Wanted(long timestamp, Optional<ViewQuery> query) {}
+    private record OffsetQuery(long timestamp, Optional<ViewQuery> query) {}
 
     private final PartitionLookup lookup;
 
@@ -51,28 +51,29 @@ public final class ListOffsetsHandler implements ApiHandler {
     @Override
     public void handle(RequestContext ctx) {
         ListOffsetsRequestData request = (ListOffsetsRequestData) ctx.body();
-        List<PartitionLookup.Asked<Wanted>> asked = requestedPartitions(request, ctx.apiVersion());
-        List<PartitionLookup.Asked<Wanted>> valid =
-                asked.stream().filter(a -> a.error == Errors.NONE).toList();
-        lookup.look(
+        List<PartitionLookup.RequestedPartition<OffsetQuery>> requested =
+                requestedPartitions(request, ctx.apiVersion());
+        List<PartitionLookup.RequestedPartition<OffsetQuery>> valid =
+                requested.stream().filter(a -> a.error == Errors.NONE).toList();
+        lookup.snapshot(
                 valid,
                 Caller.of(ctx),
                 AclOperation.DESCRIBE,
-                ctx.confined(
-                        () -> ctx.reply(answer(asked, request.isolationLevel() == READ_COMMITTED, ctx.apiVersion()))));
+                ctx.confined(() ->
+                        ctx.reply(response(requested, request.isolationLevel() == READ_COMMITTED, ctx.apiVersion()))));
     }
 
     /** Returns one entry per partition, with an error if the request repeats the partition or its timestamp is unsupported. */
-    private static List<PartitionLookup.Asked<Wanted>> requestedPartitions(
+    private static List<PartitionLookup.RequestedPartition<OffsetQuery>> requestedPartitions(
             ListOffsetsRequestData request, short version) {
-        Map<TopicPartition, PartitionLookup.Asked<Wanted>> requested = new LinkedHashMap<>();
+        Map<TopicPartition, PartitionLookup.RequestedPartition<OffsetQuery>> requested = new LinkedHashMap<>();
         for (ListOffsetsRequestData.ListOffsetsTopic topic : request.topics()) {
             for (ListOffsetsRequestData.ListOffsetsPartition p : topic.partitions()) {
-                PartitionLookup.Asked<Wanted> one = new PartitionLookup.Asked<>(
+                PartitionLookup.RequestedPartition<OffsetQuery> one = new PartitionLookup.RequestedPartition<>(
                         topic.name(),
                         p.partitionIndex(),
                         p.currentLeaderEpoch(),
-                        new Wanted(p.timestamp(), ViewQuery.of(p)));
+                        new OffsetQuery(p.timestamp(), ViewQuery.of(p)));
                 if (requested.put(new TopicPartition(topic.name(), p.partitionIndex()), one) != null) {
                     one.error = Errors.INVALID_REQUEST;
                 } else if (p.timestamp() < lowestTimestamp(version)) {
@@ -101,11 +102,11 @@ public final class ListOffsetsHandler implements ApiHandler {
         return timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD;
     }
 
-    private static ListOffsetsResponseData answer(
-            List<PartitionLookup.Asked<Wanted>> asked, boolean committed, short version) {
+    private static ListOffsetsResponseData response(
+            List<PartitionLookup.RequestedPartition<OffsetQuery>> requested, boolean committed, short version) {
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         ListOffsetsResponseData.ListOffsetsTopicResponse topic = null;
-        for (PartitionLookup.Asked<Wanted> a : asked) {
+        for (PartitionLookup.RequestedPartition<OffsetQuery> a : requested) {
             if (topic == null || !topic.name().equals(a.topic)) {
                 topic = new ListOffsetsResponseData.ListOffsetsTopicResponse().setName(a.topic);
                 response.topics().add(topic);
@@ -116,7 +117,7 @@ public final class ListOffsetsHandler implements ApiHandler {
     }
 
     private static ListOffsetsResponseData.ListOffsetsPartitionResponse partition(
-            PartitionLookup.Asked<Wanted> a, boolean committed, short version) {
+            PartitionLookup.RequestedPartition<OffsetQuery> a, boolean committed, short version) {
         ListOffsetsResponseData.ListOffsetsPartitionResponse response =
                 new ListOffsetsResponseData.ListOffsetsPartitionResponse();
         OffsetAndTimestamp found = UNKNOWN;
@@ -132,7 +133,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                     long offset = query(log, a.request.query().get(), found.offset(), committed, response);
                     found = new OffsetAndTimestamp(offset, -1, found.leaderEpoch());
                 }
-            } catch (SegmentGoneException e) {
+            } catch (SegmentDeletedException e) {
                 a.error = Errors.OFFSET_NOT_AVAILABLE; // retention deleted the segment; the client retries
             } catch (IOException e) {
                 LOG.error("event=offset_lookup_failed topic={} partition={}", a.topic, a.partition, e);
@@ -163,32 +164,33 @@ public final class ListOffsetsHandler implements ApiHandler {
         return shifted.offset();
     }
 
-    private static OffsetAndTimestamp find(PartitionLookup.Asked<Wanted> a, boolean committed) throws IOException {
-        long what = a.request.timestamp();
-        if (what == LATEST) {
+    private static OffsetAndTimestamp find(PartitionLookup.RequestedPartition<OffsetQuery> a, boolean committed)
+            throws IOException {
+        long description = a.request.timestamp();
+        if (description == LATEST) {
             // A new leader's high watermark may still lag behind what clients have seen (KIP-207).
             return !a.snapshot.settled()
                     ? UNKNOWN
                     : new OffsetAndTimestamp(end(a, committed), -1, a.snapshot.leaderEpoch());
         }
-        if (what == EARLIEST || what == EARLIEST_LOCAL) {
+        if (description == EARLIEST || description == EARLIEST_LOCAL) {
             // A new leader's log may hold an uncommitted change of the log start offset, which could still be
             // truncated.
             return !a.snapshot.settled()
                     ? UNKNOWN
                     : new OffsetAndTimestamp(a.snapshot.logStartOffset(), -1, epochAtStart(a));
         }
-        if (isTiered(what) || a.snapshot.view().isEmpty()) {
+        if (isTiered(description) || a.snapshot.view().isEmpty()) {
             return UNKNOWN;
         }
         ReadableRecords view = a.snapshot.view().get();
         long end = end(a, committed);
         Optional<OffsetAndTimestamp> found =
-                what == MAX_TIMESTAMP ? view.maxTimestamp(end) : view.offsetForTimestamp(what, end);
+                description == MAX_TIMESTAMP ? view.maxTimestamp(end) : view.offsetForTimestamp(description, end);
         return found.orElse(UNKNOWN);
     }
 
-    private static long end(PartitionLookup.Asked<Wanted> a, boolean committed) throws IOException {
+    private static long end(PartitionLookup.RequestedPartition<OffsetQuery> a, boolean committed) throws IOException {
         if (committed) {
             return a.snapshot.stableOffset();
         }
@@ -198,7 +200,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                 : highWatermark;
     }
 
-    private static int epochAtStart(PartitionLookup.Asked<Wanted> a) throws IOException {
+    private static int epochAtStart(PartitionLookup.RequestedPartition<OffsetQuery> a) throws IOException {
         if (a.snapshot.view().isEmpty()) {
             return a.snapshot.leaderEpoch();
         }

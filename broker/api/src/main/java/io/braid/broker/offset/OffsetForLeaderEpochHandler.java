@@ -31,19 +31,21 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
     @Override
     public void handle(RequestContext ctx) {
         OffsetForLeaderEpochRequestData request = (OffsetForLeaderEpochRequestData) ctx.body();
-        List<PartitionLookup.Asked<Integer>> requested = new ArrayList<>();
+        List<PartitionLookup.RequestedPartition<Integer>> requested = new ArrayList<>();
         for (OffsetForLeaderEpochRequestData.OffsetForLeaderTopic topic : request.topics()) {
             for (OffsetForLeaderEpochRequestData.OffsetForLeaderPartition p : topic.partitions()) {
-                requested.add(new PartitionLookup.Asked<>(
+                requested.add(new PartitionLookup.RequestedPartition<>(
                         topic.topic(), p.partition(), p.currentLeaderEpoch(), p.leaderEpoch()));
             }
         }
-        lookup.look(requested, Caller.of(ctx), AclOperation.DESCRIBE, ctx.confined(() -> ctx.reply(answer(requested))));
+        lookup.snapshot(
+                requested, Caller.of(ctx), AclOperation.DESCRIBE, ctx.confined(() -> ctx.reply(response(requested))));
     }
 
-    private static OffsetForLeaderEpochResponseData answer(List<PartitionLookup.Asked<Integer>> requested) {
+    private static OffsetForLeaderEpochResponseData response(
+            List<PartitionLookup.RequestedPartition<Integer>> requested) {
         OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
-        for (PartitionLookup.Asked<Integer> a : requested) {
+        for (PartitionLookup.RequestedPartition<Integer> a : requested) {
             OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult topic =
                     response.topics().find(a.topic);
             if (topic == null) {
@@ -55,7 +57,8 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
         return response;
     }
 
-    private static OffsetForLeaderEpochResponseData.EpochEndOffset partition(PartitionLookup.Asked<Integer> a) {
+    private static OffsetForLeaderEpochResponseData.EpochEndOffset partition(
+            PartitionLookup.RequestedPartition<Integer> a) {
         EpochEnd end = UNKNOWN;
         if (a.error == Errors.NONE) {
             try {

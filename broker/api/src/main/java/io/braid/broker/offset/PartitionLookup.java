@@ -46,7 +46,7 @@ public final class PartitionLookup {
     }
 
     /** One partition of a request. Owned by the request and filled in by the lookup. */
-    static final class Asked<T> {
+    static final class RequestedPartition<T> {
         final String topic;
         final int partition;
         final int currentLeaderEpoch;
@@ -61,7 +61,7 @@ public final class PartitionLookup {
         /** Null unless {@link #error} is NONE. */
         PartitionSnapshot snapshot;
 
-        Asked(String topic, int partition, int currentLeaderEpoch, T request) {
+        RequestedPartition(String topic, int partition, int currentLeaderEpoch, T request) {
             this.topic = topic;
             this.partition = partition;
             this.currentLeaderEpoch = currentLeaderEpoch;
@@ -71,14 +71,14 @@ public final class PartitionLookup {
 
     /** Captures the state that a request needs from one partition. Called on the shard's thread. */
     @FunctionalInterface
-    interface Taking<T> {
-        void take(Shards.Snapshots snapshots, Asked<T> requested);
+    interface Capture<T> {
+        void capture(Shards.Snapshots snapshots, RequestedPartition<T> requested);
     }
 
     /** Sets each partition's shard or error. Callable from any thread. */
-    <T> void locate(List<Asked<T>> requested, Caller caller, AclOperation operation) {
+    <T> void locate(List<RequestedPartition<T>> requested, Caller caller, AclOperation operation) {
         ClusterImage now = metadata.image();
-        for (Asked<T> a : requested) {
+        for (RequestedPartition<T> a : requested) {
             Optional<TopicImage> topic = now.topic(a.topic);
             if (!authorizer.allowsOnTopic(caller, operation, a.topic)) {
                 a.error = Errors.TOPIC_AUTHORIZATION_FAILED;
@@ -98,16 +98,22 @@ public final class PartitionLookup {
      * Locates the partitions, takes their snapshots as the leader, and runs {@code then} on a reader thread. Callable
      * from any thread.
      */
-    <T> void look(List<Asked<T>> requested, Caller caller, AclOperation operation, Runnable then) {
-        look(requested, caller, operation, this::takeAsLeader, then);
+    <T> void snapshot(List<RequestedPartition<T>> requested, Caller caller, AclOperation operation, Runnable then) {
+        snapshot(requested, caller, operation, this::captureAsLeader, then);
     }
 
-    private <T> void takeAsLeader(Shards.Snapshots snapshots, Asked<T> a) {
-        a.snapshot = ViewReader.look(shards, metadata::image, snapshots, a.found, a.partition, a.currentLeaderEpoch);
+    private <T> void captureAsLeader(Shards.Snapshots snapshots, RequestedPartition<T> a) {
+        a.snapshot =
+                ViewReader.snapshot(shards, metadata::image, snapshots, a.found, a.partition, a.currentLeaderEpoch);
     }
 
     /** Like the other overload, but {@code taking} captures the state, which must include the snapshot. */
-    <T> void look(List<Asked<T>> requested, Caller caller, AclOperation operation, Taking<T> taking, Runnable then) {
+    <T> void snapshot(
+            List<RequestedPartition<T>> requested,
+            Caller caller,
+            AclOperation operation,
+            Capture<T> taking,
+            Runnable then) {
         locate(requested, caller, operation);
         if (isAhead(requested, metadata.image())) {
             var unused = metadata.awaitImage(image -> !isAhead(requested, image), LeaderEpochs.MAX_WAIT_MS)
@@ -117,14 +123,14 @@ public final class PartitionLookup {
         }
     }
 
-    private static boolean isAhead(List<? extends Asked<?>> requested, ClusterImage image) {
+    private static boolean isAhead(List<? extends RequestedPartition<?>> requested, ClusterImage image) {
         return requested.stream()
                 .anyMatch(a -> a.error == Errors.NONE && LeaderEpochs.isAhead(a.currentLeaderEpoch, image, a.shardId));
     }
 
-    private <T> void takeSnapshots(List<Asked<T>> requested, Taking<T> taking, Runnable then) {
-        Map<Integer, List<Asked<T>>> byShard = new LinkedHashMap<>();
-        for (Asked<T> a : requested) {
+    private <T> void takeSnapshots(List<RequestedPartition<T>> requested, Capture<T> taking, Runnable then) {
+        Map<Integer, List<RequestedPartition<T>>> byShard = new LinkedHashMap<>();
+        for (RequestedPartition<T> a : requested) {
             if (a.error == Errors.NONE) {
                 byShard.computeIfAbsent(a.shardId, id -> new ArrayList<>()).add(a);
             }
@@ -134,11 +140,11 @@ public final class PartitionLookup {
             return;
         }
         AtomicInteger left = new AtomicInteger(byShard.size());
-        byShard.forEach((shard, of) -> shards.look(
+        byShard.forEach((shard, of) -> shards.read(
                 shard,
                 (snapshots, removal) -> {
-                    for (Asked<T> a : of) {
-                        taking.take(snapshots, a);
+                    for (RequestedPartition<T> a : of) {
+                        taking.capture(snapshots, a);
                     }
                 },
                 () -> {
@@ -149,7 +155,7 @@ public final class PartitionLookup {
                 }));
     }
 
-    private static void settle(Asked<?> a) {
+    private static void settle(RequestedPartition<?> a) {
         if (a.error == Errors.NONE) {
             a.error = a.snapshot == null ? Errors.NOT_LEADER_OR_FOLLOWER : a.snapshot.error();
         }

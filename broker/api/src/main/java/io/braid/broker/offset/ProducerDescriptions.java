@@ -17,9 +17,9 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerDescriptions.class);
 
     /** If a partition has more producers, only the newest ones, which have the highest ids, are described. */
-    static final int MAX_OF_PARTITION = 10_000;
+    static final int MAX_PER_PARTITION = 10_000;
     /** Once a response has this many producers, the remaining partitions get an error. */
-    static final int MAX_OF_ANSWER = 100_000;
+    static final int MAX_PER_RESPONSE = 100_000;
 
     private static final int NONE = -1;
 
@@ -29,8 +29,8 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
         List<Producer> newest(int max) throws IOException;
     }
 
-    private final Iterator<PartitionLookup.Asked<String>> requested;
-    private final Map<PartitionLookup.Asked<String>, Known> producers;
+    private final Iterator<PartitionLookup.RequestedPartition<String>> requested;
+    private final Map<PartitionLookup.RequestedPartition<String>, Known> producers;
     private int described;
 
     /**
@@ -38,7 +38,8 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
      * @param producers the producers of each partition that has any
      */
     ProducerDescriptions(
-            List<PartitionLookup.Asked<String>> requested, Map<PartitionLookup.Asked<String>, Known> producers) {
+            List<PartitionLookup.RequestedPartition<String>> requested,
+            Map<PartitionLookup.RequestedPartition<String>, Known> producers) {
         this.requested = requested.iterator();
         this.producers = producers;
     }
@@ -46,14 +47,14 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
     /** Describes the next partition, which has this index. */
     @Override
     public PartitionResponse apply(int partition) {
-        PartitionLookup.Asked<String> next = requested.next();
+        PartitionLookup.RequestedPartition<String> next = requested.next();
         if (!next.request.isEmpty()) {
             return failed(partition, Errors.INVALID_TOPIC_EXCEPTION, next.request);
         }
         if (next.error != Errors.NONE) {
             return failed(partition, next.error, next.error.message());
         }
-        if (described >= MAX_OF_ANSWER) {
+        if (described >= MAX_PER_RESPONSE) {
             return failed(
                     partition,
                     Errors.INVALID_REQUEST,
@@ -62,7 +63,7 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
         PartitionResponse response = new PartitionResponse().setPartitionIndex(partition);
         try {
             for (Producer producer :
-                    producers.getOrDefault(next, max -> List.of()).newest(MAX_OF_PARTITION)) {
+                    producers.getOrDefault(next, max -> List.of()).newest(MAX_PER_PARTITION)) {
                 response.activeProducers().add(state(producer));
             }
         } catch (IOException e) {

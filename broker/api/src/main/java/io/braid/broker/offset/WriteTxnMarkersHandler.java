@@ -2,8 +2,8 @@ package io.braid.broker.offset;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.TransactionalShards;
@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
  * API; it ends transactions per shard. Thread-safe.
  */
 public final class WriteTxnMarkersHandler
-        implements AnsweringHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
+        implements RespondingHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
     private static final int TIMEOUT_S = 30;
 
     private final TransactionalShards shards;
@@ -43,7 +43,7 @@ public final class WriteTxnMarkersHandler
     }
 
     @Override
-    public CompletableFuture<WriteTxnMarkersResponseData> answer(
+    public CompletableFuture<WriteTxnMarkersResponseData> respond(
             Caller caller, short version, WriteTxnMarkersRequestData request) {
         if (!authorizer.quietly().allowsOnCluster(caller, AclOperation.CLUSTER_ACTION)
                 && !authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
@@ -70,7 +70,7 @@ public final class WriteTxnMarkersHandler
                 || named.partition() >= topic.get().partitionCount()) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
-        CompletableFuture<Errors> answer = new CompletableFuture<>();
+        CompletableFuture<Errors> response = new CompletableFuture<>();
         shards.endIn(
                 topic.get().shardOf(named.partition()),
                 List.of(new OpenPartition(topic.get().id(), named.partition())),
@@ -79,8 +79,8 @@ public final class WriteTxnMarkersHandler
                         marker.producerEpoch(),
                         marker.transactionResult(),
                         TransactionEnd.ANY_STAMP),
-                answer::complete);
-        return answer;
+                response::complete);
+        return response;
     }
 
     private static WriteTxnMarkersResponseData response(

@@ -2,8 +2,8 @@ package io.braid.broker.operate;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles DescribeShards, which returns this broker's metadata image without topics. On request, it also lists topic
  * names by pool.
  */
-public final class DescribeShardsHandler implements AnsweringHandler<DescribeShardsRequest, DescribeShardsResponse> {
+public final class DescribeShardsHandler implements RespondingHandler<DescribeShardsRequest, DescribeShardsResponse> {
     /** The maximum number of topic names returned per pool. */
     public static final int MAX_NAMES = 20;
 
@@ -54,7 +54,7 @@ public final class DescribeShardsHandler implements AnsweringHandler<DescribeSha
     }
 
     @Override
-    public CompletableFuture<DescribeShardsResponse> answer(
+    public CompletableFuture<DescribeShardsResponse> respond(
             Caller caller, short version, DescribeShardsRequest request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));

@@ -2,8 +2,8 @@ package io.braid.broker.operate;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles SubmitCommand from an operator by forwarding it to the controllers under a request id of this broker. Only
  * commands for shard placement are accepted, because Kafka has APIs for everything else.
  */
-public final class OperatorCommandHandler implements AnsweringHandler<SubmitCommandRequest, SubmitCommandResponse> {
-    private static final Set<Class<? extends Command>> TAKEN = Set.of(
+public final class OperatorCommandHandler implements RespondingHandler<SubmitCommandRequest, SubmitCommandResponse> {
+    private static final Set<Class<? extends Command>> ACCEPTED = Set.of(
             Command.MoveShards.class,
             Command.CordonBroker.class,
             Command.AlterPool.class,
@@ -37,7 +37,8 @@ public final class OperatorCommandHandler implements AnsweringHandler<SubmitComm
     }
 
     @Override
-    public CompletableFuture<SubmitCommandResponse> answer(Caller caller, short version, SubmitCommandRequest request) {
+    public CompletableFuture<SubmitCommandResponse> respond(
+            Caller caller, short version, SubmitCommandRequest request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
         }
@@ -46,21 +47,21 @@ public final class OperatorCommandHandler implements AnsweringHandler<SubmitComm
             command = CommandCodec.decode(request.proposal()).command();
         } catch (MalformedException e) {
             return CompletableFuture.completedFuture(
-                    answer(CommandResult.failed(Errors.INVALID_REQUEST, "malformed command: " + e.getMessage())));
+                    respond(CommandResult.failed(Errors.INVALID_REQUEST, "malformed command: " + e.getMessage())));
         }
-        if (!TAKEN.contains(command.getClass())) {
-            return CompletableFuture.completedFuture(answer(CommandResult.failed(
+        if (!ACCEPTED.contains(command.getClass())) {
+            return CompletableFuture.completedFuture(respond(CommandResult.failed(
                     Errors.INVALID_REQUEST, command.getClass().getSimpleName() + " is not an operator command")));
         }
-        return metadata.submit(command).thenApply(OperatorCommandHandler::answer);
+        return metadata.submit(command).thenApply(OperatorCommandHandler::respond);
     }
 
     @Override
     public SubmitCommandResponse failure(short version, SubmitCommandRequest request, Errors error) {
-        return answer(CommandResult.failed(error, error.message()));
+        return respond(CommandResult.failed(error, error.message()));
     }
 
-    private static SubmitCommandResponse answer(CommandResult result) {
+    private static SubmitCommandResponse respond(CommandResult result) {
         return new SubmitCommandResponse(Errors.NONE, "", Leader.UNKNOWN, result);
     }
 }

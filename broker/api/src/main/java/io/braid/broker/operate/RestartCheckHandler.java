@@ -2,8 +2,8 @@ package io.braid.broker.operate;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.RestartCheck;
 import io.braid.broker.operator.RestartCheckRequest;
 import io.braid.broker.operator.RestartCheckResponse;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles RestartCheck by running {@link io.braid.broker.operator.RestartCheck} on the state of this broker and the
  * active controller.
  */
-public final class RestartCheckHandler implements AnsweringHandler<RestartCheckRequest, RestartCheckResponse> {
+public final class RestartCheckHandler implements RespondingHandler<RestartCheckRequest, RestartCheckResponse> {
     private final MetadataSource metadata;
     private final Authorizer authorizer;
     private final ToIntBiFunction<ClusterImage, TopicImage> minInSync;
@@ -50,7 +50,7 @@ public final class RestartCheckHandler implements AnsweringHandler<RestartCheckR
     }
 
     @Override
-    public CompletableFuture<RestartCheckResponse> answer(Caller caller, short version, RestartCheckRequest request) {
+    public CompletableFuture<RestartCheckResponse> respond(Caller caller, short version, RestartCheckRequest request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
         }

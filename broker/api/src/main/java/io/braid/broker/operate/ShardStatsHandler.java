@@ -2,7 +2,7 @@ package io.braid.broker.operate;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.ShardStatsRequest;
 import io.braid.broker.operator.ShardStatsResponse;
 import io.braid.broker.operator.ShardStatus;
@@ -13,7 +13,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ShardStats, which returns the status of this broker's replicas. */
-public final class ShardStatsHandler implements AnsweringHandler<ShardStatsRequest, ShardStatsResponse> {
+public final class ShardStatsHandler implements RespondingHandler<ShardStatsRequest, ShardStatsResponse> {
     private final int brokerId;
     private final Authorizer authorizer;
     private final Supplier<CompletableFuture<List<ShardStatus>>> shards;
@@ -31,7 +31,7 @@ public final class ShardStatsHandler implements AnsweringHandler<ShardStatsReque
     }
 
     @Override
-    public CompletableFuture<ShardStatsResponse> answer(Caller caller, short version, ShardStatsRequest request) {
+    public CompletableFuture<ShardStatsResponse> respond(Caller caller, short version, ShardStatsRequest request) {
         return authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)
                 ? shards.get().thenApply(all -> new ShardStatsResponse(brokerId, all))
                 : CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));

@@ -2,8 +2,8 @@ package io.braid.broker.operate;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  * replicas.
  */
 public final class UnregisterBrokerHandler
-        implements AnsweringHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
+        implements RespondingHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
     private final MetadataSource metadata;
     private final Authorizer authorizer;
 
@@ -26,7 +26,7 @@ public final class UnregisterBrokerHandler
     }
 
     @Override
-    public CompletableFuture<UnregisterBrokerResponseData> answer(
+    public CompletableFuture<UnregisterBrokerResponseData> respond(
             Caller caller, short version, UnregisterBrokerRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));

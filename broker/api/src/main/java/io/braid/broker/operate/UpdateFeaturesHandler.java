@@ -2,9 +2,9 @@ package io.braid.broker.operate;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.Deadline;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.TransactionVersion;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  * entire request, so per-feature results are returned only on success.
  */
 public final class UpdateFeaturesHandler
-        implements AnsweringHandler<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
+        implements RespondingHandler<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
     /** From this version on, a request can be validate-only, and the response has no per-feature results. */
     private static final short FIRST_VERSION_WITHOUT_RESULTS = 2;
 
@@ -39,7 +39,7 @@ public final class UpdateFeaturesHandler
     }
 
     @Override
-    public CompletableFuture<UpdateFeaturesResponseData> answer(
+    public CompletableFuture<UpdateFeaturesResponseData> respond(
             Caller caller, short version, UpdateFeaturesRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));

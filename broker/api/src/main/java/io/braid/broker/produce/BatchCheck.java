@@ -18,7 +18,7 @@ final class BatchCheck {
     private BatchCheck() {}
 
     /** Returns whether validation must decompress or recompress the batch, which is too slow for an event loop. */
-    static boolean mustUnpack(ByteBuffer records, BatchRules rules) {
+    static boolean mustDecompress(ByteBuffer records, BatchRules rules) {
         return records != null
                 && records.remaining() >= BatchHeader.SIZE
                 && (BatchHeader.compression(records, records.position()) != 0 || rules.codec() != null);
@@ -38,12 +38,12 @@ final class BatchCheck {
         int at = records.position();
         int size = records.remaining();
         if (size > rules.maxBatchBytes()) {
-            return CheckedBatch.refused(
+            return CheckedBatch.rejected(
                     Errors.MESSAGE_TOO_LARGE,
                     "the batch of " + size + " bytes exceeds max.message.bytes=" + rules.maxBatchBytes());
         }
         if (!BatchHeader.verifyCrc(records, at, size)) {
-            return CheckedBatch.refused(Errors.CORRUPT_MESSAGE, "the batch's CRC does not match its contents");
+            return CheckedBatch.rejected(Errors.CORRUPT_MESSAGE, "the batch's CRC does not match its contents");
         }
         Optional<CheckedBatch> badHeader = checkHeader(records, at);
         if (badHeader.isPresent()) {
@@ -53,7 +53,7 @@ final class BatchCheck {
         try {
             scan = RecordScan.of(records, at, size, rules.maxRecordBytes());
         } catch (InvalidRecordException e) {
-            return CheckedBatch.refused(Errors.INVALID_RECORD, e.getMessage());
+            return CheckedBatch.rejected(Errors.INVALID_RECORD, e.getMessage());
         }
         return RecordRules.apply(records, scan, rules, nowMs);
     }
@@ -70,7 +70,7 @@ final class BatchCheck {
         int at = records.position();
         byte magic = BatchHeader.magic(records, at);
         if (magic == 0 || magic == 1) {
-            return Optional.of(CheckedBatch.refused(
+            return Optional.of(CheckedBatch.rejected(
                     Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT,
                     "record format " + magic + " is not supported; use record format 2"));
         }
@@ -110,11 +110,11 @@ final class BatchCheck {
         return Optional.empty();
     }
 
-    private static Optional<CheckedBatch> corrupt(String why) {
-        return Optional.of(CheckedBatch.refused(Errors.CORRUPT_MESSAGE, why));
+    private static Optional<CheckedBatch> corrupt(String reason) {
+        return Optional.of(CheckedBatch.rejected(Errors.CORRUPT_MESSAGE, reason));
     }
 
-    private static Optional<CheckedBatch> invalid(String why) {
-        return Optional.of(CheckedBatch.refused(Errors.INVALID_RECORD, why));
+    private static Optional<CheckedBatch> invalid(String reason) {
+        return Optional.of(CheckedBatch.rejected(Errors.INVALID_RECORD, reason));
     }
 }

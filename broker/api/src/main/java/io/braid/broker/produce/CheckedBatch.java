@@ -22,11 +22,11 @@ record CheckedBatch(Errors error, String message, List<BadRecord> badRecords, By
      */
     record BadRecord(int index, String message) {}
 
-    static CheckedBatch refused(Errors error, String message) {
-        return refused(error, message, List.of());
+    static CheckedBatch rejected(Errors error, String message) {
+        return rejected(error, message, List.of());
     }
 
-    static CheckedBatch refused(Errors error, String message, List<BadRecord> badRecords) {
+    static CheckedBatch rejected(Errors error, String message, List<BadRecord> badRecords) {
         return new CheckedBatch(error, message, badRecords, null, -1);
     }
 

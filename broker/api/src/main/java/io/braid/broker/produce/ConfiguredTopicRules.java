@@ -17,23 +17,23 @@ public final class ConfiguredTopicRules implements TopicRules {
     private static final int MAX_ENTRIES = 10_000;
 
     private final TopicSettingsCache settings;
-    private final BiFunction<ClusterImage, String, Optional<String>> refusals;
+    private final BiFunction<ClusterImage, String, Optional<String>> writeBlocks;
     private final Map<TopicSettings, Settings> derived = new ConcurrentHashMap<>();
     /** Caches the last result, because most requests use the same settings and hashing them is slow. */
     private volatile Derived last;
 
     private record Derived(TopicSettings from, Settings settings) {}
 
-    /** @param refusals returns why writes to a topic are currently blocked, if they are */
+    /** @param writeBlocks returns why writes to a topic are currently blocked, if they are */
     public ConfiguredTopicRules(
-            TopicSettingsCache settings, BiFunction<ClusterImage, String, Optional<String>> refusals) {
+            TopicSettingsCache settings, BiFunction<ClusterImage, String, Optional<String>> writeBlocks) {
         this.settings = settings;
-        this.refusals = refusals;
+        this.writeBlocks = writeBlocks;
     }
 
     @Override
-    public Optional<String> refusal(ClusterImage image, TopicImage topic) {
-        return refusals.apply(image, topic.name());
+    public Optional<String> writeBlock(ClusterImage image, TopicImage topic) {
+        return writeBlocks.apply(image, topic.name());
     }
 
     @Override

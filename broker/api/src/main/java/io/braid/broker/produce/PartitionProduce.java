@@ -23,7 +23,7 @@ final class PartitionProduce {
     private final int partition;
     private final ByteBuffer records;
     private final int sizeBytes;
-    private final OptionalLong onlyAt;
+    private final OptionalLong expectedEndOffset;
     private final boolean forwarded;
     private Uuid topicId = Uuid.ZERO_UUID;
     private int shardId = -1;
@@ -40,7 +40,7 @@ final class PartitionProduce {
         this.partition = sent.index();
         this.records = sent.records() == null ? null : ((MemoryRecords) sent.records()).buffer();
         this.sizeBytes = records == null ? 0 : records.remaining();
-        this.onlyAt = AppendCondition.of(sent);
+        this.expectedEndOffset = AppendCondition.of(sent);
     }
 
     int partition() {
@@ -52,7 +52,7 @@ final class PartitionProduce {
         return sizeBytes;
     }
 
-    void goesTo(Uuid topic, int shard, TopicRules.Settings rules) {
+    void routeTo(Uuid topic, int shard, TopicRules.Settings rules) {
         topicId = topic;
         shardId = shard;
         settings = rules;
@@ -62,13 +62,13 @@ final class PartitionProduce {
         return shardId;
     }
 
-    void refuse(Errors why, String text) {
-        error = why;
+    void reject(Errors reason, String text) {
+        error = reason;
         message = text;
     }
 
-    boolean mustUnpack() {
-        return error == Errors.NONE && BatchCheck.mustUnpack(records, settings.batch());
+    boolean mustDecompress() {
+        return error == Errors.NONE && BatchCheck.mustDecompress(records, settings.batch());
     }
 
     /**
@@ -82,32 +82,32 @@ final class PartitionProduce {
         if (error != Errors.NONE) {
             return;
         }
-        if (onlyAt.isPresent() && (onlyAt.getAsLong() < 0 || !allAcks)) {
-            refuse(
+        if (expectedEndOffset.isPresent() && (expectedEndOffset.getAsLong() < 0 || !allAcks)) {
+            reject(
                     Errors.INVALID_REQUEST,
-                    onlyAt.getAsLong() < 0
-                            ? "the expected log end offset " + onlyAt.getAsLong() + " is negative"
+                    expectedEndOffset.getAsLong() < 0
+                            ? "the expected log end offset " + expectedEndOffset.getAsLong() + " is negative"
                             : "a conditional append needs acks=all");
             return;
         }
         CheckedBatch checked = BatchCheck.check(records, settings.batch(), nowMs);
         if (checked.error() != Errors.NONE) {
-            refuse(checked.error(), checked.message());
+            reject(checked.error(), checked.message());
             badRecords = checked.badRecords();
             return;
         }
         long baseOffset = BatchHeader.baseOffset(records, records.position());
         if (baseOffset != 0 && !mayBeGatewayRetry()) {
-            refuse(Errors.INVALID_RECORD, "the batch has base offset " + baseOffset + "; send it with base offset 0");
+            reject(Errors.INVALID_RECORD, "the batch has base offset " + baseOffset + "; send it with base offset 0");
             return;
         }
         if (!zstd && BatchHeader.compression(records, records.position()) == CompressionType.ZSTD.id) {
-            refuse(Errors.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce requests of version 7 or newer");
+            reject(Errors.UNSUPPORTED_COMPRESSION_TYPE, "zstd needs Produce requests of version 7 or newer");
             return;
         }
         if (BatchHeader.isTransactional(records, records.position())) {
             if (transactionalId == null) {
-                refuse(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "a transactional batch needs a transactional id");
+                reject(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "a transactional batch needs a transactional id");
                 return;
             }
             writer = Optional.of(new TransactionalWriter(
@@ -122,8 +122,8 @@ final class PartitionProduce {
                 checked.batch(),
                 allAcks ? settings.minInSyncReplicas() : 0,
                 checked.logAppendTimeMs());
-        if (onlyAt.isPresent()) {
-            append.onlyAt(onlyAt.getAsLong());
+        if (expectedEndOffset.isPresent()) {
+            append.onlyAt(expectedEndOffset.getAsLong());
         }
     }
 

@@ -102,13 +102,13 @@ public final class ProduceHandler implements ApiHandler {
         ProduceRequestData request = (ProduceRequestData) ctx.body();
         List<TopicProduce> topics = new ArrayList<>(request.topicData().size());
         boolean mustUnpack = false;
-        Errors requestError = refusal(ctx, request);
+        Errors requestError = validate(ctx, request);
         ClusterImage now = image.get();
         for (ProduceRequestData.TopicProduceData sent : request.topicData()) {
             TopicProduce topic = route(ctx, now, sent, requestError);
             topics.add(topic);
             for (PartitionProduce p : topic.partitions()) {
-                mustUnpack |= p.mustUnpack();
+                mustUnpack |= p.mustDecompress();
             }
         }
         boolean allAcks = request.acks() == ACKS_ALL;
@@ -125,8 +125,8 @@ public final class ProduceHandler implements ApiHandler {
         });
         checking.check(() -> check(ctx, topics, allAcks), ctx.confined(() -> append(ctx, now, topics, allAcks)), e -> {
             LOG.error("event=produce_check_failed {}", ctx.connection(), e);
-            topics.forEach(t -> t.partitions().forEach(p -> p.refuse(Errors.UNKNOWN_SERVER_ERROR, null)));
-            answer(ctx, topics);
+            topics.forEach(t -> t.partitions().forEach(p -> p.reject(Errors.UNKNOWN_SERVER_ERROR, null)));
+            respond(ctx, topics);
         });
     }
 
@@ -135,7 +135,7 @@ public final class ProduceHandler implements ApiHandler {
 
     // ---- routing
 
-    private Errors refusal(RequestContext ctx, ProduceRequestData request) {
+    private Errors validate(RequestContext ctx, ProduceRequestData request) {
         if (ctx.apiVersion() < FIRST_VERSION_WITH_BATCHES) {
             return Errors.UNSUPPORTED_VERSION;
         }
@@ -170,7 +170,7 @@ public final class ProduceHandler implements ApiHandler {
                     + topic.get().viewOf() + " and is read-only; write to those topics instead";
         }
         if (error == Errors.NONE) {
-            message = rules.refusal(now, topic.get()).orElse(null);
+            message = rules.writeBlock(now, topic.get()).orElse(null);
             error = message == null ? Errors.NONE : Errors.POLICY_VIOLATION;
         }
         TopicRules.Settings settings = error == Errors.NONE ? rules.of(now, topic.get()) : null;
@@ -179,11 +179,11 @@ public final class ProduceHandler implements ApiHandler {
         for (ProduceRequestData.PartitionProduceData data : sent.partitionData()) {
             PartitionProduce p = new PartitionProduce(data, ctx.isForwarded());
             if (error != Errors.NONE) {
-                p.refuse(error, message);
+                p.reject(error, message);
             } else if (data.index() < 0 || data.index() >= topic.get().partitionCount()) {
-                p.refuse(Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
+                p.reject(Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
             } else {
-                p.goesTo(id, topic.get().shardOf(data.index()), settings);
+                p.routeTo(id, topic.get().shardOf(data.index()), settings);
             }
             partitions.add(p);
         }
@@ -231,7 +231,7 @@ public final class ProduceHandler implements ApiHandler {
             byShard.clear();
         }
         if (byShard.isEmpty()) {
-            answer(ctx, topics);
+            respond(ctx, topics);
             return;
         }
         Optional<TransactionalWriter> writer = writers.stream().findFirst();
@@ -240,7 +240,7 @@ public final class ProduceHandler implements ApiHandler {
         Runnable onDone = () -> {
             if (left.decrementAndGet() == 0) {
                 waiting.decrementAndGet();
-                answer(ctx, topics);
+                respond(ctx, topics);
             }
         };
         long deadlineMs = SteadyClock.SYSTEM.nowMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
@@ -257,7 +257,7 @@ public final class ProduceHandler implements ApiHandler {
                 if (p.error() == Errors.NONE) {
                     traffic.produced(topic.id(), p.partition(), p.shardId(), p.sizeBytes());
                 } else {
-                    traffic.refused(ApiKeys.PRODUCE, p.error());
+                    traffic.rejected(ApiKeys.PRODUCE, p.error());
                 }
             }
         }
@@ -265,7 +265,7 @@ public final class ProduceHandler implements ApiHandler {
 
     // ---- responding
 
-    private void answer(RequestContext ctx, List<TopicProduce> topics) {
+    private void respond(RequestContext ctx, List<TopicProduce> topics) {
         count(topics);
         if (isCutOff(topics)) {
             // After an error response, clients would ask this idle broker for the new leader, which it does not know.
@@ -273,22 +273,22 @@ public final class ProduceHandler implements ApiHandler {
             return;
         }
         if (((ProduceRequestData) ctx.body()).acks() == 0) {
-            answerWithoutAcks(ctx, topics);
+            completeWithoutAcks(ctx, topics);
             return;
         }
         ProduceResponseData response = new ProduceResponseData();
         boolean byId = ctx.apiVersion() >= FIRST_VERSION_WITH_IDS;
         for (TopicProduce topic : topics) {
-            ProduceResponseData.TopicProduceResponse answered = new ProduceResponseData.TopicProduceResponse();
+            ProduceResponseData.TopicProduceResponse responded = new ProduceResponseData.TopicProduceResponse();
             if (byId) {
-                answered.setTopicId(topic.id());
+                responded.setTopicId(topic.id());
             } else {
-                answered.setName(topic.name());
+                responded.setName(topic.name());
             }
             for (PartitionProduce p : topic.partitions()) {
-                answered.partitionResponses().add(partition(ctx, response, p));
+                responded.partitionResponses().add(partition(ctx, response, p));
             }
-            response.responses().add(answered);
+            response.responses().add(responded);
         }
         if (ctx.apiVersion() >= FIRST_FLEXIBLE_VERSION) {
             MetadataVersionTag.add(response, image.get().version());
@@ -308,7 +308,7 @@ public final class ProduceHandler implements ApiHandler {
     }
 
     /** Sends no response. As in Kafka, an error closes the connection so that the producer notices. */
-    private static void answerWithoutAcks(RequestContext ctx, List<TopicProduce> topics) {
+    private static void completeWithoutAcks(RequestContext ctx, List<TopicProduce> topics) {
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
                 if (p.error() != Errors.NONE) {
@@ -323,22 +323,22 @@ public final class ProduceHandler implements ApiHandler {
 
     private ProduceResponseData.PartitionProduceResponse partition(
             RequestContext ctx, ProduceResponseData response, PartitionProduce p) {
-        ProduceResponseData.PartitionProduceResponse answer = new ProduceResponseData.PartitionProduceResponse()
+        ProduceResponseData.PartitionProduceResponse reply = new ProduceResponseData.PartitionProduceResponse()
                 .setIndex(p.partition())
                 .setErrorCode(p.error().code())
                 .setBaseOffset(-1)
                 .setLogAppendTimeMs(-1)
                 .setLogStartOffset(p.logStartOffset());
         if (p.error() == Errors.NONE) {
-            answer.setBaseOffset(p.append().baseOffset())
+            reply.setBaseOffset(p.append().baseOffset())
                     .setLogAppendTimeMs(p.append().logAppendTimeMs());
         } else {
-            answer.setErrorMessage(p.message());
+            reply.setErrorMessage(p.message());
             if (p.append() != null && p.append().end() >= 0 && ctx.apiVersion() >= AppendCondition.FIRST_VERSION) {
-                AppendCondition.tellEnd(answer, p.append().end());
+                AppendCondition.addEndOffset(reply, p.append().end());
             }
             for (CheckedBatch.BadRecord bad : p.badRecords()) {
-                answer.recordErrors()
+                reply.recordErrors()
                         .add(new ProduceResponseData.BatchIndexAndErrorMessage()
                                 .setBatchIndex(bad.index())
                                 .setBatchIndexErrorMessage(bad.message()));
@@ -346,7 +346,7 @@ public final class ProduceHandler implements ApiHandler {
         }
         if (ctx.apiVersion() >= FIRST_VERSION_WITH_HINTS && PartitionLeaderHints.isStale(p.error())) {
             PartitionLeaderHints.of(image.get(), p.shardId(), ctx.listener()).ifPresent(hint -> {
-                answer.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
+                reply.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
                 if (response.nodeEndpoints().find(hint.leaderId()) == null) {
                     response.nodeEndpoints()
                             .add(new ProduceResponseData.NodeEndpoint()
@@ -357,6 +357,6 @@ public final class ProduceHandler implements ApiHandler {
                 }
             });
         }
-        return answer;
+        return reply;
     }
 }

@@ -22,23 +22,23 @@ final class RecordRules {
     /** Returns the batch to store, or the rejection. The framing, CRC and records must already be valid. */
     static CheckedBatch apply(ByteBuffer batch, RecordScan records, BatchRules rules, long nowMs) {
         if (!isAllowed(records, rules, nowMs)) {
-            return refuse(batch, rules, nowMs);
+            return reject(batch, rules, nowMs);
         }
         if (rules.codec() == null || rules.codec().id == BatchHeader.compression(batch, batch.position())) {
             return stamp(batch, records, rules, nowMs);
         }
         int maxBytes = Math.min(rules.maxBatchBytes(), EntryBatch.MAX_BATCH_BYTES);
         try {
-            return Recoding.recode(batch, rules.codec(), maxBytes)
+            return Recompression.recode(batch, rules.codec(), maxBytes)
                     .map(recoded -> stamp(recoded, records, rules, nowMs))
-                    .orElseGet(() -> CheckedBatch.refused(
+                    .orElseGet(() -> CheckedBatch.rejected(
                             Errors.MESSAGE_TOO_LARGE,
                             "the batch exceeds " + maxBytes
                                     + " bytes after conversion to the topic's compression.type"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (OutOfMemoryError e) { // direct memory is exhausted; the producer retries
-            return CheckedBatch.refused(
+            return CheckedBatch.rejected(
                     Errors.REQUEST_TIMED_OUT, "not enough memory to convert the batch to the topic's compression.type");
         }
     }
@@ -50,7 +50,7 @@ final class RecordRules {
             return CheckedBatch.accepted(batch, nowMs);
         }
         if (BatchHeader.isLogAppendTime(batch, at)) {
-            return CheckedBatch.refused(Errors.INVALID_TIMESTAMP, "only the broker sets the LogAppendTime attribute");
+            return CheckedBatch.rejected(Errors.INVALID_TIMESTAMP, "only the broker sets the LogAppendTime attribute");
         }
         correctHeader(batch, at, 0, records.maxTimestamp());
         return CheckedBatch.accepted(batch, -1);
@@ -88,7 +88,7 @@ final class RecordRules {
     }
 
     /** Rejects the batch and lists the invalid records. */
-    private static CheckedBatch refuse(ByteBuffer batch, BatchRules rules, long nowMs) {
+    private static CheckedBatch reject(ByteBuffer batch, BatchRules rules, long nowMs) {
         List<CheckedBatch.BadRecord> bad = new ArrayList<>();
         Errors error = Errors.INVALID_RECORD;
         String message = "records of a compacted topic need a key";
@@ -107,7 +107,7 @@ final class RecordRules {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return CheckedBatch.refused(error, message, bad);
+        return CheckedBatch.rejected(error, message, bad);
     }
 
     private static String outsideOfLimits(long timestamp, BatchRules rules, long nowMs) {

@@ -49,9 +49,9 @@ final class RecordScan {
         int end = at + sizeInBytes;
         try {
             if (codec == CompressionType.NONE) {
-                scan.readOpen(batch, from, end, count);
+                scan.readUncompressed(batch, from, end, count);
             } else {
-                scan.readPacked(batch.duplicate().limit(end).position(from), codec, count, maxRecordBytes);
+                scan.readCompressed(batch.duplicate().limit(end).position(from), codec, count, maxRecordBytes);
             }
         } catch (IndexOutOfBoundsException e) {
             throw new InvalidRecordException("the records are truncated", e);
@@ -76,14 +76,14 @@ final class RecordScan {
         return allKeyed;
     }
 
-    private void readOpen(ByteBuffer records, int from, int end, int count) {
+    private void readUncompressed(ByteBuffer records, int from, int end, int count) {
         int at = from;
         for (int i = 0; i < count; i++) {
             int length = records.get(at);
             int body = at + 1;
             if (length < 0) {
-                body = endOfNumber(records, at);
-                length = number(records, at, body);
+                body = endOfVarint(records, at);
+                length = varint(records, at, body);
             } else {
                 length = (length >>> 1) ^ -(length & 1);
             }
@@ -99,10 +99,10 @@ final class RecordScan {
         }
     }
 
-    private void readPacked(ByteBuffer payload, CompressionType codec, int count, int maxRecordBytes) {
+    private void readCompressed(ByteBuffer payload, CompressionType codec, int count, int maxRecordBytes) {
         try (InputStream decompressed =
                 Decompression.open(codec, payload, Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
-            new PackedRecords(decompressed, maxRecordBytes).readInto(this, count);
+            new CompressedRecords(decompressed, maxRecordBytes).readInto(this, count);
         } catch (DecompressionLimitException e) {
             throw new InvalidRecordException(e.getMessage(), e);
         } catch (InvalidRecordException e) {
@@ -171,10 +171,10 @@ final class RecordScan {
     /** Scans the fields before the key, and returns the key's position. */
     int addNumbers(ByteBuffer in, int from, int index) {
         int delta = from + 1; // skip the attributes, none of which is defined
-        int offsetDelta = endOfNumber(in, delta);
-        int key = endOfNumber(in, offsetDelta);
-        addTimestamp(baseTimestamp + longNumber(in, delta, offsetDelta));
-        offsetsInOrder &= number(in, offsetDelta, key) == index;
+        int offsetDelta = endOfVarint(in, delta);
+        int key = endOfVarint(in, offsetDelta);
+        addTimestamp(baseTimestamp + varlong(in, delta, offsetDelta));
+        offsetsInOrder &= varint(in, offsetDelta, key) == index;
         return key;
     }
 
@@ -195,8 +195,8 @@ final class RecordScan {
     }
 
     private static int skipHeaders(ByteBuffer in, int from, int end) {
-        int at = endOfNumber(in, from);
-        int headers = number(in, from, at);
+        int at = endOfVarint(in, from);
+        int headers = varint(in, from, at);
         checkHeaders(headers);
         for (int i = 0; i < headers; i++) {
             checkHeaderKey(isPresent(in.get(at)));
@@ -219,8 +219,8 @@ final class RecordScan {
 
     /** Returns the end of the key or value whose length field is at {@code from}. */
     private static int skip(ByteBuffer in, int from, int end) {
-        int bytes = endOfNumber(in, from);
-        int length = number(in, from, bytes);
+        int bytes = endOfVarint(in, from);
+        int length = varint(in, from, bytes);
         if (length > end - bytes) {
             throw new InvalidRecordException("a key or value of " + length + " bytes exceeds its record");
         }
@@ -229,7 +229,7 @@ final class RecordScan {
 
     // ---- varints
 
-    static int endOfNumber(ByteBuffer in, int from) {
+    static int endOfVarint(ByteBuffer in, int from) {
         int at = from;
         while (in.get(at++) < 0) {
             if (at - from == 10) {
@@ -239,15 +239,15 @@ final class RecordScan {
         return at;
     }
 
-    static int number(ByteBuffer in, int from, int end) {
-        long number = longNumber(in, from, end);
+    static int varint(ByteBuffer in, int from, int end) {
+        long number = varlong(in, from, end);
         if ((int) number != number) {
             throw new InvalidRecordException("the length or count " + number + " is out of range");
         }
         return (int) number;
     }
 
-    private static long longNumber(ByteBuffer in, int from, int end) {
+    private static long varlong(ByteBuffer in, int from, int end) {
         long zigzag = in.get(end - 1);
         for (int at = end - 2; at >= from; at--) {
             zigzag = (zigzag << 7) | (in.get(at) & 0x7f);

@@ -15,7 +15,7 @@ public interface TopicRules {
     Settings of(ClusterImage image, TopicImage topic);
 
     /** Returns why all writes to a topic are currently blocked, or empty if they are allowed. */
-    default Optional<String> refusal(ClusterImage image, TopicImage topic) {
+    default Optional<String> writeBlock(ClusterImage image, TopicImage topic) {
         return Optional.empty();
     }
 }

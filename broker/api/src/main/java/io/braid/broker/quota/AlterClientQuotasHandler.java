@@ -2,8 +2,8 @@ package io.braid.broker.quota;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Handles AlterClientQuotas (KIP-546), which sets and removes quotas. The changes to one entity are atomic. */
 public final class AlterClientQuotasHandler
-        implements AnsweringHandler<AlterClientQuotasRequestData, AlterClientQuotasResponseData> {
+        implements RespondingHandler<AlterClientQuotasRequestData, AlterClientQuotasResponseData> {
     private final MetadataSource metadata;
     private final Authorizer authorizer;
 
@@ -41,7 +41,7 @@ public final class AlterClientQuotasHandler
     }
 
     @Override
-    public CompletableFuture<AlterClientQuotasResponseData> answer(
+    public CompletableFuture<AlterClientQuotasResponseData> respond(
             Caller caller, short version, AlterClientQuotasRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER_CONFIGS)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
@@ -52,7 +52,7 @@ public final class AlterClientQuotasHandler
         for (EntryData entry : request.entries()) {
             AlterClientQuotasResponseData.EntryData result = result(entry, ApiError.NONE);
             response.entries().add(result);
-            String problem = fault(entry, metadata.image().metadataVersion());
+            String problem = validate(entry, metadata.image().metadataVersion());
             if (problem.isEmpty()) {
                 changes.add(change(entry));
                 submitted.add(result);
@@ -103,7 +103,7 @@ public final class AlterClientQuotasHandler
     }
 
     /** Returns why an entry is invalid, using Kafka's message where there is one, or "" if it is valid. */
-    private static String fault(EntryData entry, int metadataVersion) {
+    private static String validate(EntryData entry, int metadataVersion) {
         Set<String> types = new HashSet<>();
         for (EntityData part : entry.entity()) {
             if (!types.add(part.entityType())) {
@@ -136,7 +136,7 @@ public final class AlterClientQuotasHandler
             if (!keys.add(op.key())) {
                 return "Duplicate quota key " + op.key();
             }
-            String problem = op.remove() ? "" : QuotaKey.fault(op.key(), op.value(), entity);
+            String problem = op.remove() ? "" : QuotaKey.validate(op.key(), op.value(), entity);
             if (!problem.isEmpty()) {
                 return problem;
             }

@@ -48,7 +48,7 @@ public final class ClientThrottle implements RequestHandler {
     public void handle(RequestContext request) {
         if (request.apiKey() == ApiKeys.ALTER_CLIENT_QUOTAS.id) {
             // The image thread would apply the change only some time after the response.
-            request.beforeAnswer(response -> accounts.onImage(metadata.get(), Optional.empty()));
+            request.beforeResponse(response -> accounts.onImage(metadata.get(), Optional.empty()));
         }
         // Before authentication all clients are ANONYMOUS, so one of them could delay the authentication of all
         // others.
@@ -81,7 +81,7 @@ public final class ClientThrottle implements RequestHandler {
             throttled(request.connection()).pause(request, pause);
         }
         if (usage.isRejected()) {
-            handlers.refuse(request, Errors.THROTTLING_QUOTA_EXCEEDED);
+            handlers.reject(request, Errors.THROTTLING_QUOTA_EXCEEDED);
         } else {
             handlers.handle(request);
         }
@@ -106,7 +106,7 @@ public final class ClientThrottle implements RequestHandler {
                 continue;
             }
             String name = topic.get().name();
-            for (TopicLimits.Use prefix : image.topicLimits().of(name)) {
+            for (TopicLimits.Usage prefix : image.topicLimits().of(name)) {
                 if (prefix.limits().get(QuotaKey.PRODUCER_BYTE_RATE.key()) != null
                         && authorizer.allowsOnTopic(Caller.of(request), AclOperation.WRITE, name)) {
                     bytes.merge(prefix.prefix(), bytes(sent), Double::sum);

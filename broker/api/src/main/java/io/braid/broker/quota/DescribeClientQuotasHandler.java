@@ -2,8 +2,8 @@ package io.braid.broker.quota;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.Configs;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Handles DescribeClientQuotas (KIP-546): returns the quotas that match a filter. */
 public final class DescribeClientQuotasHandler
-        implements AnsweringHandler<DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
+        implements RespondingHandler<DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
     static final Set<String> TYPES =
             Set.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP, QuotaEntity.TOPIC_PREFIX);
 
@@ -34,7 +34,7 @@ public final class DescribeClientQuotasHandler
     }
 
     @Override
-    public CompletableFuture<DescribeClientQuotasResponseData> answer(
+    public CompletableFuture<DescribeClientQuotasResponseData> respond(
             Caller caller, short version, DescribeClientQuotasRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE_CONFIGS)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));

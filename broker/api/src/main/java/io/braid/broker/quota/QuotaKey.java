@@ -23,25 +23,25 @@ enum QuotaKey {
         /** All topics with a common prefix; Kafka has no such quotas. */
         TOPIC_PREFIX("a topic-prefix");
 
-        private final String shown;
+        private final String description;
 
-        Holder(String shown) {
-            this.shown = shown;
+        Holder(String description) {
+            this.description = description;
         }
     }
 
     private final String key;
-    private final boolean whole;
+    private final boolean integral;
     private final Holder holder;
     private final Holder otherHolder;
 
-    QuotaKey(String key, boolean whole, Holder holder) {
-        this(key, whole, holder, holder);
+    QuotaKey(String key, boolean integral, Holder holder) {
+        this(key, integral, holder, holder);
     }
 
-    QuotaKey(String key, boolean whole, Holder holder, Holder otherHolder) {
+    QuotaKey(String key, boolean integral, Holder holder, Holder otherHolder) {
         this.key = key;
-        this.whole = whole;
+        this.integral = integral;
         this.holder = holder;
         this.otherHolder = otherHolder;
     }
@@ -59,11 +59,11 @@ enum QuotaKey {
     }
 
     /** Returns why a value is invalid for an entity, using Kafka's message where there is one, or "" if it is valid. */
-    static String fault(String name, double value, QuotaEntity entity) {
+    static String validate(String name, double value, QuotaEntity entity) {
         Optional<QuotaKey> key = of(name).filter(known -> known.isFor(entity.holder()));
         if (key.isEmpty()) {
             Holder holder = entity.holder();
-            return "Invalid configuration key " + name + ": the valid keys for " + holder.shown + " are "
+            return "Invalid configuration key " + name + ": the valid keys for " + holder.description + " are "
                     + Arrays.stream(values())
                             .filter(known -> known.isFor(holder))
                             .map(QuotaKey::key)
@@ -72,6 +72,6 @@ enum QuotaKey {
         if (!(value > 0)) {
             return "Quota " + name + " must be greater than 0";
         }
-        return key.get().whole && value != Math.rint(value) ? name + " cannot be a fractional value." : "";
+        return key.get().integral && value != Math.rint(value) ? name + " cannot be a fractional value." : "";
     }
 }

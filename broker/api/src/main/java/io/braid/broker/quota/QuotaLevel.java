@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param holder as in {@link QuotaListener}
  */
-public record QuotaLevel(String holder, String quota, double has, double limit) {
+public record QuotaLevel(String holder, String quota, double used, double limit) {
 
     /**
      * Returns the usage of all topic prefix limits.
@@ -31,7 +31,7 @@ public record QuotaLevel(String holder, String quota, double has, double limit) 
         return levels;
     }
 
-    private static void add(List<QuotaLevel> levels, TopicLimits.Use use, String quota, long has) {
+    private static void add(List<QuotaLevel> levels, TopicLimits.Usage use, String quota, long has) {
         String limit = use.limits().get(quota);
         if (limit != null) {
             levels.add(new QuotaLevel(QuotaEntity.prefix(use.prefix()).text(), quota, has, Double.parseDouble(limit)));

@@ -2,9 +2,9 @@ package io.braid.broker.quota;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.NextEntries;
+import io.braid.broker.handler.PageCollector;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Handles DescribeClientQuotasPage, which is DescribeClientQuotas with pagination. IP entities come first. */
-public final class QuotasPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
+public final class QuotasPageHandler implements RespondingHandler<ListPageRequest, ListPageResponse> {
     static final int PAGE = 10_000;
 
     private final MetadataSource metadata;
@@ -43,21 +43,21 @@ public final class QuotasPageHandler implements AnsweringHandler<ListPageRequest
     }
 
     @Override
-    public CompletableFuture<ListPageResponse> answer(Caller caller, short version, ListPageRequest request) {
-        return CompletableFuture.completedFuture(answerNow(caller, version, request));
+    public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {
+        return CompletableFuture.completedFuture(respondNow(caller, version, request));
     }
 
-    private ListPageResponse answerNow(Caller caller, short version, ListPageRequest request) {
+    private ListPageResponse respondNow(Caller caller, short version, ListPageRequest request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE_CONFIGS)) {
             return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
         }
         QuotaFilter filter;
         try {
-            filter = QuotaFilter.of((DescribeClientQuotasRequestData) request.question());
+            filter = QuotaFilter.of((DescribeClientQuotasRequestData) request.request());
         } catch (InvalidRequestException | UnsupportedVersionException e) {
             return failure(version, request, Errors.forException(e));
         }
-        NextEntries<Quotas> next = new NextEntries<>(request.after(), PAGE);
+        PageCollector<Quotas> next = new PageCollector<>(request.after(), PAGE);
         metadata.image().forEachConfig(config -> {
             String key;
             if (config.type() == ConfigChange.CLIENT_QUOTAS) {
@@ -67,18 +67,18 @@ public final class QuotasPageHandler implements AnsweringHandler<ListPageRequest
             } else {
                 return;
             }
-            if (next.reaches(key)) {
+            if (next.mayInclude(key)) {
                 QuotaEntity entity = QuotaEntity.parse(key.substring(1));
                 if (filter.matches(entity)) {
                     next.offer(key, new Quotas(entity, config.configs()));
                 }
             }
         });
-        NextEntries.Page<Quotas> page = next.page();
-        DescribeClientQuotasResponseData answer = new DescribeClientQuotasResponseData();
+        PageCollector.Page<Quotas> page = next.page();
+        DescribeClientQuotasResponseData response = new DescribeClientQuotasResponseData();
         page.entries()
-                .forEach(one -> answer.entries().add(DescribeClientQuotasHandler.entry(one.entity(), one.values())));
-        return new ListPageResponse(PageApis.QUOTAS, answer, page.next());
+                .forEach(one -> response.entries().add(DescribeClientQuotasHandler.entry(one.entity(), one.values())));
+        return new ListPageResponse(PageApis.QUOTAS, response, page.next());
     }
 
     @Override

@@ -63,7 +63,7 @@ final class RequestUsage {
      */
     void mutate(TopicMutations planned) {
         mutationAccount = accounts.of(QuotaKey.CONTROLLER_MUTATION_RATE, request);
-        if (TopicMutations.knowsTheError(request)) {
+        if (TopicMutations.supportsThrottlingError(request)) {
             rejectedForMs = mutationAccount.chargeUnlessInDebt((double) planned.partitions());
         } else {
             reserve(mutationAccount, (double) planned.partitions());
@@ -114,7 +114,7 @@ final class RequestUsage {
                 pause.add(new Delay(write.account(), waitMs, startNs));
             }
         }
-        request.beforeAnswer(this::onResponse);
+        request.beforeResponse(this::onResponse);
         return pause;
     }
 
@@ -137,8 +137,8 @@ final class RequestUsage {
             waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
         }
         if (waitMs > 0) {
-            ThrottleTime.tell(response, (int) waitMs);
-            request.muteAfterAnswer((int) Math.min(waitMs, MAX_FIXED_WAIT_MS));
+            ThrottleTime.set(response, (int) waitMs);
+            request.muteAfterResponse((int) Math.min(waitMs, MAX_FIXED_WAIT_MS));
         }
     }
 
@@ -148,7 +148,7 @@ final class RequestUsage {
     private int settleMutations(ApiMessage response) {
         long changed = mutations.partitions(response);
         long debtMs = mutationAccount.charge((double) (changed - mutations.partitions()));
-        return mutationAccount.report((double) changed, TopicMutations.knowsTheError(request) ? 0 : debtMs);
+        return mutationAccount.report((double) changed, TopicMutations.supportsThrottlingError(request) ? 0 : debtMs);
     }
 
     /**

@@ -7,7 +7,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.StoredBytesRequest;
 import io.braid.broker.peer.StoredBytesResponse;
 import io.braid.broker.replication.PeerCalls;
-import io.braid.broker.topic.LedBytes;
+import io.braid.broker.topic.LeaderBytes;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
@@ -38,11 +38,11 @@ public final class StoredLimits {
     private static final Logger LOG = LoggerFactory.getLogger(StoredLimits.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** The ratio of idle time to summing time, which limits summing to a tenth of a thread. */
-    private static final int REST = 9;
+    private static final int IDLE_RATIO = 9;
 
     private final int brokerId;
     private final MetadataSource metadata;
-    private final LedBytes led;
+    private final LeaderBytes led;
     private final PeerCalls peers;
     private final Executor background;
     private final LongSupplier clockMs;
@@ -65,7 +65,7 @@ public final class StoredLimits {
     public StoredLimits(
             int brokerId,
             MetadataSource metadata,
-            LedBytes led,
+            LeaderBytes led,
             PeerCalls peers,
             Executor background,
             LongSupplier clockMs) {
@@ -78,12 +78,12 @@ public final class StoredLimits {
     }
 
     /** Returns why writes to a topic are blocked, or empty if they are allowed. */
-    public Optional<String> refusal(ClusterImage image, String topic) {
+    public Optional<String> writeBlock(ClusterImage image, String topic) {
         Map<String, Long> known = full;
         return known.isEmpty()
                 ? Optional.empty()
                 : image.topicLimits().of(topic).stream()
-                        .flatMap(use -> use.storedRefusal(known.getOrDefault(use.prefix(), 0L)).stream())
+                        .flatMap(use -> use.storageViolation(known.getOrDefault(use.prefix(), 0L)).stream())
                         .findFirst();
     }
 
@@ -105,7 +105,7 @@ public final class StoredLimits {
         ClusterImage image = metadata.image();
         Map<String, Double> limits = limits(image);
         if (limits.isEmpty()) {
-            take(Map.of(), limits);
+            updateTotals(Map.of(), limits);
             return;
         }
         long startMs = clockMs.getAsLong();
@@ -122,15 +122,15 @@ public final class StoredLimits {
                     background);
         }
         var unused = sums.thenCompose(own -> {
-                    nextRoundMs = clockMs.getAsLong() + REST * (clockMs.getAsLong() - startMs) - POLL_MS;
-                    return tell(image, own);
+                    nextRoundMs = clockMs.getAsLong() + IDLE_RATIO * (clockMs.getAsLong() - startMs) - POLL_MS;
+                    return report(image, own);
                 })
-                .whenComplete((answer, failure) -> {
+                .whenComplete((response, failure) -> {
                     round.set(false);
                     if (failure != null) {
                         LOG.debug("event=stored_bytes_unknown reason=\"{}\"", failure.toString());
-                    } else if (answer.complete()) {
-                        take(answer.bytes(), limits);
+                    } else if (response.complete()) {
+                        updateTotals(response.bytes(), limits);
                     }
                 });
     }
@@ -149,7 +149,7 @@ public final class StoredLimits {
         return limits;
     }
 
-    private void take(Map<String, Long> bytes, Map<String, Double> limits) {
+    private void updateTotals(Map<String, Long> bytes, Map<String, Double> limits) {
         Map<String, Long> above = new HashMap<>(bytes);
         above.entrySet().removeIf(one -> one.getValue() < limits.getOrDefault(one.getKey(), Double.POSITIVE_INFINITY));
         stored = bytes;
@@ -158,12 +158,12 @@ public final class StoredLimits {
 
     // ---- aggregation
 
-    private CompletableFuture<StoredBytesResponse> tell(ClusterImage image, Map<String, Long> own) {
+    private CompletableFuture<StoredBytesResponse> report(ClusterImage image, Map<String, Long> own) {
         StoredBytesRequest request = new StoredBytesRequest(image.clusterId(), brokerId, own);
         int adding = serving(image).stream().min(Integer::compare).orElse(brokerId);
         return adding == brokerId
-                ? CompletableFuture.completedFuture(answer(request))
-                : peers.ask(adding, ReplicationApis.STORED_BYTES, request, TIMEOUT)
+                ? CompletableFuture.completedFuture(aggregate(request))
+                : peers.send(adding, ReplicationApis.STORED_BYTES, request, TIMEOUT)
                         .thenApply(StoredBytesResponse.class::cast);
     }
 
@@ -179,10 +179,10 @@ public final class StoredLimits {
 
     /** Handles a {@link StoredBytesRequest} from another broker. */
     public void handle(RequestContext context) {
-        context.reply(answer((StoredBytesRequest) context.body()));
+        context.reply(aggregate((StoredBytesRequest) context.body()));
     }
 
-    private StoredBytesResponse answer(StoredBytesRequest request) {
+    private StoredBytesResponse aggregate(StoredBytesRequest request) {
         ClusterImage image = metadata.image();
         if (!request.clusterId().equals(image.clusterId())) {
             return StoredBytesResponse.INCOMPLETE;

@@ -12,7 +12,7 @@ import java.util.Set;
  */
 final class StoredTotals {
     /** Reports older than this are considered missing. */
-    static final long OLD_MS = 60_000;
+    static final long MAX_REPORT_AGE_MS = 60_000;
 
     private record Report(Map<String, Long> bytes, long atMs) {}
 
@@ -21,7 +21,7 @@ final class StoredTotals {
 
     /** Replaces a broker's report. */
     void report(int broker, Map<String, Long> bytes, long nowMs) {
-        forget(broker);
+        remove(broker);
         reports.put(broker, new Report(Map.copyOf(bytes), nowMs));
         bytes.forEach((prefix, size) -> sums.merge(prefix, size, Long::sum));
     }
@@ -34,13 +34,13 @@ final class StoredTotals {
     Optional<Map<String, Long>> of(Set<Integer> brokers, long nowMs) {
         Set<Integer> removed = new HashSet<>(reports.keySet());
         removed.removeAll(brokers);
-        removed.forEach(this::forget);
+        removed.forEach(this::remove);
         boolean complete = reports.size() == brokers.size()
-                && reports.values().stream().allMatch(report -> nowMs - report.atMs() <= OLD_MS);
+                && reports.values().stream().allMatch(report -> nowMs - report.atMs() <= MAX_REPORT_AGE_MS);
         return complete ? Optional.of(Map.copyOf(sums)) : Optional.empty();
     }
 
-    private void forget(int broker) {
+    private void remove(int broker) {
         Report before = reports.remove(broker);
         if (before != null) {
             before.bytes().forEach((prefix, size) -> sums.merge(prefix, -size, Long::sum));

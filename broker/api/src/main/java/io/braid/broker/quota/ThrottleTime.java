@@ -9,18 +9,18 @@ final class ThrottleTime {
     /**
      * Sets {@code throttle_time_ms}, if there is a response and it has that field.
      *
-     * @param answer null if there is no response
+     * @param response null if there is no response
      */
-    static void tell(ApiMessage answer, int waitMs) {
-        if (answer == null) {
+    static void set(ApiMessage response, int waitMs) {
+        if (response == null) {
             return;
         }
         try {
-            answer.getClass().getMethod("setThrottleTimeMs", int.class).invoke(answer, waitMs);
+            response.getClass().getMethod("setThrottleTimeMs", int.class).invoke(response, waitMs);
         } catch (NoSuchMethodException e) {
             // the client is still throttled by the mute
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot set the throttle time of " + answer.getClass(), e);
+            throw new IllegalStateException("cannot set the throttle time of " + response.getClass(), e);
         }
     }
 }

@@ -18,9 +18,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** The partitions that one request creates or deletes (KIP-599). Not changed after its creation. */
 final class TopicMutations {
-    private static final int CREATE_KNOWS = 6;
-    private static final int DELETE_KNOWS = 5;
-    private static final int GROW_KNOWS = 3;
+    private static final int CREATE_TOPICS_ERROR_VERSION = 6;
+    private static final int DELETE_TOPICS_ERROR_VERSION = 5;
+    private static final int CREATE_PARTITIONS_ERROR_VERSION = 3;
 
     private final Map<String, Long> byTopic = new HashMap<>();
 
@@ -35,13 +35,15 @@ final class TopicMutations {
     }
 
     /** Returns whether the client supports THROTTLING_QUOTA_EXCEEDED. Other clients are only delayed. */
-    static boolean knowsTheError(RequestContext request) {
+    static boolean supportsThrottlingError(RequestContext request) {
         if (request.body() instanceof DeletePrefixRequest) {
             return true;
         }
         int since = request.body() instanceof CreateTopicsRequestData
-                ? CREATE_KNOWS
-                : request.body() instanceof DeleteTopicsRequestData ? DELETE_KNOWS : GROW_KNOWS;
+                ? CREATE_TOPICS_ERROR_VERSION
+                : request.body() instanceof DeleteTopicsRequestData
+                        ? DELETE_TOPICS_ERROR_VERSION
+                        : CREATE_PARTITIONS_ERROR_VERSION;
         return request.apiVersion() >= since;
     }
 

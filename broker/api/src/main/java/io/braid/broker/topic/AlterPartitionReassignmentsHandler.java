@@ -38,7 +38,7 @@ public final class AlterPartitionReassignmentsHandler
     }
 
     @Override
-    public CompletableFuture<AlterPartitionReassignmentsResponseData> answer(
+    public CompletableFuture<AlterPartitionReassignmentsResponseData> respond(
             Caller caller, short version, AlterPartitionReassignmentsRequestData request, ResponseMemory memory) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
@@ -83,14 +83,15 @@ public final class AlterPartitionReassignmentsHandler
         ShardImage shard = image.shardOf(topic.get(), partition);
         if (replicas == null) {
             return shard.moving()
-                    ? refusal(name, partition, shard)
+                    ? cannotReassign(name, partition, shard)
                     : new ApiError(Errors.NO_REASSIGNMENT_IN_PROGRESS, Errors.NO_REASSIGNMENT_IN_PROGRESS.message());
         }
         return ReplicaAssignments.malformed(image, replicas)
-                .orElseGet(() -> replicas.equals(shard.target()) ? ApiError.NONE : refusal(name, partition, shard));
+                .orElseGet(
+                        () -> replicas.equals(shard.target()) ? ApiError.NONE : cannotReassign(name, partition, shard));
     }
 
-    private static ApiError refusal(String name, int partition, ShardImage shard) {
+    private static ApiError cannotReassign(String name, int partition, ShardImage shard) {
         return new ApiError(
                 Errors.INVALID_REPLICA_ASSIGNMENT,
                 name + "-" + partition + " belongs to shard " + shard.id() + " of pool " + shard.poolId()

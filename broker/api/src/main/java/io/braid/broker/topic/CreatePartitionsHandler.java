@@ -2,10 +2,10 @@ package io.braid.broker.topic;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.Deadline;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Handles CreatePartitions. Responds once this broker's image has the new partitions. */
 public final class CreatePartitionsHandler
-        implements AnsweringHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
+        implements RespondingHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -50,7 +50,7 @@ public final class CreatePartitionsHandler
     }
 
     @Override
-    public CompletableFuture<CreatePartitionsResponseData> answer(
+    public CompletableFuture<CreatePartitionsResponseData> respond(
             Caller caller, short version, CreatePartitionsRequestData request) {
         ClusterImage image = metadata.image();
         Set<String> seen = new HashSet<>();
@@ -60,23 +60,23 @@ public final class CreatePartitionsHandler
                 repeated.add(topic.name());
             }
         });
-        Map<String, ApiError> refused = new LinkedHashMap<>();
+        Map<String, ApiError> rejected = new LinkedHashMap<>();
         List<Command.NewPartitions> valid = new ArrayList<>();
         for (CreatePartitionsTopic topic : request.topics()) {
-            Optional<ApiError> refusal = repeated.contains(topic.name())
+            Optional<ApiError> rejection = repeated.contains(topic.name())
                     ? error(Errors.INVALID_REQUEST, "Duplicate topic name.")
-                    : refusal(caller, image, topic);
-            refusal.ifPresentOrElse(
-                    error -> refused.put(topic.name(), error),
+                    : validate(caller, image, topic);
+            rejection.ifPresentOrElse(
+                    error -> rejected.put(topic.name(), error),
                     () -> valid.add(new Command.NewPartitions(topic.name(), topic.count())));
         }
         if (valid.isEmpty()) {
-            return CompletableFuture.completedFuture(response(refused, valid, List.of()));
+            return CompletableFuture.completedFuture(response(rejected, valid, List.of()));
         }
         return Deadline.within(
                         request.timeoutMs(),
                         metadata.submit(new Command.CreatePartitions(valid, request.validateOnly())))
-                .thenApplyAsync(result -> response(refused, valid, CommandItems.of(result, valid.size())), background);
+                .thenApplyAsync(result -> response(rejected, valid, CommandItems.of(result, valid.size())), background);
     }
 
     @Override
@@ -86,7 +86,7 @@ public final class CreatePartitionsHandler
         return response;
     }
 
-    private Optional<ApiError> refusal(Caller caller, ClusterImage image, CreatePartitionsTopic topic) {
+    private Optional<ApiError> validate(Caller caller, ClusterImage image, CreatePartitionsTopic topic) {
         if (!authorizer.allowsOnTopic(caller, AclOperation.ALTER, topic.name())) {
             return error(Errors.TOPIC_AUTHORIZATION_FAILED, null);
         }
@@ -141,12 +141,12 @@ public final class CreatePartitionsHandler
     }
 
     private static CreatePartitionsResponseData response(
-            Map<String, ApiError> refused, List<Command.NewPartitions> valid, List<CommandResult.Item> items) {
+            Map<String, ApiError> rejected, List<Command.NewPartitions> valid, List<CommandResult.Item> items) {
         CreatePartitionsResponseData response = new CreatePartitionsResponseData();
         for (int i = 0; i < valid.size(); i++) {
             response.results().add(result(valid.get(i).topic(), CommandItems.errorOf(items.get(i))));
         }
-        refused.forEach((name, error) -> response.results().add(result(name, error)));
+        rejected.forEach((name, error) -> response.results().add(result(name, error)));
         return response;
     }
 

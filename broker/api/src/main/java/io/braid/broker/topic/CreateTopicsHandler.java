@@ -66,23 +66,23 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
     }
 
     @Override
-    public CompletableFuture<CreateTopicsResponseData> answer(
+    public CompletableFuture<CreateTopicsResponseData> respond(
             Caller caller, short version, CreateTopicsRequestData request, ResponseMemory memory) {
         ClusterImage image = metadata.image();
         DynamicConfigs dynamic = creator.dynamic(image);
         Set<String> repeated = repeatedNames(request);
-        Map<String, ApiError> refused = new LinkedHashMap<>();
+        Map<String, ApiError> rejected = new LinkedHashMap<>();
         List<NewTopic> valid = new ArrayList<>();
         for (CreatableTopic topic : request.topics()) {
             NewTopic planned = plan(image, dynamic, topic);
-            Optional<ApiError> refusal = refusal(caller, topic.name(), repeated)
-                    .or(() -> check.refusal(image, dynamic, topic))
-                    .or(() -> views.refusal(caller, topic))
+            Optional<ApiError> rejection = validate(caller, topic.name(), repeated)
+                    .or(() -> check.validate(image, dynamic, topic))
+                    .or(() -> views.validate(caller, topic))
                     .or(() -> misplaced(image, topic, planned));
-            refusal.ifPresentOrElse(error -> refused.put(topic.name(), error), () -> valid.add(planned));
+            rejection.ifPresentOrElse(error -> rejected.put(topic.name(), error), () -> valid.add(planned));
         }
         return Deadline.within(request.timeoutMs(), creator.create(valid, request.validateOnly()))
-                .thenApplyAsync(items -> response(caller, version, image, refused, valid, items, memory), background);
+                .thenApplyAsync(items -> response(caller, version, image, rejected, valid, items, memory), background);
     }
 
     @Override
@@ -102,7 +102,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
                 .collect(Collectors.toSet());
     }
 
-    private Optional<ApiError> refusal(Caller caller, String name, Set<String> repeated) {
+    private Optional<ApiError> validate(Caller caller, String name, Set<String> repeated) {
         if (repeated.contains(name)) {
             return Optional.of(new ApiError(Errors.INVALID_REQUEST, "Duplicate topic name."));
         }
@@ -150,7 +150,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
             Caller caller,
             short version,
             ClusterImage image,
-            Map<String, ApiError> refused,
+            Map<String, ApiError> rejected,
             List<NewTopic> valid,
             List<CommandResult.Item> items,
             ResponseMemory memory) {
@@ -181,7 +181,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
             }
             response.topics().add(result);
         }
-        refused.forEach((name, error) -> response.topics().add(failed(name, error)));
+        rejected.forEach((name, error) -> response.topics().add(failed(name, error)));
         return response;
     }
 

@@ -2,8 +2,8 @@ package io.braid.broker.topic;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import io.braid.controller.Command.TopicRef;
 import io.braid.controller.CommandResult;
@@ -24,8 +24,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles DeleteTopicsByPrefix. Submits sequential commands of a bounded number of topics each, which bounds the work
  * in flight on the controllers and this broker.
  */
-public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixRequest, DeletePrefixResponse> {
-    public static final int AT_ONCE = 5_000;
+public final class DeletePrefixHandler implements RespondingHandler<DeletePrefixRequest, DeletePrefixResponse> {
+    public static final int TOPICS_PER_COMMAND = 5_000;
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -59,12 +59,12 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
     }
 
     @Override
-    public CompletableFuture<DeletePrefixResponse> answer(Caller caller, short version, DeletePrefixRequest request) {
+    public CompletableFuture<DeletePrefixResponse> respond(Caller caller, short version, DeletePrefixRequest request) {
         if (!enabled || request.prefix().isEmpty()) {
             return CompletableFuture.completedFuture(
                     new DeletePrefixResponse(enabled ? Errors.INVALID_REQUEST : Errors.TOPIC_DELETION_DISABLED));
         }
-        return new Deletion(caller, request).goOn();
+        return new Deletion(caller, request).deleteNextBatch();
     }
 
     @Override
@@ -83,7 +83,7 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
         private String after;
         private int deleted;
         private long partitions;
-        private int refused;
+        private int denied;
 
         Deletion(Caller caller, DeletePrefixRequest request) {
             this.caller = caller;
@@ -93,26 +93,26 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
             this.next = !found.isEmpty() && found.get(0).equals(after) ? 1 : 0;
         }
 
-        CompletableFuture<DeletePrefixResponse> goOn() {
+        CompletableFuture<DeletePrefixResponse> deleteNextBatch() {
             ClusterImage image = metadata.image();
             boolean deletesAll = authorizer.quietly().allowsOnCluster(caller, AclOperation.DELETE);
             List<TopicImage> some = new ArrayList<>();
-            int refusals = 0;
-            for (; next < found.size() && some.size() < AT_ONCE; next++) {
+            int rejections = 0;
+            for (; next < found.size() && some.size() < TOPICS_PER_COMMAND; next++) {
                 Optional<TopicImage> topic = image.topic(found.get(next)).filter(one -> !one.internal());
                 if (topic.isPresent()) {
                     if (deletesAll || allows(AclOperation.DELETE, found.get(next))) {
                         some.add(topic.get());
                     } else if (allows(AclOperation.DESCRIBE, found.get(next))) {
-                        refusals++;
+                        rejections++;
                     }
                 }
             }
             if (some.isEmpty()) {
-                refused += refusals;
+                denied += rejections;
                 return CompletableFuture.completedFuture(progress(""));
             }
-            int deniedInBatch = refusals;
+            int deniedInBatch = rejections;
             List<TopicRef> ids =
                     some.stream().map(topic -> TopicRef.of(topic.id())).toList();
             return metadata.submit(new Command.DeleteTopics(ids))
@@ -135,16 +135,18 @@ public final class DeletePrefixHandler implements AnsweringHandler<DeletePrefixR
                     partitions += some.get(i).partitionCount();
                 }
             }
-            refused += deniedInBatch;
+            denied += deniedInBatch;
             after = found.get(next - 1);
             if (next == found.size()) {
                 return CompletableFuture.completedFuture(progress(""));
             }
-            return clockNs.getAsLong() - endNs >= 0 ? CompletableFuture.completedFuture(progress(after)) : goOn();
+            return clockNs.getAsLong() - endNs >= 0
+                    ? CompletableFuture.completedFuture(progress(after))
+                    : deleteNextBatch();
         }
 
         private DeletePrefixResponse progress(String from) {
-            return new DeletePrefixResponse(deleted, partitions, refused, from);
+            return new DeletePrefixResponse(deleted, partitions, denied, from);
         }
     }
 }

@@ -2,10 +2,10 @@ package io.braid.broker.topic;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.Deadline;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import io.braid.controller.Command.TopicRef;
 import io.braid.controller.CommandResult;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.requests.ApiError;
  * Handles DeleteTopics by name or, from version 6, by id. Responds once the topics have left this broker's image; their
  * data is deleted later.
  */
-public final class DeleteTopicsHandler implements AnsweringHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
+public final class DeleteTopicsHandler implements RespondingHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
 
     private static final short FIRST_VERSION_WITH_DISABLED_ERROR = 3;
     private static final short FIRST_VERSION_WITH_IDS = 6;
@@ -53,7 +53,7 @@ public final class DeleteTopicsHandler implements AnsweringHandler<DeleteTopicsR
     }
 
     @Override
-    public CompletableFuture<DeleteTopicsResponseData> answer(
+    public CompletableFuture<DeleteTopicsResponseData> respond(
             Caller caller, short version, DeleteTopicsRequestData request) {
         if (!enabled) {
             Errors disabled = version < FIRST_VERSION_WITH_DISABLED_ERROR
@@ -79,9 +79,9 @@ public final class DeleteTopicsHandler implements AnsweringHandler<DeleteTopicsR
         ClusterImage image = metadata.image();
         for (Map.Entry<TopicRef, Integer> entry : times.entrySet()) {
             TopicRef topic = entry.getKey();
-            Optional<ApiError> refusal = refusal(caller, image, topic, entry.getValue() > 1, times);
-            refusal.ifPresent(error -> add(response, nameToShow(topic, image, caller), topic.id(), error));
-            if (refusal.isEmpty()) {
+            Optional<ApiError> rejection = validate(caller, image, topic, entry.getValue() > 1, times);
+            rejection.ifPresent(error -> add(response, nameToShow(topic, image, caller), topic.id(), error));
+            if (rejection.isEmpty()) {
                 wanted.add(topic);
             }
         }
@@ -108,7 +108,7 @@ public final class DeleteTopicsHandler implements AnsweringHandler<DeleteTopicsR
                         .toList();
     }
 
-    private Optional<ApiError> refusal(
+    private Optional<ApiError> validate(
             Caller caller, ClusterImage image, TopicRef topic, boolean repeated, Map<TopicRef, Integer> all) {
         boolean byName = !topic.name().isEmpty() || topic.id().equals(Uuid.ZERO_UUID);
         if (repeated) {

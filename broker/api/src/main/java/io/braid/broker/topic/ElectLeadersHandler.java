@@ -52,7 +52,7 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
     }
 
     @Override
-    public CompletableFuture<ElectLeadersResponseData> answer(
+    public CompletableFuture<ElectLeadersResponseData> respond(
             Caller caller, short version, ElectLeadersRequestData request, ResponseMemory memory) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
@@ -64,7 +64,7 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
         Command.Election election = Command.Election.of(type);
         if (request.topicPartitions() == null) {
             return elect(request, election, Set.of())
-                    .thenApplyAsync(outcomes -> allThatNeededOne(outcomes, memory), background);
+                    .thenApplyAsync(outcomes -> allElectedPartitions(outcomes, memory), background);
         }
         ClusterImage image = metadata.image();
         Set<Integer> shards = new TreeSet<>();
@@ -119,7 +119,7 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
         return response;
     }
 
-    private ElectLeadersResponseData allThatNeededOne(Map<Integer, ApiError> outcomes, ResponseMemory memory) {
+    private ElectLeadersResponseData allElectedPartitions(Map<Integer, ApiError> outcomes, ResponseMemory memory) {
         ElectLeadersResponseData response = new ElectLeadersResponseData();
         if (outcomes.isEmpty()) {
             return response;

@@ -43,11 +43,11 @@ public final class ListPartitionReassignmentsHandler
 
     @Override
     public Executor executorFor(short version, ListPartitionReassignmentsRequestData request) {
-        return request.topics() == null ? background : HERE;
+        return request.topics() == null ? background : INLINE;
     }
 
     @Override
-    public CompletableFuture<ListPartitionReassignmentsResponseData> answer(
+    public CompletableFuture<ListPartitionReassignmentsResponseData> respond(
             Caller caller, short version, ListPartitionReassignmentsRequestData request, ResponseMemory memory) {
         return CompletableFuture.completedFuture(
                 authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)

@@ -36,7 +36,7 @@ final class NewTopicCheck {
     }
 
     /** Returns why {@code topic} cannot be created, or empty if it is valid. */
-    Optional<ApiError> refusal(ClusterImage image, DynamicConfigs dynamic, CreatableTopic topic) {
+    Optional<ApiError> validate(ClusterImage image, DynamicConfigs dynamic, CreatableTopic topic) {
         return name(image, topic.name())
                 .or(() -> configs(image, dynamic, topic))
                 .or(() -> topic.assignments().isEmpty() ? numbers(topic) : assignments(image, topic));

@@ -26,7 +26,7 @@ final class NewViewCheck {
      * Returns why the view cannot be created, or empty if it is valid or not a view. The topic's configs must already
      * be valid.
      */
-    Optional<ApiError> refusal(Caller caller, CreatableTopic topic) {
+    Optional<ApiError> validate(Caller caller, CreatableTopic topic) {
         if (!isView(topic)) {
             return Optional.empty();
         }

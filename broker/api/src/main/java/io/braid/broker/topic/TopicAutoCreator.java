@@ -37,9 +37,9 @@ public final class TopicAutoCreator {
         Map<String, CompletableFuture<Errors>> results = new LinkedHashMap<>();
         Map<String, CompletableFuture<Errors>> mine = new LinkedHashMap<>();
         for (String name : names) {
-            Errors refusal = refusal(name);
-            if (refusal != Errors.NONE) {
-                results.put(name, CompletableFuture.completedFuture(refusal));
+            Errors rejection = validate(name);
+            if (rejection != Errors.NONE) {
+                results.put(name, CompletableFuture.completedFuture(rejection));
                 continue;
             }
             CompletableFuture<Errors> fresh = new CompletableFuture<>();
@@ -54,7 +54,7 @@ public final class TopicAutoCreator {
                 .thenApply(done -> failures(results));
     }
 
-    private Errors refusal(String name) {
+    private Errors validate(String name) {
         if (!Topic.isValid(name)) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }

@@ -70,7 +70,7 @@ public final class TopicCreator {
     /**
      * Returns a topic to create, with a new random id.
      *
-     * @param replicationFactor {@link TopicDefaults#OF_THE_CLUSTER} for the number of brokers, up to 3
+     * @param replicationFactor {@link TopicDefaults#CLUSTER_DEFAULT} for the number of brokers, up to 3
      */
     NewTopic plan(
             ClusterImage image,

@@ -11,20 +11,20 @@ import org.apache.kafka.common.internals.Topic;
 /**
  * The defaults and limits of a new topic. Immutable.
  *
- * @param partitions {@code num.partitions}, or {@link #OF_THE_CLUSTER} if it is not set
- * @param replicationFactor {@code default.replication.factor}, or {@link #OF_THE_CLUSTER} if it is not set
+ * @param partitions {@code num.partitions}, or {@link #CLUSTER_DEFAULT} if it is not set
+ * @param replicationFactor {@code default.replication.factor}, or {@link #CLUSTER_DEFAULT} if it is not set
  * @param maxPartitions {@code max.topic.partitions}, the limit per topic
  */
 public record TopicDefaults(int partitions, int replicationFactor, int maxPartitions) {
 
     /** Selects the controllers' default. */
-    public static final int OF_THE_CLUSTER = NewTopic.DEFAULT_COUNT;
+    public static final int CLUSTER_DEFAULT = NewTopic.DEFAULT_COUNT;
 
     /**
      * Returns the partition count to request. The controllers of a cluster that is not upgraded yet have no default.
      */
     int partitionsIn(ClusterImage image) {
-        return partitions == OF_THE_CLUSTER && image.metadataVersion() < MetadataVersion.EVEN_PLACEMENT
+        return partitions == CLUSTER_DEFAULT && image.metadataVersion() < MetadataVersion.EVEN_PLACEMENT
                 ? 1
                 : partitions;
     }
@@ -49,9 +49,9 @@ public record TopicDefaults(int partitions, int replicationFactor, int maxPartit
     }
 
     public TopicDefaults {
-        if ((partitions < 1 && partitions != OF_THE_CLUSTER)
+        if ((partitions < 1 && partitions != CLUSTER_DEFAULT)
                 || maxPartitions < 1
-                || (replicationFactor < 1 && replicationFactor != OF_THE_CLUSTER)) {
+                || (replicationFactor < 1 && replicationFactor != CLUSTER_DEFAULT)) {
             throw new IllegalArgumentException("partitions=" + partitions + " replicationFactor=" + replicationFactor
                     + " maxPartitions=" + maxPartitions);
         }

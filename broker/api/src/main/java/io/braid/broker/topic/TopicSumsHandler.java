@@ -2,13 +2,13 @@ package io.braid.broker.topic;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.topic.LogDirs.Partition;
 import io.braid.broker.topic.LogDirs.Stored;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.page.TopicSumsResponse;
@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  * partitions in the range that this broker leads, so the cost does not depend on the size of the cluster. Omits
  * internal topics.
  */
-public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest, TopicSumsResponse> {
+public final class TopicSumsHandler implements RespondingHandler<TopicSumsRequest, TopicSumsResponse> {
     /** The number of partitions per page if storage is included. */
     public static final int MAX_PARTITIONS = 20_000;
     /** The number of topics per page if only counts are included. */
@@ -62,9 +62,9 @@ public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest
     }
 
     @Override
-    public CompletableFuture<TopicSumsResponse> answer(Caller caller, short version, TopicSumsRequest request) {
-        Stretch range = new Stretch(metadata.image(), request);
-        TopicPlace next = range.walk(caller);
+    public CompletableFuture<TopicSumsResponse> respond(Caller caller, short version, TopicSumsRequest request) {
+        TopicRange range = new TopicRange(metadata.image(), request);
+        PartitionCursor next = range.walk(caller);
         if (!request.stored()) {
             return CompletableFuture.completedFuture(new TopicSumsResponse(range.sums, next));
         }
@@ -85,7 +85,7 @@ public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest
     }
 
     /** The range of topics that one request covers. */
-    private final class Stretch {
+    private final class TopicRange {
         private final ClusterImage image;
         private final TopicSumsRequest request;
         private final List<TopicSum> sums = new ArrayList<>();
@@ -94,26 +94,26 @@ public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest
         /** The partitions that this broker leads, by shard. */
         private final Map<Integer, List<Partition>> ledHere = new HashMap<>();
 
-        Stretch(ClusterImage image, TopicSumsRequest request) {
+        TopicRange(ClusterImage image, TopicSumsRequest request) {
             this.image = image;
             this.request = request;
         }
 
         /** Counts topics and partitions, and returns the end of the range. */
-        TopicPlace walk(Caller caller) {
-            TopicPlace start = request.from();
-            TopicPlace end = request.end();
+        PartitionCursor walk(Caller caller) {
+            PartitionCursor start = request.from();
+            PartitionCursor end = request.end();
             int room = request.stored() ? MAX_PARTITIONS : MAX_TOPICS;
             for (String name : names.of(image, request.prefix(), start.topic())) {
                 int from = start.firstPartitionOf(name);
-                if (!end.isStart() && new TopicPlace(name, from).compareTo(end) >= 0) {
-                    return TopicPlace.START;
+                if (!end.isStart() && new PartitionCursor(name, from).compareTo(end) >= 0) {
+                    return PartitionCursor.START;
                 }
                 if (!authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name)) {
                     continue; // before the page may end, so that the cursor never names a hidden topic
                 }
                 if (room == 0) {
-                    return new TopicPlace(name, 0);
+                    return new PartitionCursor(name, 0);
                 }
                 Optional<TopicImage> topic = image.topic(name);
                 if (topic.isEmpty() || topic.get().internal()) {
@@ -124,11 +124,11 @@ public final class TopicSumsHandler implements AnsweringHandler<TopicSumsRequest
                 int to = request.stored() ? (int) Math.min(last, (long) from + room) : last;
                 count(topic.get(), from, Math.max(from, to));
                 if (to < last) {
-                    return new TopicPlace(name, to);
+                    return new PartitionCursor(name, to);
                 }
                 room -= request.stored() ? Math.max(1, to - from) : 1;
             }
-            return TopicPlace.START;
+            return PartitionCursor.START;
         }
 
         private void count(TopicImage topic, int from, int to) {

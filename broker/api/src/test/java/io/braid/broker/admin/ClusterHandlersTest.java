@@ -55,26 +55,26 @@ class ClusterHandlersTest {
         @Test
         void listsExactlyTheHandledApisAndFeatures() {
             for (short version : ApiKeys.API_VERSIONS.allVersions()) {
-                ApiVersionsResponseData answer = cluster.send(ApiKeys.API_VERSIONS, version, request(version));
+                ApiVersionsResponseData response = cluster.send(ApiKeys.API_VERSIONS, version, request(version));
 
-                assertThat(answer.errorCode()).isZero();
-                assertThat(answer.apiKeys())
+                assertThat(response.errorCode()).isZero();
+                assertThat(response.apiKeys())
                         .hasSize(cluster.table().catalog().apis().size());
-                assertThat(answer.apiKeys().find(ApiKeys.METADATA.id).maxVersion())
+                assertThat(response.apiKeys().find(ApiKeys.METADATA.id).maxVersion())
                         .isEqualTo((short) 13);
-                assertThat(answer.apiKeys().find(ApiKeys.INIT_PRODUCER_ID.id).maxVersion())
+                assertThat(response.apiKeys().find(ApiKeys.INIT_PRODUCER_ID.id).maxVersion())
                         .isEqualTo((short) 6);
-                assertThat(answer.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion())
+                assertThat(response.apiKeys().find(ApiKeys.API_VERSIONS.id).maxVersion())
                         .isEqualTo((short) 5);
-                assertThat(answer.apiKeys().find(ApiKeys.FIND_COORDINATOR.id)).isNull();
+                assertThat(response.apiKeys().find(ApiKeys.FIND_COORDINATOR.id)).isNull();
                 if (version >= 3) {
-                    assertThat(answer.supportedFeatures().find("metadata.version"))
+                    assertThat(response.supportedFeatures().find("metadata.version"))
                             .isNotNull();
-                    assertThat(answer.finalizedFeatures()
+                    assertThat(response.finalizedFeatures()
                                     .find("metadata.version")
                                     .maxVersionLevel())
                             .isEqualTo(cluster.image().metadataVersion());
-                    assertThat(answer.finalizedFeaturesEpoch())
+                    assertThat(response.finalizedFeaturesEpoch())
                             .isEqualTo(cluster.image().version());
                 }
             }
@@ -101,8 +101,8 @@ class ClusterHandlersTest {
             for (int version = 3; version <= 5; version++) {
                 for (String name : List.of("", "no spaces", "-dash")) {
                     ApiVersionsRequestData request = request(version).setClientSoftwareName(name);
-                    ApiVersionsResponseData answer = cluster.send(ApiKeys.API_VERSIONS, version, request);
-                    assertThat(answer.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+                    ApiVersionsResponseData response = cluster.send(ApiKeys.API_VERSIONS, version, request);
+                    assertThat(response.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
                 }
             }
         }
@@ -116,8 +116,8 @@ class ClusterHandlersTest {
         }
 
         private Errors error(ApiVersionsRequestData request) {
-            ApiVersionsResponseData answer = cluster.send(ApiKeys.API_VERSIONS, 5, request);
-            return Errors.forCode(answer.errorCode());
+            ApiVersionsResponseData response = cluster.send(ApiKeys.API_VERSIONS, 5, request);
+            return Errors.forCode(response.errorCode());
         }
 
         private static ApiVersionsRequestData request(int version) {
@@ -136,20 +136,20 @@ class ClusterHandlersTest {
             cluster.controller.apply(new Command.FenceBroker(2, epoch));
 
             for (short version : ApiKeys.DESCRIBE_CLUSTER.allVersions()) {
-                DescribeClusterResponseData answer = describe(
+                DescribeClusterResponseData response = describe(
                         version,
                         new DescribeClusterRequestData()
                                 .setIncludeFencedBrokers(version >= 2)
                                 .setIncludeClusterAuthorizedOperations(true));
-                assertThat(answer.errorCode()).isZero();
-                assertThat(answer.clusterId()).isEqualTo("local");
-                assertThat(answer.controllerId()).isEqualTo(1);
-                assertThat(answer.brokers()).hasSize(version >= 2 ? 2 : 1);
-                assertThat(answer.brokers().find(1).port()).isEqualTo(9092);
+                assertThat(response.errorCode()).isZero();
+                assertThat(response.clusterId()).isEqualTo("local");
+                assertThat(response.controllerId()).isEqualTo(1);
+                assertThat(response.brokers()).hasSize(version >= 2 ? 2 : 1);
+                assertThat(response.brokers().find(1).port()).isEqualTo(9092);
                 if (version >= 2) {
-                    assertThat(answer.brokers().find(2).isFenced()).isTrue();
+                    assertThat(response.brokers().find(2).isFenced()).isTrue();
                 }
-                assertThat(answer.clusterAuthorizedOperations() & 1 << AclOperation.CREATE.code())
+                assertThat(response.clusterAuthorizedOperations() & 1 << AclOperation.CREATE.code())
                         .isNotZero();
             }
         }
@@ -175,18 +175,18 @@ class ClusterHandlersTest {
         @Test
         void describesQuorumAsMetadataTopicPartition() {
             for (short version : ApiKeys.DESCRIBE_QUORUM.allVersions()) {
-                DescribeQuorumResponseData answer = describe(version, "__cluster_metadata", 0);
+                DescribeQuorumResponseData response = describe(version, "__cluster_metadata", 0);
                 DescribeQuorumResponseData.PartitionData partition =
-                        answer.topics().get(0).partitions().get(0);
+                        response.topics().get(0).partitions().get(0);
 
-                assertThat(answer.errorCode()).isZero();
+                assertThat(response.errorCode()).isZero();
                 assertThat(partition.leaderId()).isEqualTo(1);
                 assertThat(partition.leaderEpoch()).isEqualTo(3);
                 assertThat(partition.highWatermark()).isEqualTo(42);
                 assertThat(partition.currentVoters()).hasSize(1);
                 assertThat(partition.currentVoters().get(0).replicaId()).isEqualTo(1);
                 assertThat(partition.currentVoters().get(0).logEndOffset()).isEqualTo(43);
-                assertThat(answer.nodes()).hasSize(version >= 2 ? 1 : 0);
+                assertThat(response.nodes()).hasSize(version >= 2 ? 1 : 0);
                 assertThat(partition.observers()).hasSize(1);
                 assertThat(partition.observers().get(0).replicaId()).isEqualTo(7);
                 assertThat(partition.observers().get(0).logEndOffset()).isEqualTo(40);
@@ -248,9 +248,9 @@ class ClusterHandlersTest {
             TopicImage topic = cluster.create("a", 2);
             cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9093);
 
-            ReassignablePartitionResponse refused = alter(1, "a", 1, List.of(2));
-            assertThat(error(refused)).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
-            assertThat(refused.errorMessage()).contains("shard " + topic.shardOf(1));
+            ReassignablePartitionResponse rejected = alter(1, "a", 1, List.of(2));
+            assertThat(error(rejected)).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+            assertThat(rejected.errorMessage()).contains("shard " + topic.shardOf(1));
         }
 
         @Test
@@ -267,12 +267,12 @@ class ClusterHandlersTest {
 
         @Test
         void listsNothingWithoutMoves() {
-            ListPartitionReassignmentsResponseData answer = cluster.send(
+            ListPartitionReassignmentsResponseData response = cluster.send(
                     ApiKeys.LIST_PARTITION_REASSIGNMENTS,
                     0,
                     new ListPartitionReassignmentsRequestData().setTopics(null));
-            assertThat(answer.errorCode()).isZero();
-            assertThat(answer.topics()).isEmpty();
+            assertThat(response.errorCode()).isZero();
+            assertThat(response.topics()).isEmpty();
         }
 
         @Test
@@ -287,9 +287,9 @@ class ClusterHandlersTest {
         }
 
         private ReassignablePartitionResponse alter(int version, String topic, int partition, List<Integer> replicas) {
-            AlterPartitionReassignmentsResponseData answer = send(version, topic, partition, replicas);
-            assertThat(answer.errorCode()).isZero();
-            return answer.responses().get(0).partitions().get(0);
+            AlterPartitionReassignmentsResponseData response = send(version, topic, partition, replicas);
+            assertThat(response.errorCode()).isZero();
+            return response.responses().get(0).partitions().get(0);
         }
 
         private AlterPartitionReassignmentsResponseData send(
@@ -416,13 +416,13 @@ class ClusterHandlersTest {
                 request.topics().add(new DescribableLogDirTopic().setTopic("a").setPartitions(List.of(0, 1, 2, 3, -1)));
                 request.topics()
                         .add(new DescribableLogDirTopic().setTopic("missing").setPartitions(List.of(0)));
-                DescribeLogDirsResponseData answer = cluster.send(ApiKeys.DESCRIBE_LOG_DIRS, version, request);
+                DescribeLogDirsResponseData response = cluster.send(ApiKeys.DESCRIBE_LOG_DIRS, version, request);
 
-                assertThat(answer.results()).hasSize(2);
-                assertThat(answer.results().get(0).logDir()).isEqualTo("/data/a");
-                assertThat(answer.results().get(0).totalBytes()).isEqualTo(version >= 4 ? 1000 : -1);
-                assertThat(answer.results().get(1).errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
-                assertThat(sizes(answer)).isEqualTo(Map.of(0, 0L, 1, 50_000L, 2, 0L));
+                assertThat(response.results()).hasSize(2);
+                assertThat(response.results().get(0).logDir()).isEqualTo("/data/a");
+                assertThat(response.results().get(0).totalBytes()).isEqualTo(version >= 4 ? 1000 : -1);
+                assertThat(response.results().get(1).errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
+                assertThat(sizes(response)).isEqualTo(Map.of(0, 0L, 1, 50_000L, 2, 0L));
             }
         }
 
@@ -431,24 +431,24 @@ class ClusterHandlersTest {
             TopicImage topic = cluster.create("a", 3);
             cluster.logDirs = new StoredInTwo(topic, 1, 50_000);
 
-            DescribeLogDirsResponseData answer =
+            DescribeLogDirsResponseData response =
                     cluster.send(ApiKeys.DESCRIBE_LOG_DIRS, 5, new DescribeLogDirsRequestData().setTopics(null));
-            assertThat(sizes(answer)).isEqualTo(Map.of(1, 50_000L));
+            assertThat(sizes(response)).isEqualTo(Map.of(1, 50_000L));
         }
 
         @Test
         void deniesUnauthorizedCallers() {
             cluster.authorizer = (caller, operation, type, name) -> false;
 
-            DescribeLogDirsResponseData answer =
+            DescribeLogDirsResponseData response =
                     cluster.send(ApiKeys.DESCRIBE_LOG_DIRS, 5, new DescribeLogDirsRequestData());
-            assertThat(answer.errorCode()).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
-            assertThat(answer.results()).isEmpty();
+            assertThat(response.errorCode()).isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
+            assertThat(response.results()).isEmpty();
         }
 
-        private static Map<Integer, Long> sizes(DescribeLogDirsResponseData answer) {
+        private static Map<Integer, Long> sizes(DescribeLogDirsResponseData response) {
             Map<Integer, Long> sizes = new java.util.HashMap<>();
-            answer.results().forEach(directory -> directory.topics().forEach(topic -> {
+            response.results().forEach(directory -> directory.topics().forEach(topic -> {
                 assertThat(topic.name()).isEqualTo("a");
                 for (DescribeLogDirsPartition p : topic.partitions()) {
                     assertThat(sizes.put(p.partitionIndex(), p.partitionSize())).isNull();

@@ -80,10 +80,11 @@ class ConfigHandlersTest {
                             .setResourceName("a")
                             .setConfigurationKeys(List.of("retention.ms", "no.such"))));
 
-            DescribeConfigsResponseData answer = cluster.send(ApiKeys.DESCRIBE_CONFIGS, 4, request);
-            assertThat(answer.results().get(0).configs()).hasSize(1);
-            assertThat(answer.results().get(0).configs().get(0).synonyms()).isEmpty();
-            assertThat(answer.results().get(0).configs().get(0).documentation()).isNull();
+            DescribeConfigsResponseData response = cluster.send(ApiKeys.DESCRIBE_CONFIGS, 4, request);
+            assertThat(response.results().get(0).configs()).hasSize(1);
+            assertThat(response.results().get(0).configs().get(0).synonyms()).isEmpty();
+            assertThat(response.results().get(0).configs().get(0).documentation())
+                    .isNull();
         }
 
         @Test
@@ -108,9 +109,9 @@ class ConfigHandlersTest {
                             .setResourceName(topic)
                             .setConfigurationKeys(topic.equals("c") ? List.of("retention.ms") : null)));
 
-            DescribeConfigsResponseData answer = cluster.send(ApiKeys.DESCRIBE_CONFIGS, 4, request);
+            DescribeConfigsResponseData response = cluster.send(ApiKeys.DESCRIBE_CONFIGS, 4, request);
 
-            assertThat(answer.results())
+            assertThat(response.results())
                     .allSatisfy(
                             result -> assertThat(entry(result, "retention.ms").value())
                                     .isEqualTo(wanted.get(result.resourceName())))
@@ -218,14 +219,14 @@ class ConfigHandlersTest {
                     ConfigResource.Type.TOPIC, "a", op(Kind.SET, "retention.ms", "5"), op(Kind.SET, "segment.ms", "x"));
             AlterConfigsResource right = resource(ConfigResource.Type.TOPIC, "b", op(Kind.SET, "retention.ms", "6"));
 
-            List<AlterConfigsResourceResponse> answers = send(1, false, wrong, right);
+            List<AlterConfigsResourceResponse> responses = send(1, false, wrong, right);
 
-            assertThat(answers)
+            assertThat(responses)
                     .extracting(AlterConfigsResourceResponse::resourceName)
                     .containsExactly("a", "b");
-            assertThat(answers.get(0).errorCode()).isEqualTo(Errors.INVALID_CONFIG.code());
-            assertThat(answers.get(0).errorMessage()).contains("segment.ms");
-            assertThat(answers.get(1).errorCode()).isZero();
+            assertThat(responses.get(0).errorCode()).isEqualTo(Errors.INVALID_CONFIG.code());
+            assertThat(responses.get(0).errorMessage()).contains("segment.ms");
+            assertThat(responses.get(1).errorCode()).isZero();
             assertThat(cluster.topic("a").configs()).isEmpty();
             assertThat(cluster.topic("b").configs()).containsEntry("retention.ms", "6");
         }
@@ -291,7 +292,7 @@ class ConfigHandlersTest {
 
             assertThat(send(1, false, once, once.duplicate()))
                     .hasSize(2)
-                    .allMatch(answer -> answer.errorCode() == Errors.INVALID_REQUEST.code());
+                    .allMatch(response -> response.errorCode() == Errors.INVALID_REQUEST.code());
             assertThat(alter(
                             1,
                             ConfigResource.Type.TOPIC,
@@ -306,9 +307,9 @@ class ConfigHandlersTest {
         void validatesWithoutChanging() {
             cluster.create("a", 1);
 
-            List<AlterConfigsResourceResponse> answers =
+            List<AlterConfigsResourceResponse> responses =
                     send(1, true, resource(ConfigResource.Type.TOPIC, "a", op(Kind.SET, "retention.ms", "5")));
-            assertThat(answers.get(0).errorCode()).isZero();
+            assertThat(responses.get(0).errorCode()).isZero();
             assertThat(cluster.topic("a").configs()).isEmpty();
         }
 
@@ -342,7 +343,7 @@ class ConfigHandlersTest {
             String before = value(type, "1", logger);
 
             assertThat(send(1, true, resource(type, "1", op(Kind.SET, logger, "TRACE"))))
-                    .allMatch(answer -> answer.errorCode() == 0);
+                    .allMatch(response -> response.errorCode() == 0);
             assertThat(value(type, "1", logger)).isEqualTo(before);
             assertThat(alter(1, type, "1", op(Kind.SET, logger, "TRACE"))).isEqualTo(Errors.NONE);
             assertThat(value(type, "1", logger)).isEqualTo("TRACE");
@@ -435,17 +436,17 @@ class ConfigHandlersTest {
             for (AlterConfigsResource resource : resources) {
                 request.resources().add(resource);
             }
-            IncrementalAlterConfigsResponseData answer =
+            IncrementalAlterConfigsResponseData response =
                     cluster.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, version, request);
-            return answer.responses();
+            return response.responses();
         }
 
         private Errors alter(int version, ConfigResource.Type type, String name, AlterableConfig... configs) {
-            List<AlterConfigsResourceResponse> answers = send(version, false, resource(type, name, configs));
-            assertThat(answers).hasSize(1);
-            assertThat(answers.get(0).resourceName()).isEqualTo(name);
-            assertThat(answers.get(0).resourceType()).isEqualTo(type.id());
-            return Errors.forCode(answers.get(0).errorCode());
+            List<AlterConfigsResourceResponse> responses = send(version, false, resource(type, name, configs));
+            assertThat(responses).hasSize(1);
+            assertThat(responses.get(0).resourceName()).isEqualTo(name);
+            assertThat(responses.get(0).resourceType()).isEqualTo(type.id());
+            return Errors.forCode(responses.get(0).errorCode());
         }
 
         private static AlterConfigsResource resource(
@@ -498,8 +499,8 @@ class ConfigHandlersTest {
                             .setName(key)
                             .setValue(value));
             request.resources().add(resource);
-            AlterConfigsResponseData answer = cluster.send(ApiKeys.ALTER_CONFIGS, version, request);
-            return Errors.forCode(answer.responses().get(0).errorCode());
+            AlterConfigsResponseData response = cluster.send(ApiKeys.ALTER_CONFIGS, version, request);
+            return Errors.forCode(response.responses().get(0).errorCode());
         }
     }
 
@@ -576,10 +577,10 @@ class ConfigHandlersTest {
                         .setResourceType(type.id())
                         .setResourceName(name)
                         .setConfigurationKeys(null)));
-        DescribeConfigsResponseData answer = cluster.send(ApiKeys.DESCRIBE_CONFIGS, version, request);
-        assertThat(answer.results()).hasSize(1);
-        assertThat(answer.results().get(0).resourceName()).isEqualTo(name);
-        return answer.results().get(0);
+        DescribeConfigsResponseData response = cluster.send(ApiKeys.DESCRIBE_CONFIGS, version, request);
+        assertThat(response.results()).hasSize(1);
+        assertThat(response.results().get(0).resourceName()).isEqualTo(name);
+        return response.results().get(0);
     }
 
     private static DescribeConfigsResourceResult entry(DescribeConfigsResult result, String key) {

@@ -119,25 +119,25 @@ public class Fixture implements MetadataSource {
     public <R extends ApiMessage> R send(ApiKeys api, int version, ApiMessage request, String listener) {
         Replies replies = new Replies();
         table().handle(context(api.id, (short) version, request, replies, listener));
-        assertThat(replies.answers).as("%s responds immediately", api).hasSize(1);
-        return (R) overTheWire(api, (short) version, replies.answers.get(0));
+        assertThat(replies.responses).as("%s responds immediately", api).hasSize(1);
+        return (R) overTheWire(api, (short) version, replies.responses.get(0));
     }
 
     /** Sends a request of a Kafka or Braid API and returns the response. */
     public ApiMessage send(Api api, short version, ApiMessage request) {
         Replies replies = new Replies();
         table().handle(context(api.key(), version, request, replies, LISTENER));
-        assertThat(replies.answers).as("%s responds immediately", api).hasSize(1);
-        return overTheWire(api.newResponse(), api, version, replies.answers.get(0));
+        assertThat(replies.responses).as("%s responds immediately", api).hasSize(1);
+        return overTheWire(api.newResponse(), api, version, replies.responses.get(0));
     }
 
     /** Encodes and decodes a response. Fails if the version does not support one of its fields. */
-    public static ApiMessage overTheWire(ApiKeys api, short version, ApiMessage answer) {
-        return overTheWire(api.messageType.newResponse(), api, version, answer);
+    public static ApiMessage overTheWire(ApiKeys api, short version, ApiMessage response) {
+        return overTheWire(api.messageType.newResponse(), api, version, response);
     }
 
-    private static ApiMessage overTheWire(ApiMessage read, Object api, short version, ApiMessage answer) {
-        ByteBuffer bytes = MessageUtil.toByteBufferAccessor(answer, version).buffer();
+    private static ApiMessage overTheWire(ApiMessage read, Object api, short version, ApiMessage response) {
+        ByteBuffer bytes = MessageUtil.toByteBufferAccessor(response, version).buffer();
         read.read(new ByteBufferAccessor(bytes.duplicate()), version);
         ByteBuffer retry = MessageUtil.toByteBufferAccessor(read, version).buffer();
         assertThat(retry).as("%s version %s", api, version).isEqualTo(bytes);
@@ -176,12 +176,12 @@ public class Fixture implements MetadataSource {
 
     /** Records how a handler completes its request. */
     public static final class Replies implements ReplySink {
-        public final List<ApiMessage> answers = new ArrayList<>();
+        public final List<ApiMessage> responses = new ArrayList<>();
         final List<String> closed = new ArrayList<>();
 
         @Override
         public void reply(RequestContext request, ApiMessage response) {
-            answers.add(response);
+            responses.add(response);
         }
 
         @Override

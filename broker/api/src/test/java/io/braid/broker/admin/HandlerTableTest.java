@@ -2,8 +2,8 @@ package io.braid.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.protocol.network.RequestContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -46,7 +46,7 @@ class HandlerTableTest {
         table.handle(Fixture.context(
                 ApiKeys.LIST_PARTITION_REASSIGNMENTS, (short) 0, new ListPartitionReassignmentsRequestData(), replies));
 
-        assertThat(replies.answers).hasSize(1);
+        assertThat(replies.responses).hasSize(1);
         assertThat(replies.closed).hasSize(1);
     }
 
@@ -80,18 +80,18 @@ class HandlerTableTest {
     }
 
     /** Returns the error that a client sees if the handler returns this future; null makes the handler throw. */
-    private static Errors errorFor(CompletableFuture<ListPartitionReassignmentsResponseData> answer) {
-        AnsweringHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> handler =
-                new AnsweringHandler<>() {
+    private static Errors errorFor(CompletableFuture<ListPartitionReassignmentsResponseData> response) {
+        RespondingHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> handler =
+                new RespondingHandler<>() {
                     @Override
-                    public CompletableFuture<ListPartitionReassignmentsResponseData> answer(
+                    public CompletableFuture<ListPartitionReassignmentsResponseData> respond(
                             io.braid.broker.access.Caller caller,
                             short version,
                             ListPartitionReassignmentsRequestData request) {
-                        if (answer == null) {
+                        if (response == null) {
                             throw new IllegalStateException("broken on purpose");
                         }
-                        return answer;
+                        return response;
                     }
 
                     @Override
@@ -103,6 +103,6 @@ class HandlerTableTest {
         Fixture.Replies replies = new Fixture.Replies();
         handler.handle(Fixture.context(
                 ApiKeys.LIST_PARTITION_REASSIGNMENTS, (short) 0, new ListPartitionReassignmentsRequestData(), replies));
-        return Errors.forCode(((ListPartitionReassignmentsResponseData) replies.answers.get(0)).errorCode());
+        return Errors.forCode(((ListPartitionReassignmentsResponseData) replies.responses.get(0)).errorCode());
     }
 }

@@ -31,10 +31,11 @@ class InitProducerIdHandlerTest {
     void returnsNewIdWithEpoch0InEveryVersion() {
         Set<Long> ids = new HashSet<>();
         for (int version = 0; version <= 6; version++) {
-            InitProducerIdResponseData answer = ask(version, new InitProducerIdRequestData().setTransactionalId(null));
-            assertThat(answer.errorCode()).isZero();
-            assertThat(answer.producerEpoch()).isZero();
-            assertThat(ids.add(answer.producerId())).isTrue();
+            InitProducerIdResponseData response =
+                    send(version, new InitProducerIdRequestData().setTransactionalId(null));
+            assertThat(response.errorCode()).isZero();
+            assertThat(response.producerEpoch()).isZero();
+            assertThat(ids.add(response.producerId())).isTrue();
         }
     }
 
@@ -45,14 +46,14 @@ class InitProducerIdHandlerTest {
                 .setProducerId(5)
                 .setProducerEpoch((short) 2);
 
-        InitProducerIdResponseData answer = ask(5, request);
-        assertThat(answer.errorCode()).isZero();
-        assertThat(answer.producerEpoch()).isZero();
+        InitProducerIdResponseData response = send(5, request);
+        assertThat(response.errorCode()).isZero();
+        assertThat(response.producerEpoch()).isZero();
     }
 
     @Test
     void delegatesTransactionalIdsToCoordinator() {
-        assertThat(ask(5, new InitProducerIdRequestData().setTransactionalId("tx"))
+        assertThat(send(5, new InitProducerIdRequestData().setTransactionalId("tx"))
                         .producerId())
                 .isEqualTo(Fixture.TRANSACTIONAL_PRODUCER);
     }
@@ -79,15 +80,15 @@ class InitProducerIdHandlerTest {
                 .isEqualTo(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     }
 
-    private InitProducerIdResponseData ask(int version, InitProducerIdRequestData request) {
+    private InitProducerIdResponseData send(int version, InitProducerIdRequestData request) {
         return cluster.send(ApiKeys.INIT_PRODUCER_ID, version, request);
     }
 
     private Errors error(InitProducerIdRequestData request) {
-        InitProducerIdResponseData answer = ask(5, request);
-        assertThat(answer.producerId()).isEqualTo(-1);
-        assertThat(answer.producerEpoch()).isEqualTo((short) -1);
-        return Errors.forCode(answer.errorCode());
+        InitProducerIdResponseData response = send(5, request);
+        assertThat(response.producerId()).isEqualTo(-1);
+        assertThat(response.producerEpoch()).isEqualTo((short) -1);
+        return Errors.forCode(response.errorCode());
     }
 
     @Nested
@@ -104,7 +105,7 @@ class InitProducerIdHandlerTest {
                 quorum.respondToAll();
                 assertThat(seen.add(id.join().getAsLong())).isTrue();
             }
-            assertThat(quorum.asked).isBetween(5, 7);
+            assertThat(quorum.requested).isBetween(5, 7);
         }
 
         @Test
@@ -116,7 +117,7 @@ class InitProducerIdHandlerTest {
             for (int i = 0; i < 999; i++) {
                 assertThat(ids.next()).as("id %d", i).isDone();
             }
-            assertThat(quorum.asked).isEqualTo(2);
+            assertThat(quorum.requested).isEqualTo(2);
             assertThat(ids.next()).isNotDone();
         }
 
@@ -126,7 +127,7 @@ class InitProducerIdHandlerTest {
             for (int i = 0; i < 2_500; i++) {
                 waiting.add(ids.next());
             }
-            assertThat(quorum.asked).isEqualTo(1);
+            assertThat(quorum.requested).isEqualTo(1);
             quorum.respondToAll();
             assertThat(waiting).allMatch(CompletableFuture::isDone);
             assertThat(waiting.stream().map(id -> id.join().getAsLong()).toList())
@@ -158,7 +159,7 @@ class InitProducerIdHandlerTest {
     private final class SlowQuorum implements MetadataSource {
         private final Queue<Runnable> open = new ArrayDeque<>();
         private final Queue<CompletableFuture<CommandResult>> results = new ArrayDeque<>();
-        private int asked;
+        private int requested;
 
         @Override
         public ClusterImage image() {
@@ -167,7 +168,7 @@ class InitProducerIdHandlerTest {
 
         @Override
         public CompletableFuture<CommandResult> submit(Command command) {
-            asked++;
+            requested++;
             CompletableFuture<CommandResult> result = new CompletableFuture<>();
             results.add(result);
             open.add(() -> result.complete(cluster.submit(command).join()));

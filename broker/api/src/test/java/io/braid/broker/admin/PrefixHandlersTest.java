@@ -12,7 +12,7 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.DeletePrefixRequest;
 import io.braid.protocol.page.DeletePrefixResponse;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.page.TopicSumsResponse;
@@ -51,27 +51,28 @@ class PrefixHandlersTest {
                 names,
                 () -> nowNs += 1_000_000_000,
                 Runnable::run);
-        return handler.answer(Fixture.caller(), VERSION, new DeletePrefixRequest(prefix, after, maxMs))
+        return handler.respond(Fixture.caller(), VERSION, new DeletePrefixRequest(prefix, after, maxMs))
                 .join();
     }
 
     @Test
     void manyTopicsAreDeletedInBatchesAndOthersRemain() {
-        int many = DeletePrefixHandler.AT_ONCE + 100;
+        int many = DeletePrefixHandler.TOPICS_PER_COMMAND + 100;
         create(2, IntStream.range(0, many).mapToObj(i -> "a." + i).toList());
         create(1, List.of("a", "a-1", "b"));
 
-        DeletePrefixResponse begun = delete("a.", "", 500);
+        DeletePrefixResponse started = delete("a.", "", 500);
 
-        assertThat(begun.deleted()).isEqualTo(DeletePrefixHandler.AT_ONCE);
-        assertThat(begun.partitions()).isEqualTo(2L * DeletePrefixHandler.AT_ONCE);
-        assertThat(begun.next()).startsWith("a.");
-        DeletePrefixResponse ended = delete("a.", begun.next(), 60_000);
+        assertThat(started.deleted()).isEqualTo(DeletePrefixHandler.TOPICS_PER_COMMAND);
+        assertThat(started.partitions()).isEqualTo(2L * DeletePrefixHandler.TOPICS_PER_COMMAND);
+        assertThat(started.next()).startsWith("a.");
+        DeletePrefixResponse ended = delete("a.", started.next(), 60_000);
         assertThat(ended.deleted()).isEqualTo(100);
         assertThat(ended.next()).isEmpty();
         assertThat(names.of(cluster.image())).containsExactly("a", "a-1", "b");
         assertThat(cluster.submitted)
-                .allMatch(command -> ((Command.DeleteTopics) command).topics().size() <= DeletePrefixHandler.AT_ONCE);
+                .allMatch(command ->
+                        ((Command.DeleteTopics) command).topics().size() <= DeletePrefixHandler.TOPICS_PER_COMMAND);
     }
 
     @Test
@@ -80,10 +81,10 @@ class PrefixHandlersTest {
         cluster.authorizer = (caller, operation, type, name) ->
                 name.equals("a.mine") || (name.equals("a.seen") && operation == AclOperation.DESCRIBE);
 
-        DeletePrefixResponse answer = delete("a.", "", 1000);
+        DeletePrefixResponse response = delete("a.", "", 1000);
 
-        assertThat(answer.deleted()).isEqualTo(1);
-        assertThat(answer.refused()).isEqualTo(1); // the hidden topic is not counted
+        assertThat(response.deleted()).isEqualTo(1);
+        assertThat(response.denied()).isEqualTo(1); // the hidden topic is not counted
         assertThat(names.of(cluster.image())).containsExactly("a.hidden", "a.seen");
         assertThat(delete("", "", 1000).error()).isEqualTo(Errors.INVALID_REQUEST);
     }
@@ -109,7 +110,7 @@ class PrefixHandlersTest {
             }
         };
         var handler = new TopicSumsHandler(Fixture.NODE, cluster, cluster.authorizer, stored, names, Runnable::run);
-        return handler.answer(Fixture.caller(), VERSION, request).join();
+        return handler.respond(Fixture.caller(), VERSION, request).join();
     }
 
     @Test
@@ -117,16 +118,16 @@ class PrefixHandlersTest {
         create(2, List.of("a.x.1", "a.x.2", "a.y", "b"));
         create(1, List.of("a.x", "a"));
 
-        assertThat(sums(new TopicSumsRequest("a.", ".", true, TopicPlace.START, TopicPlace.START))
+        assertThat(sums(new TopicSumsRequest("a.", ".", true, PartitionCursor.START, PartitionCursor.START))
                         .sums())
                 .containsExactly(
                         new TopicSum("a.x", 1, 1, 6, 42, 10),
                         new TopicSum("a.x.", 2, 4, 24, 168, 40),
                         new TopicSum("a.y", 1, 2, 12, 84, 20));
-        assertThat(sums(new TopicSumsRequest("", "", true, TopicPlace.START, TopicPlace.START))
+        assertThat(sums(new TopicSumsRequest("", "", true, PartitionCursor.START, PartitionCursor.START))
                         .sums())
                 .containsExactly(new TopicSum("", 6, 10, 60, 420, 100));
-        assertThat(sums(new TopicSumsRequest("a.x", "", false, TopicPlace.START, TopicPlace.START))
+        assertThat(sums(new TopicSumsRequest("a.x", "", false, PartitionCursor.START, PartitionCursor.START))
                         .sums())
                 .containsExactly(new TopicSum("a.x", 3, 5, 0, 0, 0));
     }
@@ -137,19 +138,19 @@ class PrefixHandlersTest {
         create(1, List.of("b.hidden", "c"));
         cluster.authorizer = (caller, operation, type, name) -> !name.endsWith(".hidden");
 
-        assertThat(sums(new TopicSumsRequest("", "", true, TopicPlace.START, TopicPlace.START))
+        assertThat(sums(new TopicSumsRequest("", "", true, PartitionCursor.START, PartitionCursor.START))
                         .next())
-                .isEqualTo(new TopicPlace("c", 0));
+                .isEqualTo(new PartitionCursor("c", 0));
     }
 
     @Test
     void cursorBeyondLastPartitionDoesNotOverflow() {
         create(1, List.of("a"));
-        TopicPlace beyond = new TopicPlace("a", Integer.MAX_VALUE);
+        PartitionCursor beyond = new PartitionCursor("a", Integer.MAX_VALUE);
 
-        assertThat(sums(new TopicSumsRequest("", "", true, beyond, TopicPlace.START))
+        assertThat(sums(new TopicSumsRequest("", "", true, beyond, PartitionCursor.START))
                         .next())
-                .isEqualTo(TopicPlace.START);
+                .isEqualTo(PartitionCursor.START);
     }
 
     @Test
@@ -159,9 +160,9 @@ class PrefixHandlersTest {
         TopicImage large = cluster.topic("large");
 
         List<TopicSum> found = new ArrayList<>();
-        TopicPlace next = TopicPlace.START;
+        PartitionCursor next = PartitionCursor.START;
         do {
-            TopicSumsResponse page = sums(new TopicSumsRequest("", "", true, next, TopicPlace.START));
+            TopicSumsResponse page = sums(new TopicSumsRequest("", "", true, next, PartitionCursor.START));
             // Request the same range, as from another broker.
             assertThat(sums(new TopicSumsRequest("", "", true, next, page.next()))
                             .sums())

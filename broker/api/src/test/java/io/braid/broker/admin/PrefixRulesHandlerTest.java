@@ -81,14 +81,14 @@ class PrefixRulesHandlerTest {
 
     @Test
     void invalidRulesAreRejected() {
-        assertThat(refusal("*", "retention.ms", "1")).contains("needs a prefix");
-        assertThat(refusal("a b*", "retention.ms", "1")).contains("Invalid topic prefix a b");
-        assertThat(refusal("a*b*", "retention.ms", "1")).contains("Invalid topic prefix a*b");
-        assertThat(refusal("a*", "retention.ms", "soon")).contains("must be an integer");
-        assertThat(refusal("a*", "num.partition", "1")).contains("did you mean num.partitions?");
-        assertThat(refusal("a*", "min.compaction.lag.ms", "9223372036854775807"))
+        assertThat(rejection("*", "retention.ms", "1")).contains("needs a prefix");
+        assertThat(rejection("a b*", "retention.ms", "1")).contains("Invalid topic prefix a b");
+        assertThat(rejection("a*b*", "retention.ms", "1")).contains("Invalid topic prefix a*b");
+        assertThat(rejection("a*", "retention.ms", "soon")).contains("must be an integer");
+        assertThat(rejection("a*", "num.partition", "1")).contains("did you mean num.partitions?");
+        assertThat(rejection("a*", "min.compaction.lag.ms", "9223372036854775807"))
                 .isEmpty();
-        assertThat(refusal("ab*", "max.compaction.lag.ms", "5")).contains("must be at most max.compaction.lag.ms");
+        assertThat(rejection("ab*", "max.compaction.lag.ms", "5")).contains("must be at most max.compaction.lag.ms");
         assertThat(cluster.image().prefixRules().of("ab")).hasSize(1);
     }
 
@@ -114,10 +114,10 @@ class PrefixRulesHandlerTest {
         set("open.*", "auto.create.topics.enable", "true", "num.partitions", "3");
         set("open.not.*", "auto.create.topics.enable", "false");
 
-        assertThat(look("open.a")).isEqualTo(Errors.NONE);
+        assertThat(requestMetadata("open.a")).isEqualTo(Errors.NONE);
         assertThat(cluster.topic("open.a").partitionCount()).isEqualTo(3);
-        assertThat(look("open.not.a")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(look("other")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(requestMetadata("open.not.a")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(requestMetadata("other")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     // ---- helpers
@@ -134,7 +134,7 @@ class PrefixRulesHandlerTest {
         assertThat(alter(rule, changes).errorMessage()).isNull();
     }
 
-    private String refusal(String rule, String key, String value) {
+    private String rejection(String rule, String key, String value) {
         String message =
                 alter(rule, new AlterableConfig().setName(key).setValue(value)).errorMessage();
         return message == null ? "" : message;
@@ -149,12 +149,12 @@ class PrefixRulesHandlerTest {
         }
         IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
         request.resources().add(resource);
-        IncrementalAlterConfigsResponseData answer = cluster.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request);
-        return answer.responses().get(0);
+        IncrementalAlterConfigsResponseData response = cluster.send(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, request);
+        return response.responses().get(0);
     }
 
     private DescribeConfigsResult describe(String name) {
-        DescribeConfigsResponseData answer = cluster.send(
+        DescribeConfigsResponseData response = cluster.send(
                 ApiKeys.DESCRIBE_CONFIGS,
                 4,
                 new DescribeConfigsRequestData()
@@ -163,8 +163,8 @@ class PrefixRulesHandlerTest {
                                 .setResourceType(ConfigResource.Type.TOPIC.id())
                                 .setResourceName(name)
                                 .setConfigurationKeys(null))));
-        assertThat(answer.results().get(0).errorMessage()).isNull();
-        return answer.results().get(0);
+        assertThat(response.results().get(0).errorMessage()).isNull();
+        return response.results().get(0);
     }
 
     private static DescribeConfigsResourceResult entry(DescribeConfigsResult result, String key) {
@@ -175,10 +175,10 @@ class PrefixRulesHandlerTest {
     }
 
     private List<String> listed(byte type) {
-        ListConfigResourcesResponseData answer = cluster.send(
+        ListConfigResourcesResponseData response = cluster.send(
                 ApiKeys.LIST_CONFIG_RESOURCES, 1, new ListConfigResourcesRequestData().setResourceTypes(List.of(type)));
-        assertThat(answer.errorCode()).isZero();
-        return answer.configResources().stream()
+        assertThat(response.errorCode()).isZero();
+        return response.configResources().stream()
                 .map(ListConfigResourcesResponseData.ConfigResource::resourceName)
                 .toList();
     }
@@ -187,20 +187,20 @@ class PrefixRulesHandlerTest {
         CreateTopicsRequestData request = new CreateTopicsRequestData();
         request.topics()
                 .add(new CreatableTopic().setName(name).setNumPartitions(-1).setReplicationFactor((short) -1));
-        CreateTopicsResponseData answer = cluster.send(ApiKeys.CREATE_TOPICS, 7, request);
-        assertThat(answer.topics().find(name).errorMessage()).isNull();
-        return answer.topics().find(name);
+        CreateTopicsResponseData response = cluster.send(ApiKeys.CREATE_TOPICS, 7, request);
+        assertThat(response.topics().find(name).errorMessage()).isNull();
+        return response.topics().find(name);
     }
 
-    private Errors look(String name) {
-        MetadataResponseData answer = cluster.send(
+    private Errors requestMetadata(String name) {
+        MetadataResponseData response = cluster.send(
                 ApiKeys.METADATA,
                 12,
                 new MetadataRequestData()
                         .setAllowAutoTopicCreation(true)
                         .setTopics(List.of(new MetadataRequestTopic().setName(name))));
         ClusterImage image = cluster.image();
-        Errors error = Errors.forCode(answer.topics().find(name).errorCode());
+        Errors error = Errors.forCode(response.topics().find(name).errorCode());
         assertThat(image.topic(name).isPresent()).isEqualTo(error == Errors.NONE);
         return error;
     }

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class FetchBudgetTest {
-    private static final int SMALL = FetchBudget.SMALL_ANSWER_BYTES;
+    private static final int SMALL = FetchBudget.SMALL_RESPONSE_BYTES;
 
     @Test
     void grantsTheRemainderAndThenOnlySmallResponses() {
         FetchBudget budget = new FetchBudget(10 * SMALL);
-        assertThat(budget.take(7 * SMALL)).isEqualTo(7 * SMALL);
-        assertThat(budget.take(7 * SMALL)).as("the remainder").isEqualTo(3 * SMALL);
-        assertThat(budget.take(7 * SMALL)).as("budget exhausted").isEqualTo(SMALL);
-        assertThat(budget.take(100)).as("less than a small response").isEqualTo(100);
+        assertThat(budget.reserve(7 * SMALL)).isEqualTo(7 * SMALL);
+        assertThat(budget.reserve(7 * SMALL)).as("the remainder").isEqualTo(3 * SMALL);
+        assertThat(budget.reserve(7 * SMALL)).as("budget exhausted").isEqualTo(SMALL);
+        assertThat(budget.reserve(100)).as("less than a small response").isEqualTo(100);
         assertThat(budget.heldBytes()).isEqualTo(11 * SMALL + 100);
     }
 
@@ -22,13 +22,13 @@ class FetchBudgetTest {
         FetchBudget budget = new FetchBudget(10 * SMALL);
         FetchBudget stalled = budget.forConnection();
         FetchBudget other = budget.forConnection();
-        stalled.take(9 * SMALL);
+        stalled.reserve(9 * SMALL);
         assertThat(stalled.excludesConnection()).isFalse();
-        stalled.take(9 * SMALL);
+        stalled.reserve(9 * SMALL);
         assertThat(stalled.excludesConnection()).isTrue();
         assertThat(other.excludesConnection()).isFalse();
-        assertThat(other.take(9 * SMALL)).isEqualTo(SMALL);
-        stalled.give(10 * SMALL);
+        assertThat(other.reserve(9 * SMALL)).isEqualTo(SMALL);
+        stalled.release(10 * SMALL);
         assertThat(stalled.excludesConnection()).isFalse();
         assertThat(budget.heldBytes()).isEqualTo(SMALL);
     }
@@ -36,10 +36,10 @@ class FetchBudgetTest {
     @Test
     void releasedBytesCanBeReservedAgain() {
         FetchBudget budget = new FetchBudget(10 * SMALL);
-        int granted = budget.take(10 * SMALL);
+        int granted = budget.reserve(10 * SMALL);
         budget.add(2L * SMALL - granted); // the read found less than was granted
-        assertThat(budget.take(100 * SMALL)).isEqualTo(8 * SMALL);
-        budget.give(10 * SMALL);
+        assertThat(budget.reserve(100 * SMALL)).isEqualTo(8 * SMALL);
+        budget.release(10 * SMALL);
         assertThat(budget.heldBytes()).isZero();
     }
 }

@@ -57,13 +57,13 @@ class FetchHandlerTest {
         assertThat(Errors.forCode(first.errorCode())).isEqualTo(Errors.NONE);
         int session = first.sessionId();
 
-        FetchResponseData refused = fetch(other, session, 1);
-        assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
-        assertThat(refused.responses()).isEmpty();
+        FetchResponseData rejected = fetch(other, session, 1);
+        assertThat(Errors.forCode(rejected.errorCode())).isEqualTo(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
+        assertThat(rejected.responses()).isEmpty();
 
-        FetchResponseData anew = fetch(other, session, 0);
-        assertThat(Errors.forCode(anew.errorCode())).isEqualTo(Errors.NONE);
-        assertThat(Errors.forCode(fetch(other, anew.sessionId(), 1).errorCode()))
+        FetchResponseData again = fetch(other, session, 0);
+        assertThat(Errors.forCode(again.errorCode())).isEqualTo(Errors.NONE);
+        assertThat(Errors.forCode(fetch(other, again.sessionId(), 1).errorCode()))
                 .isEqualTo(Errors.NONE);
         assertThat(handler.sessions()).isEqualTo(1);
     }
@@ -76,7 +76,7 @@ class FetchHandlerTest {
                 new FetchRequestData().setSessionEpoch(0).setMinBytes(1).setMaxWaitMs(1000);
         Reply sendsNextFetch = new Reply() {
             @Override
-            public void reply(RequestContext request, ApiMessage answer) {
+            public void reply(RequestContext request, ApiMessage response) {
                 handler.handle(new RequestContext(client, ApiKeys.FETCH.id, NAMES, "test", waits, new Reply()));
             }
         };
@@ -110,8 +110,8 @@ class FetchHandlerTest {
         ApiMessage response;
 
         @Override
-        public void reply(RequestContext request, ApiMessage answer) {
-            response = answer;
+        public void reply(RequestContext request, ApiMessage reply) {
+            response = reply;
         }
 
         @Override
@@ -145,6 +145,6 @@ class FetchHandlerTest {
         public void fetched(Uuid topicId, int partition, int shardId, long bytes) {}
 
         @Override
-        public void refused(ApiKeys api, Errors error) {}
+        public void rejected(ApiKeys api, Errors error) {}
     }
 }

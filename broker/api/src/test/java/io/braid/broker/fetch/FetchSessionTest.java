@@ -13,8 +13,8 @@ class FetchSessionTest {
 
     @Test
     void roundReadsRequestedPartitionsAndThenOnlySignaledOnes() {
-        FetchPartition a = session.ask(key(0));
-        FetchPartition b = session.ask(key(1));
+        FetchPartition a = session.addOrGet(key(0));
+        FetchPartition b = session.addOrGet(key(1));
 
         assertThat(session.takeReady()).containsExactly(a, b);
         assertThat(session.takeReady()).isEmpty();
@@ -26,7 +26,7 @@ class FetchSessionTest {
 
     @Test
     void forgottenPartitionIsNotReadEvenIfSignaled() {
-        FetchPartition a = session.ask(key(0));
+        FetchPartition a = session.addOrGet(key(0));
         a.onData(10);
 
         session.forget(key(0));
@@ -36,11 +36,11 @@ class FetchSessionTest {
 
     @Test
     void forgottenAndRequestedPartitionIsReadOnceAtItsNewPosition() {
-        session.ask(key(0));
-        FetchPartition b = session.ask(key(1));
+        session.addOrGet(key(0));
+        FetchPartition b = session.addOrGet(key(1));
         session.forget(key(0));
 
-        FetchPartition again = session.ask(key(0));
+        FetchPartition again = session.addOrGet(key(0));
 
         assertThat(session.takeReady()).containsExactly(b, again);
         assertThat(session.takeReady()).isEmpty();
@@ -49,7 +49,7 @@ class FetchSessionTest {
     @Test
     void waitEndsOnlyWhenEnoughBytesHaveArrived() {
         AtomicInteger woken = new AtomicInteger();
-        FetchPartition a = session.ask(key(0));
+        FetchPartition a = session.addOrGet(key(0));
         session.takeReady();
         session.await(100, woken::incrementAndGet);
 
@@ -67,7 +67,7 @@ class FetchSessionTest {
     @Test
     void dataBetweenSnapshotAndWaitEndsTheWaitImmediately() {
         AtomicInteger woken = new AtomicInteger();
-        FetchPartition a = session.ask(key(0));
+        FetchPartition a = session.addOrGet(key(0));
         session.takeReady();
         a.onData(5);
 
@@ -79,7 +79,7 @@ class FetchSessionTest {
     @Test
     void changeOfLeadershipEndsAnyWait() {
         AtomicInteger woken = new AtomicInteger();
-        FetchPartition a = session.ask(key(0));
+        FetchPartition a = session.addOrGet(key(0));
         session.takeReady();
         session.await(1 << 20, woken::incrementAndGet);
 

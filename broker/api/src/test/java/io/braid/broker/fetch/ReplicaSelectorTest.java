@@ -63,9 +63,9 @@ class ReplicaSelectorTest {
         "1, '', -1, the client has no rack",
         "2, a, -1, a follower never redirects",
     })
-    void selects(int broker, String rack, int expected, String why) {
+    void selects(int broker, String rack, int expected, String reason) {
         assertThat(new ReplicaSelector(broker, true).select(image(), SHARD, rack, "PLAINTEXT"))
-                .as(why)
+                .as(reason)
                 .isEqualTo(expected);
     }
 

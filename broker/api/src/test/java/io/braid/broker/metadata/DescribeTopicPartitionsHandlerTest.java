@@ -27,11 +27,11 @@ class DescribeTopicPartitionsHandlerTest {
         cluster.create("a", 3);
         cluster.create("c", 1);
 
-        DescribeTopicPartitionsResponseData answer = ask(2000, null, "b", "a", "missing", "bad topic!");
+        DescribeTopicPartitionsResponseData response = describe(2000, null, "b", "a", "missing", "bad topic!");
 
-        assertThat(answer.topics().stream().map(DescribeTopicPartitionsResponseTopic::name))
+        assertThat(response.topics().stream().map(DescribeTopicPartitionsResponseTopic::name))
                 .containsExactly("a", "b", "bad topic!", "missing");
-        DescribeTopicPartitionsResponseTopic a = answer.topics().find("a");
+        DescribeTopicPartitionsResponseTopic a = response.topics().find("a");
         assertThat(a.topicId()).isEqualTo(cluster.topic("a").id());
         assertThat(a.partitions()).hasSize(3);
         assertThat(a.partitions().get(2).partitionIndex()).isEqualTo(2);
@@ -39,9 +39,9 @@ class DescribeTopicPartitionsHandlerTest {
         assertThat(a.partitions().get(2).isrNodes()).containsExactly(1);
         assertThat(a.topicAuthorizedOperations() & 1 << AclOperation.READ.code())
                 .isNotZero();
-        assertThat(answer.topics().find("missing").errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
-        assertThat(answer.topics().find("bad topic!").errorCode()).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
-        assertThat(answer.nextCursor()).isNull();
+        assertThat(response.topics().find("missing").errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+        assertThat(response.topics().find("bad topic!").errorCode()).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
+        assertThat(response.nextCursor()).isNull();
     }
 
     @Test
@@ -53,7 +53,7 @@ class DescribeTopicPartitionsHandlerTest {
             Map<String, List<Integer>> seen = new java.util.TreeMap<>();
             Cursor cursor = null;
             do {
-                DescribeTopicPartitionsResponseData page = ask(limit, cursor);
+                DescribeTopicPartitionsResponseData page = describe(limit, cursor);
                 int partitions = 0;
                 for (DescribeTopicPartitionsResponseTopic topic : page.topics()) {
                     topic.partitions().forEach(p -> seen.computeIfAbsent(topic.name(), n -> new ArrayList<>())
@@ -80,7 +80,7 @@ class DescribeTopicPartitionsHandlerTest {
         cluster.create("c", 1);
 
         DescribeTopicPartitionsResponseData page =
-                ask(10, new Cursor().setTopicName("b").setPartitionIndex(3));
+                describe(10, new Cursor().setTopicName("b").setPartitionIndex(3));
         assertThat(page.topics().stream().map(DescribeTopicPartitionsResponseTopic::name))
                 .containsExactly("c");
         assertThat(page.topics().find("c").partitions()).hasSize(1);
@@ -91,7 +91,7 @@ class DescribeTopicPartitionsHandlerTest {
         cluster.config = Map.of("max.request.partition.size.limit", "5");
         cluster.create("a", 9);
 
-        DescribeTopicPartitionsResponseData page = ask(2000, null, "a");
+        DescribeTopicPartitionsResponseData page = describe(2000, null, "a");
         assertThat(page.topics().find("a").partitions()).hasSize(5);
         assertThat(page.nextCursor().topicName()).isEqualTo("a");
         assertThat(page.nextCursor().partitionIndex()).isEqualTo(5);
@@ -101,12 +101,12 @@ class DescribeTopicPartitionsHandlerTest {
     void rejectsCursorThatIsNotInRequest() {
         cluster.create("a", 1);
 
-        assertThat(ask(10, new Cursor().setTopicName("b"), "a")
+        assertThat(describe(10, new Cursor().setTopicName("b"), "a")
                         .topics()
                         .find("a")
                         .errorCode())
                 .isEqualTo(Errors.INVALID_REQUEST.code());
-        assertThat(ask(10, new Cursor().setTopicName("a").setPartitionIndex(-1), "a")
+        assertThat(describe(10, new Cursor().setTopicName("a").setPartitionIndex(-1), "a")
                         .topics()
                         .find("a")
                         .errorCode())
@@ -120,13 +120,13 @@ class DescribeTopicPartitionsHandlerTest {
         cluster.authorizer = (caller, operation, type, name) -> !name.equals("secret");
 
         DescribeTopicPartitionsResponseTopic secret =
-                ask(10, null, "secret", "open").topics().find("secret");
+                describe(10, null, "secret", "open").topics().find("secret");
         assertThat(secret.errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
         assertThat(secret.topicId()).isEqualTo(Uuid.ZERO_UUID);
-        assertThat(ask(10, null).topics()).hasSize(1);
+        assertThat(describe(10, null).topics()).hasSize(1);
     }
 
-    private DescribeTopicPartitionsResponseData ask(int limit, Cursor cursor, String... names) {
+    private DescribeTopicPartitionsResponseData describe(int limit, Cursor cursor, String... names) {
         DescribeTopicPartitionsRequestData request = new DescribeTopicPartitionsRequestData()
                 .setResponsePartitionLimit(limit)
                 .setCursor(cursor);

@@ -30,13 +30,13 @@ class MetadataHandlerTest {
     @Test
     void returnsBrokersClusterAndControllerInEveryVersion() {
         for (short version : ApiKeys.METADATA.allVersions()) {
-            MetadataResponseData answer = ask(version, named());
+            MetadataResponseData response = send(version, named());
 
-            assertThat(answer.brokers()).hasSize(1);
-            assertThat(answer.brokers().find(1).host()).isEqualTo("broker-1");
-            assertThat(answer.brokers().find(1).port()).isEqualTo(9092);
-            assertThat(answer.controllerId()).isEqualTo(version >= 1 ? 1 : -1);
-            assertThat(answer.clusterId()).isEqualTo(version >= 2 ? "local" : null);
+            assertThat(response.brokers()).hasSize(1);
+            assertThat(response.brokers().find(1).host()).isEqualTo("broker-1");
+            assertThat(response.brokers().find(1).port()).isEqualTo(9092);
+            assertThat(response.controllerId()).isEqualTo(version >= 1 ? 1 : -1);
+            assertThat(response.clusterId()).isEqualTo(version >= 2 ? "local" : null);
         }
     }
 
@@ -45,16 +45,16 @@ class MetadataHandlerTest {
         TopicImage topic = cluster.create("orders", 40);
 
         for (short version : ApiKeys.METADATA.allVersions()) {
-            MetadataResponseTopic answer =
-                    ask(version, named("orders")).topics().find("orders");
+            MetadataResponseTopic response =
+                    send(version, named("orders")).topics().find("orders");
 
-            assertThat(answer.errorCode()).isZero();
-            assertThat(answer.isInternal()).isFalse();
-            assertThat(answer.topicId()).isEqualTo(version >= 10 ? topic.id() : Uuid.ZERO_UUID);
-            assertThat(answer.partitions()).hasSize(40);
+            assertThat(response.errorCode()).isZero();
+            assertThat(response.isInternal()).isFalse();
+            assertThat(response.topicId()).isEqualTo(version >= 10 ? topic.id() : Uuid.ZERO_UUID);
+            assertThat(response.partitions()).hasSize(40);
             for (int p = 0; p < 40; p++) {
                 ShardImage shard = cluster.image().shardOf(topic, p);
-                MetadataResponsePartition partition = answer.partitions().get(p);
+                MetadataResponsePartition partition = response.partitions().get(p);
                 assertThat(partition.partitionIndex()).isEqualTo(p);
                 assertThat(partition.errorCode()).isZero();
                 assertThat(partition.leaderId()).isEqualTo(1);
@@ -73,9 +73,9 @@ class MetadataHandlerTest {
 
         for (short version : ApiKeys.METADATA.allVersions()) {
             MetadataRequestData all = new MetadataRequestData().setTopics(version == 0 ? List.of() : null);
-            assertThat(names(ask(version, all))).containsExactlyInAnyOrder("a", "b");
+            assertThat(names(send(version, all))).containsExactlyInAnyOrder("a", "b");
             if (version > 0) {
-                assertThat(ask(version, named()).topics()).isEmpty();
+                assertThat(send(version, named()).topics()).isEmpty();
             }
         }
     }
@@ -85,13 +85,13 @@ class MetadataHandlerTest {
         TopicImage topic = cluster.create("orders", 2);
         Uuid unknown = Uuid.randomUuid();
 
-        MetadataResponseData answer = ask(12, byId(topic.id(), unknown));
+        MetadataResponseData response = send(12, byId(topic.id(), unknown));
 
-        assertThat(answer.topics()).hasSize(2);
-        MetadataResponseTopic found = answer.topics().find("orders");
+        assertThat(response.topics()).hasSize(2);
+        MetadataResponseTopic found = response.topics().find("orders");
         assertThat(found.topicId()).isEqualTo(topic.id());
         assertThat(found.partitions()).hasSize(2);
-        MetadataResponseTopic missing = answer.topics().find((String) null);
+        MetadataResponseTopic missing = response.topics().find((String) null);
         assertThat(missing.errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_ID.code());
         assertThat(missing.topicId()).isEqualTo(unknown);
     }
@@ -104,16 +104,20 @@ class MetadataHandlerTest {
             MetadataRequestData request = new MetadataRequestData()
                     .setTopics(
                             List.of(new MetadataRequestTopic().setName("orders").setTopicId(topic.id())));
-            assertThat(ask(version, request).topics().find("orders").errorCode())
+            assertThat(send(version, request).topics().find("orders").errorCode())
                     .isEqualTo(Errors.INVALID_REQUEST.code());
-            assertThat(ask(version, byId(topic.id())).topics().iterator().next().errorCode())
+            assertThat(send(version, byId(topic.id()))
+                            .topics()
+                            .iterator()
+                            .next()
+                            .errorCode())
                     .isEqualTo(Errors.INVALID_REQUEST.code());
         }
     }
 
     @Test
     void autoCreatesAndReturnsMissingTopic() {
-        MetadataResponseTopic created = ask(13, named("fresh")).topics().find("fresh");
+        MetadataResponseTopic created = send(13, named("fresh")).topics().find("fresh");
 
         assertThat(created.errorCode()).isZero();
         assertThat(created.partitions()).hasSize(1);
@@ -123,9 +127,9 @@ class MetadataHandlerTest {
 
     @Test
     void createsSeveralInOneCommandAndARepeatedNameOnce() {
-        MetadataResponseData answer = ask(9, named("a", "b", "a"));
+        MetadataResponseData response = send(9, named("a", "b", "a"));
 
-        assertThat(names(answer)).containsExactly("a", "b");
+        assertThat(names(response)).containsExactly("a", "b");
         assertThat(cluster.submitted).hasSize(1);
         assertThat(((Command.CreateTopics) cluster.submitted.get(0)).topics()).hasSize(2);
     }
@@ -135,7 +139,7 @@ class MetadataHandlerTest {
         MetadataRequestData request = named("fresh").setAllowAutoTopicCreation(false);
 
         for (int version = 4; version <= 13; version++) {
-            assertThat(ask(version, request).topics().find("fresh").errorCode())
+            assertThat(send(version, request).topics().find("fresh").errorCode())
                     .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         }
         assertThat(cluster.submitted).isEmpty();
@@ -145,7 +149,7 @@ class MetadataHandlerTest {
     void createsNothingWhenBrokerDisablesAutoCreation() {
         cluster.config = Map.of("auto.create.topics.enable", "false");
 
-        assertThat(ask(13, named("fresh")).topics().find("fresh").errorCode())
+        assertThat(send(13, named("fresh")).topics().find("fresh").errorCode())
                 .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         assertThat(cluster.submitted).isEmpty();
     }
@@ -153,17 +157,17 @@ class MetadataHandlerTest {
     @Test
     void createsNeitherInvalidNorInternalNames() {
         String tooLong = "x".repeat(250);
-        MetadataResponseData answer =
-                ask(13, named("bad topic!", "", ".", "..", tooLong, "__consumer_offsets", "__transaction_state"));
+        MetadataResponseData response =
+                send(13, named("bad topic!", "", ".", "..", tooLong, "__consumer_offsets", "__transaction_state"));
 
         for (String name : List.of("bad topic!", "", ".", "..", tooLong)) {
-            assertThat(answer.topics().find(name).errorCode())
+            assertThat(response.topics().find(name).errorCode())
                     .as(name)
                     .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
         }
         for (String name : List.of("__consumer_offsets", "__transaction_state")) {
-            assertThat(answer.topics().find(name).errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
-            assertThat(answer.topics().find(name).isInternal()).isTrue();
+            assertThat(response.topics().find(name).errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+            assertThat(response.topics().find(name).isInternal()).isTrue();
         }
         assertThat(cluster.submitted).isEmpty();
     }
@@ -172,7 +176,7 @@ class MetadataHandlerTest {
     void doesNotCreateANameThatCollidesWithAnother() {
         cluster.create("a.b", 1);
 
-        assertThat(ask(13, named("a_b")).topics().find("a_b").errorCode())
+        assertThat(send(13, named("a_b")).topics().find("a_b").errorCode())
                 .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
     }
 
@@ -186,7 +190,7 @@ class MetadataHandlerTest {
             return shard == ready;
         };
 
-        MetadataResponseTopic before = ask(13, named("orders")).topics().find("orders");
+        MetadataResponseTopic before = send(13, named("orders")).topics().find("orders");
         assertThat(before.partitions().get(0).errorCode()).isEqualTo(Errors.LEADER_NOT_AVAILABLE.code());
         assertThat(before.partitions().get(0).leaderId()).isEqualTo(-1);
         assertThat(before.partitions().get(0).leaderEpoch())
@@ -194,7 +198,7 @@ class MetadataHandlerTest {
         assertThat(before.partitions().get(1).leaderId()).isEqualTo(1);
 
         cluster.readiness = ShardReadiness.ALWAYS;
-        MetadataResponseTopic after = ask(13, named("orders")).topics().find("orders");
+        MetadataResponseTopic after = send(13, named("orders")).topics().find("orders");
         assertThat(after.partitions().get(0).leaderId()).isEqualTo(1);
         assertThat(requested[0]).isPositive();
     }
@@ -208,7 +212,7 @@ class MetadataHandlerTest {
             return false;
         };
 
-        MetadataResponseTopic topic = ask(13, named("orders")).topics().find("orders");
+        MetadataResponseTopic topic = send(13, named("orders")).topics().find("orders");
         assertThat(topic.partitions())
                 .allMatch(p -> p.leaderId() == 2 || p.errorCode() == Errors.LEADER_NOT_AVAILABLE.code())
                 .anyMatch(p -> p.leaderId() == 2);
@@ -219,9 +223,9 @@ class MetadataHandlerTest {
         cluster.create("orders", 1);
 
         for (short version : ApiKeys.METADATA.allVersions()) {
-            MetadataResponseData answer = cluster.send(ApiKeys.METADATA, version, named("orders"), "INTERNAL");
-            assertThat(answer.brokers()).isEmpty();
-            assertThat(answer.topics().find("orders").partitions().get(0).errorCode())
+            MetadataResponseData response = cluster.send(ApiKeys.METADATA, version, named("orders"), "INTERNAL");
+            assertThat(response.brokers()).isEmpty();
+            assertThat(response.topics().find("orders").partitions().get(0).errorCode())
                     .isEqualTo((version >= 6 ? Errors.LISTENER_NOT_FOUND : Errors.LEADER_NOT_AVAILABLE).code());
         }
     }
@@ -232,8 +236,8 @@ class MetadataHandlerTest {
         cluster.create("orders", 30);
         cluster.controller.apply(new Command.FenceBroker(2, epoch));
 
-        MetadataResponseTopic topic = ask(13, named("orders")).topics().find("orders");
-        MetadataResponseTopic old = ask(0, named("orders")).topics().find("orders");
+        MetadataResponseTopic topic = send(13, named("orders")).topics().find("orders");
+        MetadataResponseTopic old = send(0, named("orders")).topics().find("orders");
         for (int p = 0; p < 30; p++) {
             List<Integer> replicas = topic.partitions().get(p).replicaNodes();
             assertThat(topic.partitions().get(p).offlineReplicas())
@@ -243,7 +247,7 @@ class MetadataHandlerTest {
                 assertThat(old.partitions().get(p).errorCode()).isEqualTo(Errors.REPLICA_NOT_AVAILABLE.code());
             }
         }
-        assertThat(ask(13, named()).brokers()).hasSize(1);
+        assertThat(send(13, named()).brokers()).hasSize(1);
     }
 
     @Test
@@ -253,13 +257,13 @@ class MetadataHandlerTest {
                 named("orders").setIncludeTopicAuthorizedOperations(true).setIncludeClusterAuthorizedOperations(true);
 
         for (int version = 8; version <= 10; version++) {
-            MetadataResponseData answer = ask(version, request);
-            assertThat(answer.clusterAuthorizedOperations() & 1 << AclOperation.ALTER.code())
+            MetadataResponseData response = send(version, request);
+            assertThat(response.clusterAuthorizedOperations() & 1 << AclOperation.ALTER.code())
                     .isNotZero();
-            assertThat(answer.topics().find("orders").topicAuthorizedOperations() & 1 << AclOperation.READ.code())
+            assertThat(response.topics().find("orders").topicAuthorizedOperations() & 1 << AclOperation.READ.code())
                     .isNotZero();
         }
-        assertThat(ask(13, named("orders")).topics().find("orders").topicAuthorizedOperations())
+        assertThat(send(13, named("orders")).topics().find("orders").topicAuthorizedOperations())
                 .isEqualTo(Integer.MIN_VALUE);
     }
 
@@ -269,11 +273,12 @@ class MetadataHandlerTest {
         cluster.create("open", 1);
         cluster.authorizer = (caller, operation, type, name) -> !name.equals("secret");
 
-        MetadataResponseTopic secret = ask(13, named("secret", "open")).topics().find("secret");
+        MetadataResponseTopic secret =
+                send(13, named("secret", "open")).topics().find("secret");
         assertThat(secret.errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
         assertThat(secret.topicId()).isEqualTo(Uuid.ZERO_UUID);
         assertThat(secret.partitions()).isEmpty();
-        assertThat(names(ask(13, new MetadataRequestData().setTopics(null)))).containsExactly("open");
+        assertThat(names(send(13, new MetadataRequestData().setTopics(null)))).containsExactly("open");
     }
 
     @Test
@@ -281,9 +286,9 @@ class MetadataHandlerTest {
         cluster.authorizer = (caller, operation, type, name) ->
                 operation != AclOperation.CREATE || (type == ResourceType.TOPIC && name.equals("mine"));
 
-        MetadataResponseData answer = ask(13, named("mine", "theirs"));
-        assertThat(answer.topics().find("mine").errorCode()).isZero();
-        assertThat(answer.topics().find("theirs").errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        MetadataResponseData response = send(13, named("mine", "theirs"));
+        assertThat(response.topics().find("mine").errorCode()).isZero();
+        assertThat(response.topics().find("theirs").errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }
 
     @Test
@@ -294,7 +299,7 @@ class MetadataHandlerTest {
                     .setTopics(version == 0 ? List.of() : null)
                     .setIncludeTopicAuthorizedOperations(version % 2 == 0)
                     .setIncludeClusterAuthorizedOperations(version % 3 == 0);
-            MetadataResponseData streamed = ask(version, all); // read back from the streamed bytes, and encoded again
+            MetadataResponseData streamed = send(version, all); // read back from the streamed bytes, and encoded again
             assertThat(streamed.topics()).hasSize(300);
             assertThat(streamed.topics().find("topic-299").partitions()).hasSize(5);
         }
@@ -311,18 +316,18 @@ class MetadataHandlerTest {
         Fixture.Replies replies = new Fixture.Replies();
 
         handler.handle(Fixture.context(ApiKeys.METADATA, (short) 13, named("small"), replies));
-        assertThat(replies.answers).hasSize(1);
+        assertThat(replies.responses).hasSize(1);
         handler.handle(Fixture.context(ApiKeys.METADATA, (short) 13, named("large"), replies));
         handler.handle(
                 Fixture.context(ApiKeys.METADATA, (short) 13, new MetadataRequestData().setTopics(null), replies));
-        assertThat(replies.answers).hasSize(1);
+        assertThat(replies.responses).hasSize(1);
         background.forEach(Runnable::run);
-        assertThat(replies.answers).hasSize(3);
+        assertThat(replies.responses).hasSize(3);
     }
 
     // ---- helpers
 
-    private MetadataResponseData ask(int version, MetadataRequestData request) {
+    private MetadataResponseData send(int version, MetadataRequestData request) {
         return cluster.send(ApiKeys.METADATA, version, request);
     }
 
@@ -343,7 +348,7 @@ class MetadataHandlerTest {
         return new MetadataRequestData().setTopics(topics);
     }
 
-    private static List<String> names(MetadataResponseData answer) {
-        return answer.topics().stream().map(MetadataResponseTopic::name).toList();
+    private static List<String> names(MetadataResponseData response) {
+        return response.topics().stream().map(MetadataResponseTopic::name).toList();
     }
 }

@@ -67,14 +67,14 @@ class WatchHandlerTest {
 
     private CompletableFuture<MetadataWatchResponse> watch(
             long after, int waitMs, List<String> known, List<String> added) throws Exception {
-        CompletableFuture<MetadataWatchResponse> answer = new CompletableFuture<>();
+        CompletableFuture<MetadataWatchResponse> reply = new CompletableFuture<>();
         MetadataWatchRequest request = new MetadataWatchRequest(after, waitMs, known, added);
         Fixture.Replies sink = new Fixture.Replies();
         RequestContext ctx = new RequestContext(
                 connection, WatchApi.KEY, WatchApi.VERSION, "test", request, new io.braid.protocol.network.ReplySink() {
                     @Override
                     public void reply(RequestContext of, org.apache.kafka.common.protocol.ApiMessage response) {
-                        answer.complete(overTheWire((MetadataWatchResponse) response));
+                        reply.complete(overTheWire((MetadataWatchResponse) response));
                     }
 
                     @Override
@@ -88,12 +88,12 @@ class WatchHandlerTest {
                     }
                 });
         eventLoop.submit(() -> handler.handle(ctx)).get(10, TimeUnit.SECONDS);
-        return answer;
+        return reply;
     }
 
-    private static MetadataWatchResponse overTheWire(MetadataWatchResponse answer) {
+    private static MetadataWatchResponse overTheWire(MetadataWatchResponse response) {
         ByteBuffer bytes =
-                MessageUtil.toByteBufferAccessor(answer, WatchApi.VERSION).buffer();
+                MessageUtil.toByteBufferAccessor(response, WatchApi.VERSION).buffer();
         MetadataWatchResponse read = new MetadataWatchResponse();
         read.read(new ByteBufferAccessor(bytes), WatchApi.VERSION);
         assertThat(bytes.hasRemaining()).isFalse();
@@ -107,8 +107,8 @@ class WatchHandlerTest {
         listener.onImage(before, fixture.image());
     }
 
-    private static MetadataWatchResponse get(CompletableFuture<MetadataWatchResponse> answer) throws Exception {
-        return answer.get(10, TimeUnit.SECONDS);
+    private static MetadataWatchResponse get(CompletableFuture<MetadataWatchResponse> response) throws Exception {
+        return response.get(10, TimeUnit.SECONDS);
     }
 
     @Test
@@ -116,22 +116,22 @@ class WatchHandlerTest {
         create("big", 1_000_000);
         create("other", 3);
 
-        MetadataWatchResponse answer = get(watch(-1, LONG_MS, List.of(), List.of("big", "missing", "secret")));
+        MetadataWatchResponse response = get(watch(-1, LONG_MS, List.of(), List.of("big", "missing", "secret")));
 
-        assertThat(answer.full()).isTrue();
-        assertThat(answer.version()).isEqualTo(fixture.image().version());
-        assertThat(answer.brokers())
+        assertThat(response.full()).isTrue();
+        assertThat(response.version()).isEqualTo(fixture.image().version());
+        assertThat(response.brokers())
                 .extracting(MetadataWatchResponse.Broker::host)
                 .containsExactly("broker-1");
-        assertThat(answer.topics())
+        assertThat(response.topics())
                 .extracting(MetadataWatchResponse.Topic::name, MetadataWatchResponse.Topic::error)
                 .containsExactly(
                         org.assertj.core.groups.Tuple.tuple("big", Errors.NONE),
                         org.assertj.core.groups.Tuple.tuple("missing", Errors.UNKNOWN_TOPIC_OR_PARTITION),
                         org.assertj.core.groups.Tuple.tuple("secret", Errors.TOPIC_AUTHORIZATION_FAILED));
-        assertThat(answer.topics().get(0).partitionCount()).isEqualTo(1_000_000);
-        assertThat(answer.shards()).isNotEmpty().allMatch(shard -> shard.leader() == Fixture.NODE);
-        assertThat(MessageUtil.toByteBufferAccessor(answer, WatchApi.VERSION)
+        assertThat(response.topics().get(0).partitionCount()).isEqualTo(1_000_000);
+        assertThat(response.shards()).isNotEmpty().allMatch(shard -> shard.leader() == Fixture.NODE);
+        assertThat(MessageUtil.toByteBufferAccessor(response, WatchApi.VERSION)
                         .buffer()
                         .remaining())
                 .as("bytes for a million partitions")
@@ -149,13 +149,13 @@ class WatchHandlerTest {
         assertThat(eventLoop.submit(mine::isDone).get()).isFalse();
         create("next", 5);
 
-        MetadataWatchResponse answer = get(mine);
-        assertThat(answer.full()).isFalse();
-        assertThat(answer.topics())
+        MetadataWatchResponse response = get(mine);
+        assertThat(response.full()).isFalse();
+        assertThat(response.topics())
                 .extracting(MetadataWatchResponse.Topic::name)
                 .containsExactly("next");
-        assertThat(answer.brokers()).isEmpty();
-        assertThat(answer.version()).isEqualTo(fixture.image().version());
+        assertThat(response.brokers()).isEmpty();
+        assertThat(response.version()).isEqualTo(fixture.image().version());
         assertThat(handler.waiting()).isZero();
     }
 
@@ -165,10 +165,10 @@ class WatchHandlerTest {
         long version = fixture.image().version();
         create("next", 5);
 
-        MetadataWatchResponse answer = get(watch(version, LONG_MS, List.of("mine", "next"), List.of()));
+        MetadataWatchResponse response = get(watch(version, LONG_MS, List.of("mine", "next"), List.of()));
 
-        assertThat(answer.full()).isFalse();
-        assertThat(answer.topics())
+        assertThat(response.full()).isFalse();
+        assertThat(response.topics())
                 .extracting(MetadataWatchResponse.Topic::name)
                 .containsExactly("next");
     }
@@ -198,12 +198,12 @@ class WatchHandlerTest {
                 Fixture.NODE, before.broker(Fixture.NODE).orElseThrow().epoch()));
         listener.onImage(before, fixture.image());
 
-        MetadataWatchResponse answer = get(waiting);
-        assertThat(answer.full()).isFalse();
-        assertThat(answer.brokers()).isEmpty();
-        assertThat(answer.brokersGone()).containsExactly(Fixture.NODE);
-        assertThat(answer.topics()).isEmpty();
-        assertThat(answer.shards())
+        MetadataWatchResponse response = get(waiting);
+        assertThat(response.full()).isFalse();
+        assertThat(response.brokers()).isEmpty();
+        assertThat(response.removedBrokers()).containsExactly(Fixture.NODE);
+        assertThat(response.topics()).isEmpty();
+        assertThat(response.shards())
                 .extracting(MetadataWatchResponse.Shard::id, MetadataWatchResponse.Shard::leader)
                 .containsExactly(org.assertj.core.groups.Tuple.tuple(
                         before.topic("one").orElseThrow().shardOf(0), -1));
@@ -258,10 +258,10 @@ class WatchHandlerTest {
             create("t-" + i, 1);
         }
 
-        MetadataWatchResponse answer = get(watch(version, LONG_MS, List.of("mine"), List.of()));
+        MetadataWatchResponse response = get(watch(version, LONG_MS, List.of("mine"), List.of()));
 
-        assertThat(answer.full()).isTrue();
-        assertThat(answer.topics())
+        assertThat(response.full()).isTrue();
+        assertThat(response.topics())
                 .extracting(MetadataWatchResponse.Topic::name)
                 .containsExactly("mine");
     }

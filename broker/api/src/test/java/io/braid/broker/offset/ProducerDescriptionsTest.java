@@ -2,7 +2,7 @@ package io.braid.broker.offset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.offset.PartitionLookup.Asked;
+import io.braid.broker.offset.PartitionLookup.RequestedPartition;
 import io.braid.broker.offset.ProducerDescriptions.Known;
 import io.braid.log.read.PartitionProducers.Producer;
 import java.io.IOException;
@@ -17,11 +17,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class ProducerDescriptionsTest {
-    private final List<Asked<String>> requested = new ArrayList<>();
-    private final Map<Asked<String>, Known> known = new HashMap<>();
+    private final List<RequestedPartition<String>> requested = new ArrayList<>();
+    private final Map<RequestedPartition<String>, Known> known = new HashMap<>();
 
-    private Asked<String> ask(String whyInvalid) {
-        Asked<String> one = new Asked<>("topic", requested.size(), -1, whyInvalid);
+    private RequestedPartition<String> request(String whyInvalid) {
+        RequestedPartition<String> one = new RequestedPartition<>("topic", requested.size(), -1, whyInvalid);
         requested.add(one);
         return one;
     }
@@ -38,7 +38,7 @@ class ProducerDescriptionsTest {
     @Test
     void producersAreDescribedWithStartOfOpenTransaction() {
         known.put(
-                ask(""),
+                request(""),
                 max -> List.of(new Producer(6, (short) 0, 3, 900, -1), new Producer(5, (short) 2, 17, 1000, 40)));
 
         PartitionResponse partition = describe().get(0);
@@ -64,10 +64,10 @@ class ProducerDescriptionsTest {
 
     @Test
     void eachPartitionHasItsOwnError() {
-        ask("the name has a blank");
-        ask("").error = Errors.NOT_LEADER_OR_FOLLOWER;
-        ask("");
-        known.put(ask(""), max -> {
+        request("the name has a blank");
+        request("").error = Errors.NOT_LEADER_OR_FOLLOWER;
+        request("");
+        known.put(request(""), max -> {
             throw new IOException("the disk has gone");
         });
 
@@ -86,15 +86,15 @@ class ProducerDescriptionsTest {
     @Test
     void fullResponseRejectsRemainingPartitions() {
         Producer producer = new Producer(5, (short) 2, 17, 1000, 40);
-        int full = ProducerDescriptions.MAX_OF_ANSWER / ProducerDescriptions.MAX_OF_PARTITION;
+        int full = ProducerDescriptions.MAX_PER_RESPONSE / ProducerDescriptions.MAX_PER_PARTITION;
         for (int i = 0; i <= full; i++) {
-            known.put(ask(""), max -> Collections.nCopies(max, producer));
+            known.put(request(""), max -> Collections.nCopies(max, producer));
         }
 
         List<PartitionResponse> partitions = describe();
 
         assertThat(partitions.subList(0, full))
-                .allMatch(p -> p.activeProducers().size() == ProducerDescriptions.MAX_OF_PARTITION);
+                .allMatch(p -> p.activeProducers().size() == ProducerDescriptions.MAX_PER_PARTITION);
         assertThat(error(partitions.get(full))).isEqualTo(Errors.INVALID_REQUEST);
         assertThat(partitions.get(full).errorMessage()).contains("100000 producers", "fewer partitions");
     }

@@ -50,16 +50,16 @@ class UpdateFeaturesHandlerTest {
     })
     void unsupportedLevelIsAnInvalidUpdateVersion(String feature, short level, byte upgradeType) {
         for (int version = 0; version <= 2; version++) {
-            UpdateFeaturesResponseData answer = update(
+            UpdateFeaturesResponseData response = update(
                     version,
                     new FeatureUpdateKey()
                             .setFeature(feature)
                             .setMaxVersionLevel(level)
                             .setUpgradeType(upgradeType));
 
-            assertThat(Errors.forCode(answer.errorCode())).isEqualTo(Errors.INVALID_UPDATE_VERSION);
-            assertThat(answer.errorMessage()).isNotBlank();
-            assertThat(answer.results()).isEmpty();
+            assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.INVALID_UPDATE_VERSION);
+            assertThat(response.errorMessage()).isNotBlank();
+            assertThat(response.results()).isEmpty();
         }
     }
 
@@ -95,7 +95,7 @@ class UpdateFeaturesHandlerTest {
         }
         Caller caller = new Caller(
                 Principal.ANONYMOUS, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), "test");
-        return handler.answer(caller, (short) version, request).join();
+        return handler.respond(caller, (short) version, request).join();
     }
 
     private record LocalMetadata(LocalController controller) implements MetadataSource {

@@ -310,15 +310,15 @@ class BatchCheckTest {
         assertThat(sent.remaining()).isLessThan(100_000);
 
         CheckedBatch stored = BatchCheck.check(sent.duplicate(), uncompressed(21 << 20), NOW_MS);
-        CheckedBatch refused = BatchCheck.check(sent.duplicate(), uncompressed(20 << 20), NOW_MS);
+        CheckedBatch rejected = BatchCheck.check(sent.duplicate(), uncompressed(20 << 20), NOW_MS);
 
         Record record = MemoryRecords.readableRecords(stored.batch())
                 .records()
                 .iterator()
                 .next();
         assertThat(record.value()).isEqualTo(ByteBuffer.wrap(value));
-        assertThat(refused.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
-        assertThat(refused.message()).contains("20971520");
+        assertThat(rejected.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+        assertThat(rejected.message()).contains("20971520");
     }
 
     private static BatchRules uncompressed(int maxBytes) {

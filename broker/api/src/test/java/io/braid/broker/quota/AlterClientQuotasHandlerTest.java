@@ -43,7 +43,7 @@ class AlterClientQuotasHandlerTest {
                         .setOps(List.of(new OpData().setKey("stored_bytes").setValue(1e9)))));
         var caller = new Caller(Principal.ANONYMOUS, "", InetSocketAddress.createUnresolved("localhost", 1), "");
 
-        assertThat(handler.answer(caller, (short) 1, request)
+        assertThat(handler.respond(caller, (short) 1, request)
                         .join()
                         .entries()
                         .get(0)

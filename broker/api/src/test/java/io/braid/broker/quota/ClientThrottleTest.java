@@ -3,9 +3,9 @@ package io.braid.broker.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.ReadQuota;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
@@ -231,9 +231,9 @@ class ClientThrottleTest {
     }
 
     private static final class Creations
-            implements AnsweringHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
+            implements RespondingHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
         @Override
-        public CompletableFuture<CreateTopicsResponseData> answer(
+        public CompletableFuture<CreateTopicsResponseData> respond(
                 Caller caller, short version, CreateTopicsRequestData request) {
             boolean exists = request.topics().find("exists") != null;
             return CompletableFuture.completedFuture(

@@ -25,8 +25,8 @@ class StoredTotalsTest {
         totals.report(1, Map.of("a.", 10L), 0);
         totals.report(2, Map.of("a.", 5L, "b.", 7L), 0);
         assertThat(totals.of(Set.of(1), 0)).contains(Map.of("a.", 10L));
-        assertThat(totals.of(Set.of(1), StoredTotals.OLD_MS)).isPresent();
-        assertThat(totals.of(Set.of(1), StoredTotals.OLD_MS + 1)).isEmpty();
+        assertThat(totals.of(Set.of(1), StoredTotals.MAX_REPORT_AGE_MS)).isPresent();
+        assertThat(totals.of(Set.of(1), StoredTotals.MAX_REPORT_AGE_MS + 1)).isEmpty();
         assertThat(totals.of(Set.of(1, 2), 0)).isEmpty();
     }
 

@@ -113,7 +113,7 @@ class CreateTopicsHandlerTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("invalidTopics")
     void rejectsInvalidTopicAndCreatesTheOther(
-            String why, Errors error, String inMessage, Consumer<CreatableTopic> problem) {
+            String reason, Errors error, String inMessage, Consumer<CreatableTopic> problem) {
         cluster.create("existing", 1);
         cluster.create("dotted.name", 1);
         CreatableTopic unsound = topic("unsound", 1, t -> {});
@@ -129,12 +129,12 @@ class CreateTopicsHandlerTest {
 
     @Test
     void rejectsDuplicateName() {
-        CreateTopicsResponseData answer =
+        CreateTopicsResponseData response =
                 send(7, topic("a", 1, t -> {}), topic("a", 2, t -> {}), topic("b", 1, t -> {}));
 
-        assertThat(answer.topics()).hasSize(2);
-        assertThat(answer.topics().find("a").errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
-        assertThat(answer.topics().find("b").errorCode()).isZero();
+        assertThat(response.topics()).hasSize(2);
+        assertThat(response.topics().find("a").errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+        assertThat(response.topics().find("b").errorCode()).isZero();
         assertThat(cluster.image().topic("a")).isEmpty();
     }
 
@@ -143,11 +143,11 @@ class CreateTopicsHandlerTest {
         CreateTopicsRequestData request =
                 request(topic("a", 4, t -> {}), topic("bad topic!", 1, t -> {})).setValidateOnly(true);
 
-        CreateTopicsResponseData answer = cluster.send(ApiKeys.CREATE_TOPICS, 7, request);
+        CreateTopicsResponseData response = cluster.send(ApiKeys.CREATE_TOPICS, 7, request);
 
-        assertThat(answer.topics().find("a").errorCode()).isZero();
-        assertThat(answer.topics().find("a").numPartitions()).isEqualTo(4);
-        assertThat(answer.topics().find("bad topic!").errorCode()).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
+        assertThat(response.topics().find("a").errorCode()).isZero();
+        assertThat(response.topics().find("a").numPartitions()).isEqualTo(4);
+        assertThat(response.topics().find("bad topic!").errorCode()).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
         assertThat(cluster.image().topicCount()).isZero();
     }
 
@@ -170,10 +170,10 @@ class CreateTopicsHandlerTest {
         cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9092);
         cluster.create("other", 1);
 
-        CreatableTopicResult refused =
+        CreatableTopicResult rejected =
                 create(7, topic("a", -1, t -> assign(t, 0, 2))).find("a");
-        assertThat(refused.errorCode()).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT.code());
-        assertThat(refused.errorMessage()).contains("shard");
+        assertThat(rejected.errorCode()).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT.code());
+        assertThat(rejected.errorMessage()).contains("shard");
         CreatableTopicResult uneven = create(7, topic("a", -1, t -> {
                     assign(t, 0, 1);
                     assign(t, 1, 1, 2);
@@ -202,9 +202,9 @@ class CreateTopicsHandlerTest {
         for (int i = 0; i < topics.length; i++) {
             topics[i] = topic("topic-" + i, 1, t -> {});
         }
-        CreateTopicsResponseData answer = send(4, topics);
+        CreateTopicsResponseData response = send(4, topics);
 
-        assertThat(answer.topics()).hasSize(25_000).allMatch(t -> t.errorCode() == 0);
+        assertThat(response.topics()).hasSize(25_000).allMatch(t -> t.errorCode() == 0);
         assertThat(cluster.image().topicCount()).isEqualTo(25_000);
         assertThat(cluster.submitted).hasSize(3);
     }
@@ -231,10 +231,11 @@ class CreateTopicsHandlerTest {
                 io.braid.controller.PoolPolicy.DEFAULT);
         CreateTopicsHandler handler = new CreateTopicsHandler(silent, cluster.authorizer, creator, Runnable::run);
 
-        CreateTopicsResponseData answer = handler.answer(Fixture.caller(), (short) 7, request(topic("a", 1, t -> {})))
+        CreateTopicsResponseData response = handler.respond(
+                        Fixture.caller(), (short) 7, request(topic("a", 1, t -> {})))
                 .join();
-        assertThat(answer.topics().find("a").errorCode()).isEqualTo(Errors.REQUEST_TIMED_OUT.code());
-        assertThat(answer.topics().find("a").errorMessage()).isEqualTo("no controller answered");
+        assertThat(response.topics().find("a").errorCode()).isEqualTo(Errors.REQUEST_TIMED_OUT.code());
+        assertThat(response.topics().find("a").errorMessage()).isEqualTo("no controller answered");
     }
 
     // ---- helpers
@@ -247,9 +248,9 @@ class CreateTopicsHandlerTest {
         }
     }
 
-    private record Results(CreateTopicsResponseData answer) {
+    private record Results(CreateTopicsResponseData response) {
         CreatableTopicResult find(String name) {
-            return answer.topics().find(name);
+            return response.topics().find(name);
         }
     }
 
@@ -294,7 +295,7 @@ class CreateTopicsHandlerTest {
                         .setBrokerIds(List.of(brokers)));
     }
 
-    private static Arguments row(String why, Errors error, String inMessage, Consumer<CreatableTopic> problem) {
-        return Arguments.of(why, error, inMessage, problem);
+    private static Arguments row(String reason, Errors error, String inMessage, Consumer<CreatableTopic> problem) {
+        return Arguments.of(reason, error, inMessage, problem);
     }
 }

@@ -35,9 +35,9 @@ class TopicAutoCreatorTest {
         assertThat(((Command.CreateTopics) submitted.get(1)).topics())
                 .extracting(topic -> topic.name())
                 .containsExactly("c");
-        answer(1);
+        respond(1);
         assertThat(second).isNotDone();
-        answer(0);
+        respond(0);
         assertThat(first.join()).isEmpty();
         assertThat(second.join()).isEmpty();
         assertThat(cluster.image().topicCount()).isEqualTo(3);
@@ -47,7 +47,7 @@ class TopicAutoCreatorTest {
     void topicCreatedConcurrentlyCountsAsSuccess() {
         CompletableFuture<Map<String, Errors>> create = creator.create(List.of("a"));
         cluster.create("a", 5);
-        answer(0);
+        respond(0);
 
         assertThat(create.join()).isEmpty();
         assertThat(cluster.topic("a").partitionCount()).isEqualTo(5);
@@ -64,7 +64,7 @@ class TopicAutoCreatorTest {
         assertThat(submitted).hasSize(2);
     }
 
-    private void answer(int index) {
+    private void respond(int index) {
         results.get(index).complete(cluster.controller.apply(submitted.get(index)));
     }
 

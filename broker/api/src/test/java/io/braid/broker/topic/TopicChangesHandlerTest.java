@@ -34,12 +34,12 @@ class TopicChangesHandlerTest {
         void deletesByNameInEveryVersion() {
             for (short version : ApiKeys.DELETE_TOPICS.allVersions()) {
                 TopicImage topic = cluster.create("t" + version, 1);
-                DeleteTopicsResponseData answer = byName(version, "t" + version, "missing");
+                DeleteTopicsResponseData response = byName(version, "t" + version, "missing");
 
-                assertThat(error(answer.responses().find("t" + version))).isEqualTo(Errors.NONE);
-                assertThat(answer.responses().find("t" + version).topicId())
+                assertThat(error(response.responses().find("t" + version))).isEqualTo(Errors.NONE);
+                assertThat(response.responses().find("t" + version).topicId())
                         .isEqualTo(version >= 6 ? topic.id() : Uuid.ZERO_UUID);
-                assertThat(error(answer.responses().find("missing"))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                assertThat(error(response.responses().find("missing"))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
                 assertThat(cluster.image().topicCount()).isZero();
             }
         }
@@ -49,11 +49,11 @@ class TopicChangesHandlerTest {
             TopicImage topic = cluster.create("a", 1);
             Uuid unknown = Uuid.randomUuid();
 
-            DeleteTopicsResponseData answer = states(state(null, topic.id()), state(null, unknown));
+            DeleteTopicsResponseData response = states(state(null, topic.id()), state(null, unknown));
 
-            assertThat(error(answer.responses().find("a"))).isEqualTo(Errors.NONE);
-            assertThat(answer.responses().find("a").topicId()).isEqualTo(topic.id());
-            DeletableTopicResult missing = answer.responses().find((String) null);
+            assertThat(error(response.responses().find("a"))).isEqualTo(Errors.NONE);
+            assertThat(response.responses().find("a").topicId()).isEqualTo(topic.id());
+            DeletableTopicResult missing = response.responses().find((String) null);
             assertThat(error(missing)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
             assertThat(missing.topicId()).isEqualTo(unknown);
             assertThat(cluster.image().topicCount()).isZero();
@@ -65,7 +65,7 @@ class TopicChangesHandlerTest {
             TopicImage b = cluster.create("b", 1);
             TopicImage c = cluster.create("c", 1);
 
-            DeleteTopicsResponseData answer = states(
+            DeleteTopicsResponseData response = states(
                     state("a", Uuid.ZERO_UUID),
                     state("a", Uuid.ZERO_UUID),
                     state("b", Uuid.ZERO_UUID),
@@ -73,13 +73,13 @@ class TopicChangesHandlerTest {
                     state("c", c.id()),
                     state(null, Uuid.ZERO_UUID));
 
-            assertThat(answer.responses().findAll("a")).hasSize(1);
-            assertThat(error(answer.responses().find("a"))).isEqualTo(Errors.INVALID_REQUEST);
-            assertThat(answer.responses().findAll("b"))
+            assertThat(response.responses().findAll("a")).hasSize(1);
+            assertThat(error(response.responses().find("a"))).isEqualTo(Errors.INVALID_REQUEST);
+            assertThat(response.responses().findAll("b"))
                     .extracting(TopicChangesHandlerTest::error)
                     .containsExactlyInAnyOrder(Errors.INVALID_REQUEST, Errors.NONE);
-            assertThat(error(answer.responses().find("c"))).isEqualTo(Errors.INVALID_REQUEST);
-            assertThat(error(answer.responses().find((String) null))).isEqualTo(Errors.INVALID_REQUEST);
+            assertThat(error(response.responses().find("c"))).isEqualTo(Errors.INVALID_REQUEST);
+            assertThat(error(response.responses().find((String) null))).isEqualTo(Errors.INVALID_REQUEST);
             assertThat(cluster.image().topic(a.id())).isPresent();
         }
 
@@ -203,9 +203,9 @@ class TopicChangesHandlerTest {
             CreatePartitionsRequestData request =
                     new CreatePartitionsRequestData().setTimeoutMs(1000).setValidateOnly(validateOnly);
             request.topics().add(topic);
-            CreatePartitionsResponseData answer = cluster.send(ApiKeys.CREATE_PARTITIONS, version, request);
-            assertThat(answer.results()).hasSize(1);
-            return Errors.forCode(answer.results().get(0).errorCode());
+            CreatePartitionsResponseData response = cluster.send(ApiKeys.CREATE_PARTITIONS, version, request);
+            assertThat(response.results()).hasSize(1);
+            return Errors.forCode(response.results().get(0).errorCode());
         }
 
         private static CreatePartitionsTopic grow(String name, int count) {

@@ -28,7 +28,7 @@ public final class BrokerConfigs {
     public List<ConfigEntry> describe(DynamicConfigs dynamic) {
         Map<String, ConfigEntry> entries = new LinkedHashMap<>();
         for (ConfigKey<?> key : NodeKeys.TABLE.keys()) {
-            entries.put(key.name(), ConfigEntry.of(key, !isDynamic(key), places(key, node, dynamic)));
+            entries.put(key.name(), ConfigEntry.of(key, !isDynamic(key), synonyms(key, node, dynamic)));
         }
         for (ConfigAlias alias : NodeKeys.TABLE.aliases()) {
             entries.put(alias.name(), entries.get(alias.key().name()).as(alias));
@@ -37,14 +37,14 @@ public final class BrokerConfigs {
             NodeKeys.TABLE
                     .find(name)
                     .ifPresent(key -> entries.computeIfAbsent(
-                            name, one -> ConfigEntry.of(key, true, places(key, node, dynamic))));
+                            name, one -> ConfigEntry.of(key, true, synonyms(key, node, dynamic))));
         }
         TreeSet<String> set = new TreeSet<>(dynamic.cluster().keySet());
         set.addAll(dynamic.broker().keySet());
         for (String name : set) {
             entries.computeIfAbsent(name, unknown -> {
                 ConfigKey<?> key = ConfigKey.unknown(name);
-                return ConfigEntry.of(key, true, places(key, node, dynamic)).withoutDefault();
+                return ConfigEntry.of(key, true, synonyms(key, node, dynamic)).withoutDefault();
             });
         }
         return List.copyOf(entries.values());
@@ -55,9 +55,9 @@ public final class BrokerConfigs {
         List<ConfigEntry> entries = new ArrayList<>();
         new TreeMap<>(cluster).forEach((name, value) -> {
             Optional<ConfigKey<?>> known = NodeKeys.TABLE.find(name);
-            Synonym place = new Synonym(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER);
+            Synonym synonym = new Synonym(name, value, ConfigSource.DYNAMIC_DEFAULT_BROKER);
             entries.add(
-                    ConfigEntry.of(known.orElseGet(() -> ConfigKey.unknown(name)), known.isEmpty(), List.of(place)));
+                    ConfigEntry.of(known.orElseGet(() -> ConfigKey.unknown(name)), known.isEmpty(), List.of(synonym)));
         });
         return entries;
     }
@@ -86,7 +86,7 @@ public final class BrokerConfigs {
         }
         return name.length() > MAX_UNKNOWN_NAME
                 ? Optional.of(new ConfigProblem(name.substring(0, MAX_UNKNOWN_NAME), value, "the name is too long"))
-                : NodeKeys.TABLE.refusal(name, value);
+                : NodeKeys.TABLE.checkUnsupported(name, value);
     }
 
     public boolean isKnown(String name) {
@@ -94,7 +94,7 @@ public final class BrokerConfigs {
     }
 
     /** Returns the known key that is most similar to an unknown name, or empty if none is close. */
-    public Optional<String> like(String name) {
+    public Optional<String> nearestKey(String name) {
         return NodeKeys.TABLE.nearest(name);
     }
 
@@ -114,9 +114,9 @@ public final class BrokerConfigs {
     public ConfigValues values(DynamicConfigs dynamic) {
         Map<String, String> given = new HashMap<>(node.given());
         for (ConfigKey<?> key : NodeKeys.TABLE.keys()) {
-            Synonym place = places(key, node, dynamic).get(0);
-            if (place.source() != ConfigSource.DEFAULT) {
-                given.put(key.name(), place.value());
+            Synonym synonym = synonyms(key, node, dynamic).get(0);
+            if (synonym.source() != ConfigSource.DEFAULT) {
+                given.put(key.name(), synonym.value());
             }
         }
         return new ConfigValues(NodeKeys.TABLE, given);
@@ -124,26 +124,26 @@ public final class BrokerConfigs {
 
     /** Returns the effective value of one key. */
     public <T> T effective(ConfigKey<T> key, DynamicConfigs dynamic) {
-        return key.type().parse(places(key, node, dynamic).get(0).value());
+        return key.type().parse(synonyms(key, node, dynamic).get(0).value());
     }
 
-    static List<Synonym> places(ConfigKey<?> key, ConfigValues node, DynamicConfigs dynamic) {
-        List<Synonym> places = new ArrayList<>();
+    static List<Synonym> synonyms(ConfigKey<?> key, ConfigValues node, DynamicConfigs dynamic) {
+        List<Synonym> synonyms = new ArrayList<>();
         String name = key.name();
         if (isDynamic(key)) {
-            add(places, name, dynamic.broker().get(name), ConfigSource.DYNAMIC_BROKER);
-            add(places, name, dynamic.cluster().get(name), ConfigSource.DYNAMIC_DEFAULT_BROKER);
+            add(synonyms, name, dynamic.broker().get(name), ConfigSource.DYNAMIC_BROKER);
+            add(synonyms, name, dynamic.cluster().get(name), ConfigSource.DYNAMIC_DEFAULT_BROKER);
         }
-        if (node.isGiven(name)) {
-            add(places, name, node.text(key), ConfigSource.STATIC_BROKER);
+        if (node.isSet(name)) {
+            add(synonyms, name, node.text(key), ConfigSource.STATIC_BROKER);
         }
-        add(places, name, key.defaultText(), ConfigSource.DEFAULT);
-        return places;
+        add(synonyms, name, key.defaultText(), ConfigSource.DEFAULT);
+        return synonyms;
     }
 
-    private static void add(List<Synonym> places, String name, String value, ConfigSource source) {
+    private static void add(List<Synonym> synonyms, String name, String value, ConfigSource source) {
         if (value != null) {
-            places.add(new Synonym(name, value, source));
+            synonyms.add(new Synonym(name, value, source));
         }
     }
 

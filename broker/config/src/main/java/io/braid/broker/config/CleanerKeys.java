@@ -4,7 +4,7 @@ import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.bool;
 import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
-import static io.braid.broker.config.ConfigType.whole;
+import static io.braid.broker.config.ConfigType.longInteger;
 
 /** The node keys for the log cleaner. They have Kafka's names and defaults. */
 public final class CleanerKeys {
@@ -16,7 +16,7 @@ public final class CleanerKeys {
             "Whether the log cleaner compacts the partitions of compacted topics.");
     public static final ConfigKey<Long> DEDUPE_BUFFER_BYTES = key(
                     "log.cleaner.dedupe.buffer.size",
-                    whole(1 << 20, 32L << 30),
+                    longInteger(1 << 20, 32L << 30),
                     "134217728",
                     "bytes",
                     "The maximum memory for the key map of a compaction pass. The map grows on demand and uses 24"
@@ -39,7 +39,7 @@ public final class CleanerKeys {
             .atRunTime();
     public static final ConfigKey<Long> BACKOFF_MS = key(
                     "log.cleaner.backoff.ms",
-                    whole(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE),
                     "15000",
                     "ms",
                     "The interval at which the log cleaner checks for partitions to compact.")

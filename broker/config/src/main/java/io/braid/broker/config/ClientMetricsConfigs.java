@@ -73,13 +73,13 @@ public final class ClientMetricsConfigs {
     public List<ConfigEntry> describe(Map<String, String> overrides) {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : TABLE.keys()) {
-            List<Synonym> places = new ArrayList<>();
+            List<Synonym> synonyms = new ArrayList<>();
             String override = overrides.get(key.name());
             if (override != null) {
-                places.add(new Synonym(key.name(), override, ConfigSource.CLIENT_METRICS));
+                synonyms.add(new Synonym(key.name(), override, ConfigSource.CLIENT_METRICS));
             }
-            places.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT));
-            entries.add(ConfigEntry.of(key, false, places).withoutDefault());
+            synonyms.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT));
+            entries.add(ConfigEntry.of(key, false, synonyms).withoutDefault());
         }
         return entries;
     }

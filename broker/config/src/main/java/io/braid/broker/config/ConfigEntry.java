@@ -21,7 +21,7 @@ public record ConfigEntry(
 
     static ConfigEntry of(ConfigKey<?> key, boolean readOnly, List<Synonym> synonyms) {
         List<Synonym> understood = synonyms.stream()
-                .map(s -> new Synonym(s.name(), key.type().understood(s.value()), s.source()))
+                .map(s -> new Synonym(s.name(), key.type().normalize(s.value()), s.source()))
                 .toList();
         Synonym effective = understood.get(0);
         return new ConfigEntry(key, effective.value(), effective.source(), readOnly, understood);

@@ -81,10 +81,10 @@ public final class ConfigKey<T> {
     }
 
     /**
-     * Returns a copy that is accepted for compatibility but has no effect; {@code why} explains what happens instead.
+     * Returns a copy that is accepted for compatibility but has no effect; {@code reason} explains what happens instead.
      */
-    ConfigKey<T> ignored(String why) {
-        return new ConfigKey<>(name, type, defaultText, unit, doc, change, brokerKey, why);
+    ConfigKey<T> ignored(String reason) {
+        return new ConfigKey<>(name, type, defaultText, unit, doc, change, brokerKey, reason);
     }
 
     public String name() {
@@ -144,7 +144,7 @@ public final class ConfigKey<T> {
         try {
             type.parse(text);
             return Optional.empty();
-        } catch (RefusedValueException e) {
+        } catch (InvalidValueException e) {
             return Optional.of(new ConfigProblem(name, shown(text), e.getMessage()));
         } catch (IllegalArgumentException e) {
             return Optional.of(new ConfigProblem(name, shown(text), "must be " + type.allowed() + inUnit()));

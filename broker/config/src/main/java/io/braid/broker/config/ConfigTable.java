@@ -25,26 +25,26 @@ public final class ConfigTable {
     }
 
     /** A prefix of Kafka keys that the node does not support and cannot safely ignore. */
-    record Refusal(String prefix, String why) {}
+    record UnsupportedPrefix(String prefix, String why) {}
 
     private final String kind;
     private final List<Section> sections;
     private final List<ConfigAlias> aliases;
-    private final List<Refusal> refusals;
-    private final List<ConfigKey<?>> ofListeners;
+    private final List<UnsupportedPrefix> unsupportedPrefixes;
+    private final List<ConfigKey<?>> listenerKeys;
     private final Map<String, ConfigKey<?>> byName = new LinkedHashMap<>();
 
     private ConfigTable(
             String kind,
             List<Section> sections,
             List<ConfigAlias> aliases,
-            List<Refusal> refusals,
-            List<ConfigKey<?>> ofListeners) {
-        this.ofListeners = List.copyOf(ofListeners);
+            List<UnsupportedPrefix> unsupportedPrefixes,
+            List<ConfigKey<?>> listenerKeys) {
+        this.listenerKeys = List.copyOf(listenerKeys);
         this.kind = kind;
         this.sections = List.copyOf(sections);
         this.aliases = List.copyOf(aliases);
-        this.refusals = List.copyOf(refusals);
+        this.unsupportedPrefixes = List.copyOf(unsupportedPrefixes);
         for (Section section : sections) {
             for (ConfigKey<?> key : section.keys()) {
                 if (byName.put(key.name(), key) != null) {
@@ -63,8 +63,8 @@ public final class ConfigTable {
         private final String kind;
         private final List<Section> sections = new ArrayList<>();
         private final List<ConfigAlias> aliases = new ArrayList<>();
-        private final List<Refusal> refusals = new ArrayList<>();
-        private final List<ConfigKey<?>> ofListeners = new ArrayList<>();
+        private final List<UnsupportedPrefix> unsupportedPrefixes = new ArrayList<>();
+        private final List<ConfigKey<?>> listenerKeys = new ArrayList<>();
 
         private Builder(String kind) {
             this.kind = kind;
@@ -87,19 +87,19 @@ public final class ConfigTable {
         }
 
         /** Rejects unknown keys that start with the prefix, giving {@code why} as the reason. */
-        Builder refuse(String prefix, String why) {
-            refusals.add(new Refusal(prefix, why));
+        Builder reject(String prefix, String reason) {
+            unsupportedPrefixes.add(new UnsupportedPrefix(prefix, reason));
             return this;
         }
 
         /** Adds keys that can also be set per listener. See {@link ListenerConfig}. */
-        Builder ofListeners(List<ConfigKey<?>> keys) {
-            ofListeners.addAll(keys);
+        Builder listenerKeys(List<ConfigKey<?>> keys) {
+            listenerKeys.addAll(keys);
             return this;
         }
 
         ConfigTable build() {
-            return new ConfigTable(kind, sections, aliases, refusals, ofListeners);
+            return new ConfigTable(kind, sections, aliases, unsupportedPrefixes, listenerKeys);
         }
     }
 
@@ -107,7 +107,7 @@ public final class ConfigTable {
     ConfigTable and(ConfigTable other) {
         List<Section> all = new ArrayList<>(sections);
         all.addAll(other.sections);
-        return new ConfigTable(kind, all, aliases, refusals, ofListeners);
+        return new ConfigTable(kind, all, aliases, unsupportedPrefixes, listenerKeys);
     }
 
     /** Returns the kind of resource: {@code node}, {@code topic}, {@code rule} or {@code group}. */
@@ -129,15 +129,15 @@ public final class ConfigTable {
     }
 
     public Optional<ConfigKey<?>> find(String name) {
-        return Optional.<ConfigKey<?>>ofNullable(byName.get(name)).or(() -> ofListener(name));
+        return Optional.<ConfigKey<?>>ofNullable(byName.get(name)).or(() -> findListenerKey(name));
     }
 
     /** Resolves a listener-prefixed name to a key with that name. */
-    private Optional<ConfigKey<?>> ofListener(String name) {
+    private Optional<ConfigKey<?>> findListenerKey(String name) {
         if (!name.startsWith(ListenerConfig.PREFIX)) {
             return Optional.empty();
         }
-        return ofListeners.stream()
+        return listenerKeys.stream()
                 .filter(key -> name.length()
                                 > ListenerConfig.PREFIX.length() + key.name().length() + 1
                         && name.endsWith("." + key.name()))
@@ -164,15 +164,15 @@ public final class ConfigTable {
                 return alias.check(text);
             }
         }
-        return Optional.of(refusal(name, text).orElseGet(() -> unknown(name, text)));
+        return Optional.of(checkUnsupported(name, text).orElseGet(() -> unknown(name, text)));
     }
 
     /** Returns the problem for an unsupported key, regardless of its value, or empty if the key is merely unknown. */
-    Optional<ConfigProblem> refusal(String name, String text) {
-        return refusals.stream()
-                .filter(refusal -> name.startsWith(refusal.prefix()))
+    Optional<ConfigProblem> checkUnsupported(String name, String text) {
+        return unsupportedPrefixes.stream()
+                .filter(rejection -> name.startsWith(rejection.prefix()))
                 .findFirst()
-                .map(refusal -> new ConfigProblem(name, text, refusal.why()));
+                .map(rejection -> new ConfigProblem(name, text, rejection.why()));
     }
 
     /**

@@ -47,7 +47,7 @@ public final class ConfigType<T> {
          *
          * @param text the trimmed value, never null
          * @throws IllegalArgumentException if the value is invalid; the user sees the message only for a
-         *     {@link RefusedValueException}
+         *     {@link InvalidValueException}
          */
         T parse(String text);
     }
@@ -77,7 +77,7 @@ public final class ConfigType<T> {
     }
 
     /** A 64-bit integer from {@code min} to {@code max}, inclusive. */
-    public static ConfigType<Long> whole(long min, long max) {
+    public static ConfigType<Long> longInteger(long min, long max) {
         return of(Wire.LONG, range(min, max), text -> {
             long value = Long.parseLong(text);
             require(value >= min && value <= max);
@@ -98,7 +98,7 @@ public final class ConfigType<T> {
         return of(
                 Wire.LONG,
                 capped(most, min),
-                text -> Math.min(whole(min, Long.MAX_VALUE).parse(text), most));
+                text -> Math.min(longInteger(min, Long.MAX_VALUE).parse(text), most));
     }
 
     /** A number from {@code min} to {@code max}, inclusive. */
@@ -181,7 +181,7 @@ public final class ConfigType<T> {
      * Normalizes a value: {@code 070 } becomes {@code 70}, and {@code TRUE} becomes {@code true}. An invalid or empty
      * value is not normalized.
      */
-    public String understood(String text) {
+    public String normalize(String text) {
         if (text.isBlank()) {
             return text.trim();
         }

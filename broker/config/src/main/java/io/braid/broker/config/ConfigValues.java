@@ -31,7 +31,7 @@ public final class ConfigValues {
     }
 
     /** Returns whether the key was set explicitly, even if to its default. */
-    public boolean isGiven(String name) {
+    public boolean isSet(String name) {
         return given.containsKey(name);
     }
 

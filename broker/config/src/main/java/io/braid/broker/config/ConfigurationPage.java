@@ -96,7 +96,8 @@ final class ConfigurationPage {
         if (when) {
             cells.add(key.change() == ConfigKey.Change.AT_START ? "static" : "dynamic");
         }
-        String ignored = key.ignored().map(why -> " **No effect.** " + why).orElse("");
+        String ignored =
+                key.ignored().map(reason -> " **No effect.** " + reason).orElse("");
         cells.add(key.doc() + " Must be " + key.type().allowed() + "." + ignored);
         page.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
@@ -104,13 +105,13 @@ final class ConfigurationPage {
     /** Writes one row for all keys that are ignored for the same reason. */
     private void unused(ConfigTable.Section section) {
         Map<String, List<String>> keys = new LinkedHashMap<>();
-        section.keys().forEach(key -> keys.computeIfAbsent(key.ignored().orElseThrow(), why -> new ArrayList<>())
+        section.keys().forEach(key -> keys.computeIfAbsent(key.ignored().orElseThrow(), reason -> new ArrayList<>())
                 .add("`" + key.name() + "`"));
         page.append("| Keys | Why they have no effect |\n|---|---|\n");
-        keys.forEach((why, names) -> page.append("| ")
+        keys.forEach((reason, names) -> page.append("| ")
                 .append(String.join(", ", names))
                 .append(" | ")
-                .append(why)
+                .append(reason)
                 .append(" |\n"));
     }
 

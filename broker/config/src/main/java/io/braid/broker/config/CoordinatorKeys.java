@@ -3,8 +3,8 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.listOf;
+import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
-import static io.braid.broker.config.ConfigType.whole;
 
 import java.util.List;
 
@@ -121,7 +121,7 @@ public final class CoordinatorKeys {
             "The time for which the committed offsets of an empty group are retained.");
     public static final ConfigKey<Long> OFFSETS_CHECK_INTERVAL_MS = key(
             "offsets.retention.check.interval.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "600000",
             "ms",
             "The interval at which the coordinator checks for expired offsets.");

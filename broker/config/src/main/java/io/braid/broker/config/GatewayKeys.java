@@ -1,7 +1,7 @@
 package io.braid.broker.config;
 
 import static io.braid.broker.config.ConfigKey.key;
-import static io.braid.broker.config.ConfigType.whole;
+import static io.braid.broker.config.ConfigType.longInteger;
 
 import java.util.List;
 
@@ -9,7 +9,7 @@ import java.util.List;
 public final class GatewayKeys {
     public static final ConfigKey<Long> HOLD_MS = key(
             "gateway.hold.ms",
-            whole(0, 600_000),
+            longInteger(0, 600_000),
             "20000",
             "ms",
             "The maximum time that a gateway holds a request while its leader or coordinator is changing"
@@ -17,7 +17,7 @@ public final class GatewayKeys {
                     + " request timeout of your clients.");
     public static final ConfigKey<Long> HOLD_MAX_BYTES = key(
             "gateway.hold.max.bytes",
-            whole(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE),
             "33554432",
             "bytes",
             "The maximum total size of the requests that a gateway holds for all clients. Requests beyond"

@@ -61,17 +61,17 @@ public final class GroupConfigs {
     public List<ConfigEntry> describe(Map<String, String> overrides, DynamicConfigs dynamic) {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : GroupKeys.TABLE.keys()) {
-            List<Synonym> places = new ArrayList<>();
+            List<Synonym> synonyms = new ArrayList<>();
             String override = overrides.get(key.name());
             if (override != null) {
-                places.add(new Synonym(key.name(), override, ConfigSource.GROUP));
+                synonyms.add(new Synonym(key.name(), override, ConfigSource.GROUP));
             }
             key.brokerKey()
                     .flatMap(NodeKeys.TABLE::find)
                     .ifPresentOrElse(
-                            brokerKey -> places.addAll(BrokerConfigs.places(brokerKey, node, dynamic)),
-                            () -> places.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT)));
-            entries.add(ConfigEntry.of(key, false, places));
+                            brokerKey -> synonyms.addAll(BrokerConfigs.synonyms(brokerKey, node, dynamic)),
+                            () -> synonyms.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT)));
+            entries.add(ConfigEntry.of(key, false, synonyms));
         }
         return entries;
     }

@@ -47,42 +47,42 @@ public final class GroupKeys {
                                     "45000",
                                     "ms",
                                     "The time without a heartbeat after which a member is removed from the group.")
-                            .defaultFrom(OtherGroupKeys.SHARE_SESSION_TIMEOUT_MS),
+                            .defaultFrom(UnsupportedGroupKeys.SHARE_SESSION_TIMEOUT_MS),
                     key(
                                     "share.heartbeat.interval.ms",
                                     integer(5000, 15000),
                                     "5000",
                                     "ms",
                                     "The heartbeat interval of the group's members.")
-                            .defaultFrom(OtherGroupKeys.SHARE_HEARTBEAT_INTERVAL_MS),
+                            .defaultFrom(UnsupportedGroupKeys.SHARE_HEARTBEAT_INTERVAL_MS),
                     key(
                                     "share.record.lock.duration.ms",
                                     integer(1000, 3600000),
                                     "30000",
                                     "ms",
                                     "The time for which a member holds the lock on an acquired record.")
-                            .defaultFrom(OtherGroupKeys.SHARE_RECORD_LOCK_DURATION_MS),
+                            .defaultFrom(UnsupportedGroupKeys.SHARE_RECORD_LOCK_DURATION_MS),
                     key(
                                     "share.delivery.count.limit",
                                     integer(2, 10),
                                     "5",
                                     "deliveries",
                                     "The maximum number of delivery attempts for a record.")
-                            .defaultFrom(OtherGroupKeys.SHARE_DELIVERY_COUNT_LIMIT),
+                            .defaultFrom(UnsupportedGroupKeys.SHARE_DELIVERY_COUNT_LIMIT),
                     key(
                                     "share.partition.max.record.locks",
                                     integer(100, 4000),
                                     "2000",
                                     "records",
                                     "The maximum number of records per partition that members can lock at the same time.")
-                            .defaultFrom(OtherGroupKeys.SHARE_PARTITION_MAX_RECORD_LOCKS),
+                            .defaultFrom(UnsupportedGroupKeys.SHARE_PARTITION_MAX_RECORD_LOCKS),
                     key(
                                     "share.assignment.interval.ms",
                                     integer(0, 15000),
                                     "1000",
                                     "ms",
                                     "The minimum time between two assignments.")
-                            .defaultFrom(OtherGroupKeys.SHARE_ASSIGNMENT_INTERVAL_MS),
+                            .defaultFrom(UnsupportedGroupKeys.SHARE_ASSIGNMENT_INTERVAL_MS),
                     key(
                             "share.renew.acknowledge.enable",
                             bool(),
@@ -113,35 +113,35 @@ public final class GroupKeys {
                                     "45000",
                                     "ms",
                                     "The time without a heartbeat after which a member is removed from the group.")
-                            .defaultFrom(OtherGroupKeys.STREAMS_SESSION_TIMEOUT_MS),
+                            .defaultFrom(UnsupportedGroupKeys.STREAMS_SESSION_TIMEOUT_MS),
                     key(
                                     "streams.heartbeat.interval.ms",
                                     integer(5000, 15000),
                                     "5000",
                                     "ms",
                                     "The heartbeat interval of the group's members.")
-                            .defaultFrom(OtherGroupKeys.STREAMS_HEARTBEAT_INTERVAL_MS),
+                            .defaultFrom(UnsupportedGroupKeys.STREAMS_HEARTBEAT_INTERVAL_MS),
                     key(
                                     "streams.num.standby.replicas",
                                     integer(0, 2),
                                     "0",
                                     "",
                                     "The number of standby replicas for each stateful task.")
-                            .defaultFrom(OtherGroupKeys.STREAMS_NUM_STANDBY_REPLICAS),
+                            .defaultFrom(UnsupportedGroupKeys.STREAMS_NUM_STANDBY_REPLICAS),
                     key(
                                     "streams.initial.rebalance.delay.ms",
                                     integer(0, Integer.MAX_VALUE),
                                     "3000",
                                     "ms",
                                     "The time that the coordinator waits for more members before the first rebalance.")
-                            .defaultFrom(OtherGroupKeys.STREAMS_INITIAL_REBALANCE_DELAY_MS),
+                            .defaultFrom(UnsupportedGroupKeys.STREAMS_INITIAL_REBALANCE_DELAY_MS),
                     key(
                                     "streams.assignment.interval.ms",
                                     integer(0, 15000),
                                     "1000",
                                     "ms",
                                     "The minimum time between two assignments.")
-                            .defaultFrom(OtherGroupKeys.STREAMS_ASSIGNMENT_INTERVAL_MS))
+                            .defaultFrom(UnsupportedGroupKeys.STREAMS_ASSIGNMENT_INTERVAL_MS))
             .build();
 
     private GroupKeys() {}

@@ -22,7 +22,7 @@ public record HostPort(String host, int port) {
     /**
      * Parses {@code host:port}, {@code [ipv6]:port} or {@code :port}.
      *
-     * @throws RefusedValueException if the port is out of range
+     * @throws InvalidValueException if the port is out of range
      * @throws IllegalArgumentException if the address is malformed
      */
     public static HostPort parse(String text) {
@@ -49,8 +49,8 @@ public record HostPort(String host, int port) {
         return new HostPort(host, Integer.parseInt(digits));
     }
 
-    static RefusedValueException outOfRange(String port, int least) {
-        return new RefusedValueException("port " + port + " is outside the range " + least + " to " + MAX_PORT);
+    static InvalidValueException outOfRange(String port, int least) {
+        return new InvalidValueException("port " + port + " is outside the range " + least + " to " + MAX_PORT);
     }
 
     /** Returns whether this is a wildcard address, which can be bound but not connected to. */

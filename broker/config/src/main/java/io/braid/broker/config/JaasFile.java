@@ -45,7 +45,7 @@ final class JaasFile {
             for (String mechanism : sasl.hasSasl() ? sasl.get(SaslKeys.MECHANISMS) : List.<String>of()) {
                 String key = ListenerConfig.PREFIX + name + "." + mechanism.toLowerCase(Locale.ROOT) + "."
                         + SaslKeys.JAAS.name();
-                if (MODULES.containsKey(mechanism) && !config.values().isGiven(key)) {
+                if (MODULES.containsKey(mechanism) && !config.values().isSet(key)) {
                     file = file == null ? read(location) : file;
                     module(section(file, name), MODULES.get(mechanism)).ifPresent(text -> settings.put(key, text));
                 }

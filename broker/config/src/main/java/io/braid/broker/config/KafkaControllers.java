@@ -23,17 +23,17 @@ final class KafkaControllers {
      * Translates the settings to Braid's keys. Settings that cannot be translated are kept, so that validation rejects
      * them.
      */
-    static Map<String, String> understood(Map<String, String> texts) {
+    static Map<String, String> translate(Map<String, String> texts) {
         Map<String, String> own = new HashMap<>(texts);
         List<String> names = ConfigType.split(texts.getOrDefault(KafkaKeys.CONTROLLER_LISTENER_NAMES.name(), ""))
                 .map(name -> name.toUpperCase(Locale.ROOT) + "://")
                 .toList();
         String host = "";
         if (!names.isEmpty() && !texts.containsKey(NodeKeys.CONTROLLER_LISTENER.name())) {
-            String listener = takeOut(own, NodeKeys.LISTENERS.name(), names.get(0));
+            String listener = removeListener(own, NodeKeys.LISTENERS.name(), names.get(0));
             if (!listener.isEmpty()) {
                 own.put(NodeKeys.CONTROLLER_LISTENER.name(), listener);
-                host = host(takeOut(own, NodeKeys.ADVERTISED_LISTENERS.name(), names.get(0)));
+                host = host(removeListener(own, NodeKeys.ADVERTISED_LISTENERS.name(), names.get(0)));
                 freeRaftPort(own);
             }
         }
@@ -96,7 +96,7 @@ final class KafkaControllers {
     }
 
     /** Removes a listener from a list and returns its address, or an empty string if it is not in the list. */
-    private static String takeOut(Map<String, String> texts, String key, String prefix) {
+    private static String removeListener(Map<String, String> texts, String key, String prefix) {
         Map<Boolean, List<String>> listeners = ConfigType.split(texts.getOrDefault(key, ""))
                 .collect(Collectors.partitioningBy(
                         text -> text.toUpperCase(Locale.ROOT).startsWith(prefix)));

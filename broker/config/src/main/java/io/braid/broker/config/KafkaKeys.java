@@ -3,10 +3,10 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigType.bool;
 import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
+import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.text;
-import static io.braid.broker.config.ConfigType.whole;
 
 import io.braid.broker.config.ConfigType.Wire;
 import java.util.List;
@@ -22,21 +22,21 @@ final class KafkaKeys {
 
     /** Tuning keys that are safe to ignore because the component that they tune does not exist. */
     static final List<ConfigKey<?>> UNUSED = Stream.of(
-                    because(
+                    ignoredBecause(
                             "Pending requests are limited by size (see queued.max.request.bytes) and need no purging.",
                             count("queued.max.requests", "500"),
                             count("fetch.purgatory.purge.interval.requests", "1000"),
                             count("producer.purgatory.purge.interval.requests", "1000"),
                             count("delete.records.purgatory.purge.interval.requests", "1"),
                             count("share.fetch.purgatory.purge.interval.requests", "1000")),
-                    because(
+                    ignoredBecause(
                             "Background work runs on a fixed number of dedicated threads.",
                             count("background.threads", "10").atRunTime(),
                             large("log.initial.task.delay.ms", "30000")),
-                    because(
+                    ignoredBecause(
                             "The number of connections is limited, but not the rate at which they are accepted.",
                             count("max.connection.creation.rate", "2147483647").atRunTime()),
-                    because(
+                    ignoredBecause(
                             "A follower has two connections to each leader, regardless of the number of partitions, and"
                                     + " the leader sends available data immediately.",
                             count("num.replica.fetchers", "1").atRunTime(),
@@ -45,40 +45,40 @@ final class KafkaKeys {
                             count("replica.fetch.response.max.bytes", "10485760"),
                             count("replica.socket.timeout.ms", "30000"),
                             count("replica.socket.receive.buffer.bytes", "65536")),
-                    because(
+                    ignoredBecause(
                             "Replication is throttled on the follower. See follower.replication.throttled.rate.",
                             large("leader.replication.throttled.rate", "9223372036854775807")
                                     .atRunTime(),
                             count("replication.quota.window.num", "11"),
                             count("replication.quota.window.size.seconds", "1")),
-                    because(
+                    ignoredBecause(
                             "Logs are not moved between the directories of a node.",
                             large("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807")
                                     .atRunTime(),
                             count("alter.log.dirs.replication.quota.window.num", "11"),
                             count("alter.log.dirs.replication.quota.window.size.seconds", "1"),
                             count("num.replica.alter.log.dirs.threads", "")),
-                    because(
+                    ignoredBecause(
                             "A failed log directory is taken offline immediately, and shards write checkpoints based on"
                                     + " size. See log.checkpoint.bytes.",
                             large("log.dir.failure.timeout.ms", "30000"),
                             large("replica.high.watermark.checkpoint.interval.ms", "5000"),
                             count("log.flush.offset.checkpoint.interval.ms", "60000"),
                             count("log.flush.start.offset.checkpoint.interval.ms", "60000")),
-                    because(
+                    ignoredBecause(
                             "Shards already seal their segments at different times, and log.flush.interval.ms controls"
                                     + " flushing.",
                             large("log.roll.jitter.ms", "").atRunTime(),
                             count("log.roll.jitter.hours", "0"),
                             large("log.flush.scheduler.interval.ms", "9223372036854775807")),
-                    because(
+                    ignoredBecause(
                             "Requests between nodes have a single timeout. See controller.quorum.request.timeout.ms.",
                             count("request.timeout.ms", "30000"),
                             count("controller.socket.timeout.ms", "30000"),
                             large("socket.connection.setup.timeout.ms", "10000"),
                             large("socket.connection.setup.timeout.max.ms", "30000"),
                             count("initial.broker.registration.timeout.ms", "60000")),
-                    because(
+                    ignoredBecause(
                             "Snapshots, triggered by the length of the metadata log, limit its size.",
                             large("metadata.log.max.record.bytes.between.snapshots", "20971520"),
                             large("metadata.log.max.snapshot.interval.ms", "3600000"),
@@ -89,7 +89,7 @@ final class KafkaKeys {
                             large("internal.metadata.delete.delay.millis", "60000"),
                             count("internal.metadata.log.segment.bytes", ""),
                             count("internal.metadata.max.batch.size.in.bytes", "8388608")),
-                    because(
+                    ignoredBecause(
                             "The controllers use the Raft implementation of Apache Ratis. Use braid quorum to change the"
                                     + " membership.",
                             count("metadata.max.idle.interval.ms", "500"),
@@ -102,26 +102,26 @@ final class KafkaKeys {
                             count("controller.quorum.retry.backoff.ms", "20"),
                             large("controller.performance.always.log.threshold.ms", "2000"),
                             large("controller.performance.sample.period.ms", "60000")),
-                    because(
+                    ignoredBecause(
                             "If a pool allows unclean elections, they happen immediately.",
                             large("unclean.leader.election.interval.ms", "300000")),
-                    because(
+                    ignoredBecause(
                             "A node that cannot start logs the reason and exits. It waits for other nodes without a time limit.",
                             large("server.max.startup.time.ms", "9223372036854775807")),
-                    because(
+                    ignoredBecause(
                             "Braid supports only stable versions.",
                             key("unstable.api.versions.enable", bool(), "false"),
                             key("unstable.feature.versions.enable", bool(), "false")),
-                    because(
+                    ignoredBecause(
                             "A node always transfers its leadership when it is shut down.",
                             key("controlled.shutdown.enable", bool(), "true")),
-                    because(
+                    ignoredBecause(
                             "Nodes connect to each other on dedicated listeners. See controller.listener and"
                                     + " inter.broker.listener.",
                             key("inter.broker.listener.name", text(), ""),
                             CONTROLLER_LISTENER_NAMES,
                             list("early.start.listeners", "")),
-                    because(
+                    ignoredBecause(
                             "Metrics are served over HTTP. See admin.listener.",
                             list("metric.reporters", "").atRunTime(),
                             count("metrics.num.samples", "2"),
@@ -130,13 +130,13 @@ final class KafkaKeys {
                             count("kafka.metrics.polling.interval.secs", "10"),
                             list("kafka.metrics.reporters", ""),
                             count("telemetry.max.bytes", "1048576")),
-                    because(
+                    ignoredBecause(
                             "Quotas are token buckets with a fixed burst: 11 s for mutations and 1 s for the others.",
                             count("quota.window.num", "11"),
                             count("quota.window.size.seconds", "1"),
                             count("controller.quota.window.num", "11"),
                             count("controller.quota.window.size.seconds", "1")),
-                    because(
+                    ignoredBecause(
                             "Remote storage is not supported.",
                             key("follower.fetch.last.tiered.offset.enable", bool(), "false")
                                     .atRunTime(),
@@ -175,7 +175,7 @@ final class KafkaKeys {
                             key("remote.log.storage.manager.class.name", text(), ""),
                             key("remote.log.storage.manager.class.path", text(), ""),
                             key("remote.log.storage.manager.impl.prefix", text(), "rsm.config.")),
-                    because(
+                    ignoredBecause(
                             "Groups are managed by the threads of the shards that store their offsets (see"
                                     + " shard.threads). Pending writes to a shard are batched.",
                             count("group.coordinator.threads", "4"),
@@ -183,25 +183,25 @@ final class KafkaKeys {
                             count("group.coordinator.append.linger.ms", "-1"),
                             count("group.coordinator.cached.buffer.max.bytes", "1048588")
                                     .atRunTime()),
-                    because(
+                    ignoredBecause(
                             "The classic protocol and the consumer protocol are always both enabled.",
                             list("group.coordinator.rebalance.protocols", "classic,consumer,streams")),
-                    because(
+                    ignoredBecause(
                             "A pattern subscription picks up new topics immediately.",
                             count("group.consumer.regex.refresh.interval.ms", "600000")),
-                    because(
+                    ignoredBecause(
                             "An offset commit completes when the in-sync replicas have it. Clients apply their own timeout.",
                             count("offsets.commit.timeout.ms", "5000")),
-                    because(
+                    ignoredBecause(
                             "Committed offsets are stored uncompressed in the segments of a shard, and are read like"
                                     + " other records.",
                             count("offsets.load.buffer.size", "5242880"),
                             count("offsets.topic.compression.codec", "0"),
                             count("offsets.topic.segment.bytes", "104857600")),
-                    because(
+                    ignoredBecause(
                             "The broker checks continuously for producers that have exceeded producer.id.expiration.ms.",
                             count("producer.id.expiration.check.interval.ms", "600000")),
-                    because(
+                    ignoredBecause(
                             "Share groups are not supported.",
                             list("group.share.assignors", "simple"),
                             count("group.share.min.session.timeout.ms", "45000"),
@@ -233,7 +233,7 @@ final class KafkaKeys {
                             count("share.coordinator.state.topic.segment.bytes", "104857600"),
                             count("share.coordinator.threads", "1"),
                             count("share.coordinator.write.timeout.ms", "5000")),
-                    because(
+                    ignoredBecause(
                             "Streams groups are not supported.",
                             count("group.streams.min.session.timeout.ms", "45000"),
                             count("group.streams.max.session.timeout.ms", "60000"),
@@ -242,7 +242,7 @@ final class KafkaKeys {
                             count("group.streams.min.assignment.interval.ms", "0"),
                             count("group.streams.max.assignment.interval.ms", "15000"),
                             count("group.streams.max.standby.replicas", "2")),
-                    because(
+                    ignoredBecause(
                             "These keys do not apply to Braid's transaction coordinator.",
                             key("transaction.partition.verification.enable", bool(), "true")
                                     .atRunTime(),
@@ -252,7 +252,7 @@ final class KafkaKeys {
                             count("transaction.abort.timed.out.transaction.cleanup.interval.ms", "10000"),
                             count("add.partitions.to.txn.retry.backoff.ms", "20"),
                             count("add.partitions.to.txn.retry.backoff.max.ms", "100")),
-                    because(
+                    ignoredBecause(
                             "Two-phase commit is not supported.",
                             key("transaction.two.phase.commit.enable", bool(), "false")))
             .flatMap(List::stream)
@@ -279,36 +279,36 @@ final class KafkaKeys {
     private KafkaKeys() {}
 
     /** Rejects the Kafka keys that cannot be ignored, because the cluster would not behave as configured. */
-    static ConfigTable.Builder refuse(ConfigTable.Builder table) {
+    static ConfigTable.Builder rejectUnsupported(ConfigTable.Builder table) {
         String noClasses = "plugin classes are not supported";
-        return table.refuse("ssl.engine.factory.class", noClasses)
-                .refuse("sasl.", "applies only to clients; nodes authenticate each other with certificates")
-                .refuse("listener.name.", "cannot be set per listener")
-                .refuse("delegation.token.", "delegation tokens are not supported")
-                .refuse("principal.builder.class", noClasses)
-                .refuse("create.topic.policy.class.name", "topic creation policies are not supported")
-                .refuse("alter.config.policy.class.name", "config policies are not supported")
-                .refuse(
+        return table.reject("ssl.engine.factory.class", noClasses)
+                .reject("sasl.", "applies only to clients; nodes authenticate each other with certificates")
+                .reject("listener.name.", "cannot be set per listener")
+                .reject("delegation.token.", "delegation tokens are not supported")
+                .reject("principal.builder.class", noClasses)
+                .reject("create.topic.policy.class.name", "topic creation policies are not supported")
+                .reject("alter.config.policy.class.name", "config policies are not supported")
+                .reject(
                         "client.quota.callback.class",
                         "quota callbacks are not supported; set quotas with braid quotas")
-                .refuse(
+                .reject(
                         "config.providers",
                         "config providers are not supported; use literal values or environment variables")
-                .refuse(
+                .reject(
                         "controller.quorum.bootstrap.servers",
                         "controller discovery is not supported; list all controllers in controller.quorum.voters")
-                .refuse("zookeeper.", "ZooKeeper is not supported; list the controllers in controller.quorum.voters")
-                .refuse(
+                .reject("zookeeper.", "ZooKeeper is not supported; list the controllers in controller.quorum.voters")
+                .reject(
                         "cordoned.log.dirs",
                         "log directories cannot be cordoned; drain the broker with braid shards drain")
-                .refuse("security.providers", noClasses)
-                .refuse("rsm.config.", "remote storage is not supported")
-                .refuse("rlmm.config.", "remote storage is not supported")
-                .refuse("remote.", "remote storage is not supported");
+                .reject("security.providers", noClasses)
+                .reject("rsm.config.", "remote storage is not supported")
+                .reject("rlmm.config.", "remote storage is not supported")
+                .reject("remote.", "remote storage is not supported");
     }
 
-    private static List<ConfigKey<?>> because(String why, ConfigKey<?>... keys) {
-        return Stream.of(keys).<ConfigKey<?>>map(key -> key.ignored(why)).toList();
+    private static List<ConfigKey<?>> ignoredBecause(String reason, ConfigKey<?>... keys) {
+        return Stream.of(keys).<ConfigKey<?>>map(key -> key.ignored(reason)).toList();
     }
 
     private static <T> ConfigKey<T> key(String name, ConfigType<T> type, String defaultText) {
@@ -316,11 +316,11 @@ final class KafkaKeys {
     }
 
     private static ConfigKey<?> count(String name, String defaultText) {
-        return key(name, orNothing(integer(Integer.MIN_VALUE, Integer.MAX_VALUE), defaultText), defaultText);
+        return key(name, orEmpty(integer(Integer.MIN_VALUE, Integer.MAX_VALUE), defaultText), defaultText);
     }
 
     private static ConfigKey<?> large(String name, String defaultText) {
-        return key(name, orNothing(whole(Long.MIN_VALUE, Long.MAX_VALUE), defaultText), defaultText);
+        return key(name, orEmpty(longInteger(Long.MIN_VALUE, Long.MAX_VALUE), defaultText), defaultText);
     }
 
     private static ConfigKey<List<String>> list(String name, String defaultText) {
@@ -328,7 +328,7 @@ final class KafkaKeys {
     }
 
     /** Returns the type, extended to allow an empty value if the default is empty. */
-    private static <T> ConfigType<?> orNothing(ConfigType<T> type, String defaultText) {
+    private static <T> ConfigType<?> orEmpty(ConfigType<T> type, String defaultText) {
         return defaultText.isEmpty()
                 ? ConfigType.of(
                         type.wire(), type.allowed() + ", or empty", text -> text.isEmpty() ? "" : type.parse(text))

@@ -83,7 +83,7 @@ final class KafkaVariables {
         } else if (isKey(key)) {
             set(key, value, name);
         } else if (NEVER_IGNORED.stream().anyMatch(key::startsWith) && !isServiceLink(name)) {
-            Optional<String> reason = NodeKeys.TABLE.refusal(key, "").map(ConfigProblem::reason);
+            Optional<String> reason = NodeKeys.TABLE.checkUnsupported(key, "").map(ConfigProblem::reason);
             problems.add(new ConfigProblem(name, "(hidden)", reason.orElse("is not supported")));
         } else if (!name.equals("KAFKA_OPTS")
                 || !Stream.of(value.split("\\s+")).allMatch(PASSED_OPTION.asMatchPredicate())) {

@@ -123,13 +123,13 @@ public final class ListenerConfig {
      */
     public <T> T get(ConfigKey<T> key, String mechanism) {
         String own = prefix() + prefixOf(mechanism) + key.name();
-        return values.get(key.named(values.isGiven(own) ? own : nameOf(key)));
+        return values.get(key.named(values.isSet(own) ? own : nameOf(key)));
     }
 
     /** Returns the listener-prefixed name of the key if that is set, otherwise the plain name. */
     public String nameOf(ConfigKey<?> key) {
         String own = prefix() + key.name();
-        return values.isGiven(own) ? own : key.name();
+        return values.isSet(own) ? own : key.name();
     }
 
     /** Creates a problem for this listener's value of the key. */

@@ -80,7 +80,7 @@ public final class MemoryKeys {
     /** Returns the memory limit of one shard for producer sequence numbers. */
     static long producerBytesPerShard(ConfigValues values) {
         long most = values.get(NodeKeys.PRODUCER_STATE_MAX_BYTES);
-        if (values.isGiven(NodeKeys.PRODUCER_STATE_MAX_BYTES.name())) {
+        if (values.isSet(NodeKeys.PRODUCER_STATE_MAX_BYTES.name())) {
             return most;
         }
         int configured = values.get(QuorumKeys.SHARDS_PER_POOL);

@@ -171,7 +171,7 @@ public record NodeConfig(
      * @throws ConfigException with all problems, if there are any
      */
     public static NodeConfig parse(Map<String, String> texts) throws ConfigException {
-        ConfigValues values = NodeKeys.TABLE.parse(KafkaControllers.understood(texts));
+        ConfigValues values = NodeKeys.TABLE.parse(KafkaControllers.translate(texts));
         List<ConfigProblem> problems = NodeConfigChecks.problems(values);
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
@@ -199,19 +199,19 @@ public record NodeConfig(
         List<Listener> clients = v.get(NodeKeys.LISTENERS);
         Map<String, Listener> advertised =
                 v.get(NodeKeys.ADVERTISED_LISTENERS).stream().collect(Collectors.toMap(Listener::name, l -> l));
-        List<Listener> told = new ArrayList<>();
-        clients.forEach(l -> told.add(advertised.getOrDefault(l.name(), l)));
+        List<Listener> resolved = new ArrayList<>();
+        clients.forEach(l -> resolved.add(advertised.getOrDefault(l.name(), l)));
         HostPort interBroker = v.get(NodeKeys.INTER_BROKER_LISTENER);
         if (v.get(QuorumKeys.VOTERS).isEmpty()
-                && !v.isGiven(NodeKeys.INTER_BROKER_LISTENER.name())
-                && !v.isGiven(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER.name())) {
+                && !v.isSet(NodeKeys.INTER_BROKER_LISTENER.name())
+                && !v.isSet(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER.name())) {
             // A standalone node may never get a peer connection, so its port must not block a second node on the
             // machine.
             interBroker = interBroker.onAnyPort();
         }
         return new Listeners(
                 clients,
-                told,
+                resolved,
                 v.get(NodeKeys.CONTROLLER_LISTENER),
                 v.get(NodeKeys.RAFT_LISTENER),
                 interBroker,

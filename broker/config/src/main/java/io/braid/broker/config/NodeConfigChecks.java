@@ -35,25 +35,25 @@ final class NodeConfigChecks {
     private void listeners() {
         List<Listener> clients = values.get(NodeKeys.LISTENERS);
         List<Listener> advertised = values.get(NodeKeys.ADVERTISED_LISTENERS);
-        onceEach(NodeKeys.LISTENERS, clients);
-        onceEach(NodeKeys.ADVERTISED_LISTENERS, advertised);
+        requireUniqueNames(NodeKeys.LISTENERS, clients);
+        requireUniqueNames(NodeKeys.ADVERTISED_LISTENERS, advertised);
         Set<String> bound = new HashSet<>();
         clients.forEach(l -> bound.add(l.name()));
-        Set<String> told = new HashSet<>();
+        Set<String> advertisedNames = new HashSet<>();
         for (Listener listener : advertised) {
-            told.add(listener.name());
+            advertisedNames.add(listener.name());
             if (!bound.contains(listener.name())) {
-                refuse(NodeKeys.ADVERTISED_LISTENERS, listener.name() + " is not defined in listeners");
+                reject(NodeKeys.ADVERTISED_LISTENERS, listener.name() + " is not defined in listeners");
             }
             if (listener.address().isWildcard()) {
-                refuse(
+                reject(
                         NodeKeys.ADVERTISED_LISTENERS,
                         "clients cannot connect to the wildcard address " + listener + "; specify a host");
             }
         }
         for (Listener listener : clients) {
-            if (listener.address().isWildcard() && !told.contains(listener.name())) {
-                refuse(
+            if (listener.address().isWildcard() && !advertisedNames.contains(listener.name())) {
+                reject(
                         NodeKeys.LISTENERS,
                         listener + " binds to all interfaces; set the address for clients in advertised.listeners");
             }
@@ -70,7 +70,7 @@ final class NodeConfigChecks {
         List<String> names = values.get(KafkaKeys.CONTROLLER_LISTENER_NAMES);
         for (Listener listener : clients) {
             if (names.contains(listener.name())) {
-                refuse(
+                reject(
                         NodeKeys.LISTENERS,
                         listener + " is listed in controller.listener.names; move its address to controller.listener");
             }
@@ -81,7 +81,7 @@ final class NodeConfigChecks {
         for (Listener listener : clients) {
             Optional<SecurityProtocol> protocol = ListenerConfig.protocol(values, listener);
             if (protocol.isEmpty()) {
-                refuse(
+                reject(
                         ListenerKeys.PROTOCOLS,
                         "defines no security protocol for " + listener + "; add " + listener.name()
                                 + ":PLAINTEXT or another protocol");
@@ -89,7 +89,7 @@ final class NodeConfigChecks {
         }
         SecurityProtocol admin = ListenerConfig.ofAdmin(values).protocol();
         if (admin != SecurityProtocol.PLAINTEXT && admin != SecurityProtocol.SSL) {
-            refuse(
+            reject(
                     ListenerKeys.PROTOCOLS,
                     "maps ADMIN to " + admin + ", but the HTTP listener supports only PLAINTEXT or SSL");
         }
@@ -126,15 +126,15 @@ final class NodeConfigChecks {
     private void interBroker() {
         List<HostPort> advertised = values.get(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER);
         if (advertised.size() > 1) {
-            refuse(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, "must contain only one address");
+            reject(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, "must contain only one address");
         }
         if (advertised.stream().anyMatch(HostPort::isWildcard)) {
-            refuse(
+            reject(
                     NodeKeys.ADVERTISED_INTER_BROKER_LISTENER,
                     "brokers cannot connect to a wildcard address; specify a host");
         }
         if (advertised.isEmpty() && values.get(NodeKeys.INTER_BROKER_LISTENER).isWildcard()) {
-            refuse(
+            reject(
                     NodeKeys.INTER_BROKER_LISTENER,
                     "binds to all interfaces; set the address for other brokers in advertised.inter.broker.listener");
         }
@@ -155,15 +155,15 @@ final class NodeConfigChecks {
     private void distinct(Map<HostPort, String> keys, ConfigKey<?> key, HostPort address) {
         String other = address.port() == 0 ? null : keys.putIfAbsent(address, key.name());
         if (other != null) {
-            refuse(key, address + " is already used by " + other);
+            reject(key, address + " is already used by " + other);
         }
     }
 
-    private void onceEach(ConfigKey<?> key, List<Listener> listeners) {
+    private void requireUniqueNames(ConfigKey<?> key, List<Listener> listeners) {
         Set<String> names = new HashSet<>();
         for (Listener listener : listeners) {
             if (!names.add(listener.name())) {
-                refuse(key, "lists " + listener.name() + " twice");
+                reject(key, "lists " + listener.name() + " twice");
             }
         }
     }
@@ -183,7 +183,7 @@ final class NodeConfigChecks {
         if (given > 0 && given < keys.size()) {
             for (ConfigKey<String> key : keys) {
                 if (values.get(key).isEmpty()) {
-                    refuse(key, "is required, because TLS needs a key, a certificate and a CA file");
+                    reject(key, "is required, because TLS needs a key, a certificate and a CA file");
                 }
             }
         }
@@ -191,7 +191,7 @@ final class NodeConfigChecks {
 
     private void path(ConfigKey<?> key, String directory) {
         if (directory.indexOf('\0') >= 0) {
-            refuse(key, "a path must not contain a NUL character");
+            reject(key, "a path must not contain a NUL character");
         }
     }
 
@@ -200,23 +200,23 @@ final class NodeConfigChecks {
         Set<Integer> ids = new HashSet<>();
         for (QuorumVoter voter : voters) {
             if (!ids.add(voter.id())) {
-                refuse(QuorumKeys.VOTERS, "lists node " + voter.id() + " twice");
+                reject(QuorumKeys.VOTERS, "lists node " + voter.id() + " twice");
             }
         }
         List<Role> roles = values.get(NodeKeys.PROCESS_ROLES);
         int nodeId = values.get(NodeKeys.NODE_ID);
         if (roles.contains(Role.CONTROLLER) && !voters.isEmpty() && !ids.contains(nodeId)) {
-            refuse(QuorumKeys.VOTERS, "must include this controller, node " + nodeId);
+            reject(QuorumKeys.VOTERS, "must include this controller, node " + nodeId);
         }
         if (!roles.contains(Role.CONTROLLER) && voters.isEmpty()) {
-            refuse(QuorumKeys.VOTERS, "must list the controllers, because process.roles does not include controller");
+            reject(QuorumKeys.VOTERS, "must list the controllers, because process.roles does not include controller");
         }
         if (!roles.contains(Role.CONTROLLER) && ids.contains(nodeId)) {
-            refuse(QuorumKeys.VOTERS, "includes this node, but process.roles does not include controller");
+            reject(QuorumKeys.VOTERS, "includes this node, but process.roles does not include controller");
         }
         if (values.get(QuorumKeys.BROKER_HEARTBEAT_INTERVAL_MS) * 2L
                 > values.get(QuorumKeys.BROKER_SESSION_TIMEOUT_MS)) {
-            refuse(QuorumKeys.BROKER_HEARTBEAT_INTERVAL_MS, "must be at most half of broker.session.timeout.ms");
+            reject(QuorumKeys.BROKER_HEARTBEAT_INTERVAL_MS, "must be at most half of broker.session.timeout.ms");
         }
     }
 
@@ -230,32 +230,32 @@ final class NodeConfigChecks {
 
     private void sizes() {
         if (values.get(NodeKeys.LOG_SEGMENT_INITIAL_BYTES) > values.get(NodeKeys.LOG_SEGMENT_BYTES)) {
-            refuse(NodeKeys.LOG_SEGMENT_INITIAL_BYTES, "must be at most log.segment.bytes");
+            reject(NodeKeys.LOG_SEGMENT_INITIAL_BYTES, "must be at most log.segment.bytes");
         }
         if (values.get(TopicDefaultKeys.NUM_PARTITIONS) > values.get(TopicDefaultKeys.MAX_TOPIC_PARTITIONS)) {
-            refuse(TopicDefaultKeys.NUM_PARTITIONS, "must be at most max.topic.partitions");
+            reject(TopicDefaultKeys.NUM_PARTITIONS, "must be at most max.topic.partitions");
         }
         if (values.get(ReplicationKeys.FETCH_WAIT_MAX_MS) > values.get(ReplicationKeys.LAG_TIME_MAX_MS)) {
-            refuse(ReplicationKeys.FETCH_WAIT_MAX_MS, "must be at most replica.lag.time.max.ms");
+            reject(ReplicationKeys.FETCH_WAIT_MAX_MS, "must be at most replica.lag.time.max.ms");
         }
     }
 
     private void groups() {
         if (values.get(CoordinatorKeys.MIN_SESSION_TIMEOUT_MS) > values.get(CoordinatorKeys.MAX_SESSION_TIMEOUT_MS)) {
-            refuse(CoordinatorKeys.MIN_SESSION_TIMEOUT_MS, "must be at most group.max.session.timeout.ms");
+            reject(CoordinatorKeys.MIN_SESSION_TIMEOUT_MS, "must be at most group.max.session.timeout.ms");
         }
         if (values.get(CoordinatorKeys.CONSUMER_HEARTBEAT_INTERVAL_MS)
                 >= values.get(CoordinatorKeys.CONSUMER_SESSION_TIMEOUT_MS)) {
-            refuse(
+            reject(
                     CoordinatorKeys.CONSUMER_HEARTBEAT_INTERVAL_MS,
                     "must be less than group.consumer.session.timeout.ms");
         }
         if (values.get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR) == 0) {
-            refuse(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR, "must be -1 or at least 1");
+            reject(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR, "must be -1 or at least 1");
         }
     }
 
-    private void refuse(ConfigKey<?> key, String reason) {
+    private void reject(ConfigKey<?> key, String reason) {
         problems.add(new ConfigProblem(key.name(), key.shown(values.text(key)), reason));
     }
 }

@@ -27,7 +27,7 @@ public final class NodeConfigSources {
     private static final String ENVIRONMENT_PREFIX = "BRAID_";
 
     /** Variables that {@code bin/braid} and the client commands read, and that are not configuration keys. */
-    static final Set<String> NO_KEYS = Set.of(
+    static final Set<String> NON_KEY_VARIABLES = Set.of(
             "BRAID_JAVA",
             "BRAID_HEAP",
             "BRAID_JVM_OPTS",
@@ -80,7 +80,7 @@ public final class NodeConfigSources {
         new TreeMap<>(environment).forEach((name, value) -> {
             if (name.startsWith(Fallbacks.PREFIX)) {
                 fallbacks.put(keyOf(name, Fallbacks.PREFIX), value);
-            } else if (name.startsWith(ENVIRONMENT_PREFIX) && !NO_KEYS.contains(name)) {
+            } else if (name.startsWith(ENVIRONMENT_PREFIX) && !NON_KEY_VARIABLES.contains(name)) {
                 given.put(keyOf(name, ENVIRONMENT_PREFIX), value);
                 from.put(keyOf(name, ENVIRONMENT_PREFIX), name);
             }
@@ -170,7 +170,7 @@ public final class NodeConfigSources {
      */
     public NodeConfig parse() throws ConfigException {
         List<ConfigProblem> found = new ArrayList<>(problems);
-        Map<String, String> all = KafkaControllers.understood(texts);
+        Map<String, String> all = KafkaControllers.translate(texts);
         all.putAll(Fallbacks.applicable(fallbacks, all));
         try {
             NodeConfig config = withJaasFile(NodeConfig.parse(all), all);

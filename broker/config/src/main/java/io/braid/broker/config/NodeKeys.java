@@ -5,9 +5,9 @@ import static io.braid.broker.config.ConfigType.Wire;
 import static io.braid.broker.config.ConfigType.atMost;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.listOf;
+import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.text;
-import static io.braid.broker.config.ConfigType.whole;
 
 import io.braid.log.config.FlushMode;
 import java.util.List;
@@ -159,21 +159,21 @@ public final class NodeKeys {
                     + " to log.segment.bytes.");
     public static final ConfigKey<Long> LOG_ROLL_MS = key(
                     "log.roll.ms",
-                    whole(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE),
                     "604800000",
                     "ms",
                     "A segment is sealed when its oldest record reaches this age.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CHECKPOINT_BYTES = key(
             "log.checkpoint.bytes",
-            whole(MIB, Long.MAX_VALUE),
+            longInteger(MIB, Long.MAX_VALUE),
             "33554432",
             "bytes",
             "The number of bytes written to a shard's log between two checkpoints of its tables. This"
                     + " bounds the data that a restart replays.");
     public static final ConfigKey<Long> LOG_MIN_FREE_BYTES = key(
             "log.min.free.bytes",
-            whole(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE),
             "67108864",
             "bytes",
             "The minimum free space in a log directory. Below it, the directory becomes read-only:"
@@ -188,21 +188,21 @@ public final class NodeKeys {
             .atRunTime();
     public static final ConfigKey<Long> PRODUCER_ID_EXPIRATION_MS = key(
                     "producer.id.expiration.ms",
-                    whole(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE),
                     "86400000",
                     "ms",
                     "The idle time after which the broker discards the sequence state of an idempotent producer.")
             .atRunTime();
     public static final ConfigKey<Long> PRODUCER_STATE_MAX_BYTES = key(
             "producer.state.max.bytes",
-            whole(MIB, Long.MAX_VALUE),
+            longInteger(MIB, Long.MAX_VALUE),
             "67108864",
             "bytes",
             "The memory limit for producer sequence state in each shard. Above the limit, the producers"
                     + " that have been idle longest are evicted.");
     public static final ConfigKey<Long> RETENTION_CHECK_INTERVAL_MS = key(
             "log.retention.check.interval.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "30000",
             "ms",
             "The interval at which the broker checks for records that are eligible for deletion.");
@@ -251,7 +251,7 @@ public final class NodeKeys {
             .atRunTime();
     public static final ConfigKey<Long> CONNECTIONS_MAX_IDLE_MS = key(
             "connections.max.idle.ms",
-            whole(-1, Long.MAX_VALUE),
+            longInteger(-1, Long.MAX_VALUE),
             "600000",
             "ms",
             "The time after which an idle connection is closed. The value -1 disables the timeout.");
@@ -296,7 +296,7 @@ public final class NodeKeys {
                     + " at a quarter of the direct memory, which by default is as large as the heap.");
     public static final ConfigKey<Long> CONNECTION_MAX_RESPONSE_BYTES = key(
             "connection.max.response.bytes",
-            whole(64 << 10, Long.MAX_VALUE),
+            longInteger(64 << 10, Long.MAX_VALUE),
             "16777216",
             "bytes",
             "The maximum size of the unsent responses on one connection. Above the limit, the node stops"
@@ -324,7 +324,7 @@ public final class NodeKeys {
             "The maximum size of a fetch response.");
     public static final ConfigKey<Long> FETCH_INFLIGHT_MAX_BYTES = key(
             "fetch.inflight.max.bytes",
-            whole(MIB, Long.MAX_VALUE),
+            longInteger(MIB, Long.MAX_VALUE),
             "268435456",
             "bytes",
             "The memory limit for records that have been read for fetch requests but not yet sent. Above"
@@ -354,12 +354,12 @@ public final class NodeKeys {
             "partitions",
             "The maximum number of partitions in one page of a DescribeTopicPartitions response.");
 
-    public static final ConfigTable TABLE = KafkaKeys.refuse(ConfigTable.builder("node"))
-            .ofListeners(SslKeys.all())
-            .ofListeners(SslKeys.UNUSED)
-            .ofListeners(SaslKeys.all())
-            .ofListeners(SaslKeys.UNUSED)
-            .ofListeners(List.of(ListenerKeys.GATEWAY, ListenerKeys.DIRECT))
+    public static final ConfigTable TABLE = KafkaKeys.rejectUnsupported(ConfigTable.builder("node"))
+            .listenerKeys(SslKeys.all())
+            .listenerKeys(SslKeys.UNUSED)
+            .listenerKeys(SaslKeys.all())
+            .listenerKeys(SaslKeys.UNUSED)
+            .listenerKeys(List.of(ListenerKeys.GATEWAY, ListenerKeys.DIRECT))
             .section("Node", "", NODE_ID, PROCESS_ROLES, BROKER_RACK)
             .section(
                     "Listeners",
@@ -496,7 +496,7 @@ public final class NodeKeys {
                     TransactionKeys.EXPIRATION_INTERVAL_MS,
                     TransactionKeys.TOPIC_PARTITIONS,
                     TransactionKeys.TOPIC_REPLICATION_FACTOR)
-            .section("Share and streams groups", "", OtherGroupKeys.all())
+            .section("Share and streams groups", "", UnsupportedGroupKeys.all())
             .section(
                     "Replication",
                     "",

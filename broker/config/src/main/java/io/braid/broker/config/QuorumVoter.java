@@ -22,7 +22,7 @@ public record QuorumVoter(int id, String host, int controllerPort, int raftPort)
      * Parses {@code id@host:port} or {@code id@host:port:raft-port}. The Raft port defaults to the controller port plus
      * one.
      *
-     * @throws RefusedValueException if the host or a port cannot be connected to
+     * @throws InvalidValueException if the host or a port cannot be connected to
      * @throws IllegalArgumentException if the value is malformed
      */
     public static QuorumVoter parse(String text) {
@@ -40,11 +40,11 @@ public record QuorumVoter(int id, String host, int controllerPort, int raftPort)
             throw HostPort.outOfRange("0", 1);
         }
         if (raftPort > 65535) {
-            throw new RefusedValueException("the default Raft port, " + controller.port()
+            throw new InvalidValueException("the default Raft port, " + controller.port()
                     + " + 1, is out of range; specify one, as in " + text + ":9094");
         }
         if (controller.isWildcard()) {
-            throw new RefusedValueException(
+            throw new InvalidValueException(
                     "nodes cannot connect to the wildcard address " + controller + "; specify a host");
         }
         return new QuorumVoter(id, controller.host(), controller.port(), raftPort);

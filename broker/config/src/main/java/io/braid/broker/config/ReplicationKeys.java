@@ -3,12 +3,12 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.atMost;
 import static io.braid.broker.config.ConfigType.integer;
-import static io.braid.broker.config.ConfigType.whole;
+import static io.braid.broker.config.ConfigType.longInteger;
 
 /** The node keys that control how followers replicate shards and when they are considered out of sync. */
 public final class ReplicationKeys {
     /** The lowest throttle rate. At a lower rate, a follower would rarely catch up. */
-    public static final int LEAST_BYTES_PER_SECOND = 64 << 10;
+    public static final int MIN_BYTES_PER_SECOND = 64 << 10;
 
     public static final ConfigKey<Integer> FETCH_MAX_BYTES = key(
             "replica.fetch.max.bytes",
@@ -26,14 +26,14 @@ public final class ReplicationKeys {
                     + " The follower reconnects if the connection is silent for two seconds longer than this.");
     public static final ConfigKey<Long> LAG_TIME_MAX_MS = key(
             "replica.lag.time.max.ms",
-            whole(100, Long.MAX_VALUE),
+            longInteger(100, Long.MAX_VALUE),
             "10000",
             "ms",
             "The time for which a follower may lag before it is removed from the ISR. A follower whose"
                     + " process has stopped is removed after broker.session.timeout.ms.");
     public static final ConfigKey<Long> CATCH_UP_BYTES_PER_SECOND = key(
                     "replica.catch.up.bytes.per.second",
-                    whole(LEAST_BYTES_PER_SECOND, Long.MAX_VALUE),
+                    longInteger(MIN_BYTES_PER_SECOND, Long.MAX_VALUE),
                     Long.toString(Long.MAX_VALUE),
                     "bytes/s",
                     "The maximum rate at which this node replicates shards for which it is not in the ISR, across"
@@ -50,7 +50,7 @@ public final class ReplicationKeys {
 
     public static final ConfigKey<Long> FOLLOWER_THROTTLED_RATE = key(
                     "follower.replication.throttled.rate",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     Long.toString(Long.MAX_VALUE),
                     "bytes/s",
                     "The same limit as replica.catch.up.bytes.per.second, under the name that Kafka's"

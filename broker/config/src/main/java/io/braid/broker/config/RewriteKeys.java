@@ -3,7 +3,7 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
-import static io.braid.broker.config.ConfigType.whole;
+import static io.braid.broker.config.ConfigType.longInteger;
 
 /** The node keys that control when segments are rewritten. */
 public final class RewriteKeys {
@@ -17,7 +17,7 @@ public final class RewriteKeys {
             .atRunTime();
     public static final ConfigKey<Long> BYTES_PER_SECOND = key(
                     "log.rewrite.bytes.per.second",
-                    whole(1 << 20, Long.MAX_VALUE),
+                    longInteger(1 << 20, Long.MAX_VALUE),
                     "50331648",
                     "bytes",
                     "The maximum number of bytes per second that rewriting reads from one log directory. Reads by"
@@ -32,14 +32,14 @@ public final class RewriteKeys {
                     + " space but causes more writes.");
     public static final ConfigKey<Long> MAX_DEAD_AGE_MS = key(
             "log.rewrite.max.dead.age.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "604800000",
             "ms",
             "The age of deleted data at which a segment is rewritten, regardless of how little space the"
                     + " rewrite frees.");
     public static final ConfigKey<Long> SORT_AFTER_MS = key(
             "log.rewrite.sort.after.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "86400000",
             "ms",
             "The age at which a segment with interleaved partitions is sorted by partition, so that it"
@@ -52,7 +52,7 @@ public final class RewriteKeys {
             "The number of adjacent small segments that are merged into one.");
     public static final ConfigKey<Long> INTERVAL_MS = key(
             "log.rewrite.interval.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "15000",
             "ms",
             "The minimum interval at which each log is checked for segments to rewrite.");

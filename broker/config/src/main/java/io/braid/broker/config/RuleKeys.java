@@ -1,7 +1,7 @@
 package io.braid.broker.config;
 
 import static io.braid.broker.config.ConfigKey.key;
-import static io.braid.broker.config.ConfigType.whole;
+import static io.braid.broker.config.ConfigType.longInteger;
 
 /** The keys of a prefix rule: all topic keys, plus the keys that control topic creation and deletion. */
 public final class RuleKeys {
@@ -32,7 +32,7 @@ public final class RuleKeys {
 
     public static final ConfigKey<Long> EMPTY_RETENTION_MS = key(
             "empty.topic.retention.ms",
-            whole(-1, Long.MAX_VALUE),
+            longInteger(-1, Long.MAX_VALUE),
             "-1",
             "ms",
             "The time after which a topic without records is deleted. The value -1 keeps empty topics.");

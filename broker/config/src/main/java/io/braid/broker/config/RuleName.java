@@ -34,7 +34,7 @@ public final class RuleName {
     }
 
     /** Returns whether a synonym with this name comes from a rule rather than from a broker. */
-    public static boolean isOfRule(String synonym) {
+    public static boolean isFromRule(String synonym) {
         return synonym.contains(STAR + COLON);
     }
 }

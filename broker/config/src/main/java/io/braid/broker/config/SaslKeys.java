@@ -4,10 +4,10 @@ import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.bool;
 import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
+import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.secret;
 import static io.braid.broker.config.ConfigType.text;
-import static io.braid.broker.config.ConfigType.whole;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class SaslKeys {
             "The maximum size of a request from a client that has not authenticated yet.");
     public static final ConfigKey<Long> MAX_REAUTH_MS = key(
             "connections.max.reauth.ms",
-            whole(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE),
             "0",
             "ms",
             "The time after which a client must re-authenticate on its connection. With the value 0, a"
@@ -89,19 +89,19 @@ public final class SaslKeys {
             "The allowed difference between the clocks of the token issuer and this node.");
     public static final ConfigKey<Long> JWKS_REFRESH_MS = key(
             "sasl.oauthbearer.jwks.endpoint.refresh.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "3600000",
             "ms",
             "The interval at which the node refreshes the keys from the JWKS endpoint.");
     public static final ConfigKey<Long> JWKS_RETRY_MS = key(
             "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "100",
             "ms",
             "The initial backoff after a failed attempt to retrieve the keys from the JWKS endpoint.");
     public static final ConfigKey<Long> JWKS_RETRY_MAX_MS = key(
             "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "10000",
             "ms",
             "The maximum backoff between attempts to retrieve the keys from the JWKS endpoint.");
@@ -141,12 +141,12 @@ public final class SaslKeys {
             "The random jitter that is added to the ticket renewal time.");
     public static final ConfigKey<Long> KERBEROS_MIN_RENEW_MS = key(
             "sasl.kerberos.min.time.before.relogin",
-            whole(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE),
             "60000",
             "ms",
             "The minimum time between two ticket renewals.");
 
-    private static final String OF_CLIENTS =
+    private static final String CLIENT_ONLY =
             "These keys apply to the client side of SASL. Nodes authenticate each other with certificates.";
 
     /** Keys that are accepted but have no effect. */
@@ -187,18 +187,18 @@ public final class SaslKeys {
                 "sasl.client.callback.handler.class",
                 "sasl.login.callback.handler.class",
                 "sasl.login.class")) {
-            keys.add(key(name, text(), "", "", "").ignored(OF_CLIENTS));
+            keys.add(key(name, text(), "", "", "").ignored(CLIENT_ONLY));
         }
         keys.add(key("sasl.login.refresh.window.factor", decimal(0.5, 1), "0.8", "", "")
-                .ignored(OF_CLIENTS));
+                .ignored(CLIENT_ONLY));
         keys.add(key("sasl.login.refresh.window.jitter", decimal(0, 0.25), "0.05", "", "")
-                .ignored(OF_CLIENTS));
+                .ignored(CLIENT_ONLY));
         keys.add(key("sasl.login.refresh.min.period.seconds", integer(0, 900), "60", "", "")
-                .ignored(OF_CLIENTS));
+                .ignored(CLIENT_ONLY));
         keys.add(key("sasl.login.refresh.buffer.seconds", integer(0, 3600), "300", "", "")
-                .ignored(OF_CLIENTS));
+                .ignored(CLIENT_ONLY));
         keys.add(key("sasl.oauthbearer.header.urlencode", bool(), "false", "", "")
-                .ignored(OF_CLIENTS));
+                .ignored(CLIENT_ONLY));
         keys.add(key(
                         "sasl.server.callback.handler.class",
                         ConfigType.oneOf(

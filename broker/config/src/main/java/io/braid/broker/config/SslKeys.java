@@ -131,13 +131,13 @@ public final class SslKeys {
             "",
             "The algorithm with which the JVM validates certificates.");
 
-    private static final String OF_CLIENTS = "This key applies to the client side of a connection.";
+    private static final String CLIENT_ONLY = "This key applies to the client side of a connection.";
     private static final String RENEWED = "A changed file is reloaded regardless of the names in the new certificate.";
 
     /** Keys that are accepted but have no effect. */
     static final List<ConfigKey<?>> UNUSED = List.of(
             unused("ssl.protocol", text(), "TLSv1.3", "Use ssl.enabled.protocols instead."),
-            unused("ssl.endpoint.identification.algorithm", text(), "https", OF_CLIENTS),
+            unused("ssl.endpoint.identification.algorithm", text(), "https", CLIENT_ONLY),
             unused(
                     "ssl.secure.random.implementation",
                     text(),
@@ -169,7 +169,7 @@ public final class SslKeys {
                 TRUSTMANAGER_ALGORITHM);
     }
 
-    private static <T> ConfigKey<T> unused(String name, ConfigType<T> type, String defaultText, String why) {
-        return key(name, type, defaultText, "", "").ignored(why);
+    private static <T> ConfigKey<T> unused(String name, ConfigType<T> type, String defaultText, String reason) {
+        return key(name, type, defaultText, "", "").ignored(reason);
     }
 }

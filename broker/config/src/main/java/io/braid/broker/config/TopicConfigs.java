@@ -65,7 +65,7 @@ public final class TopicConfigs {
 
     /** Validates one setting of a rule and returns the problem, if any. */
     public Optional<ConfigProblem> checkRule(String name, String value) {
-        return TopicKeys.OF_VIEWS.stream().anyMatch(key -> key.name().equals(name))
+        return TopicKeys.VIEW_KEYS.stream().anyMatch(key -> key.name().equals(name))
                 ? Optional.of(new ConfigProblem(name, value, "applies only to views and cannot be set in a rule"))
                 : RuleKeys.TABLE.check(name, value);
     }
@@ -100,10 +100,10 @@ public final class TopicConfigs {
         List<ConfigEntry> entries = new ArrayList<>();
         boolean view = own.containsKey(TopicKeys.VIEW_OF.name());
         for (ConfigKey<?> key : table.keys()) {
-            if (!view && TopicKeys.OF_VIEWS.contains(key)) {
+            if (!view && TopicKeys.VIEW_KEYS.contains(key)) {
                 continue;
             }
-            ConfigEntry entry = ConfigEntry.of(key, false, places(key, own, rules, dynamic));
+            ConfigEntry entry = ConfigEntry.of(key, false, synonyms(key, own, rules, dynamic));
             entries.add(key.brokerKey().isPresent() ? entry : entry.withoutDefault());
         }
         return entries;
@@ -112,7 +112,7 @@ public final class TopicConfigs {
     /** Returns the effective value of one key. */
     public <T> T effective(ConfigKey<T> key, Map<String, String> overrides, DynamicConfigs dynamic) {
         return key.type()
-                .parse(places(key, overrides, List.of(), dynamic).get(0).value());
+                .parse(synonyms(key, overrides, List.of(), dynamic).get(0).value());
     }
 
     /** Resolves the settings that the data path uses. Call this once per metadata image, not per request. */
@@ -145,25 +145,25 @@ public final class TopicConfigs {
                 Math.min(maxLagMs, effective(TopicKeys.SEGMENT_MS, overrides, dynamic)));
     }
 
-    private List<Synonym> places(
+    private List<Synonym> synonyms(
             ConfigKey<?> key, Map<String, String> own, List<PrefixRules.Rule> rules, DynamicConfigs dynamic) {
-        List<Synonym> places = new ArrayList<>();
+        List<Synonym> synonyms = new ArrayList<>();
         String override = own.get(key.name());
         if (override != null) {
-            places.add(new Synonym(key.name(), override, ConfigSource.TOPIC));
+            synonyms.add(new Synonym(key.name(), override, ConfigSource.TOPIC));
         }
         for (PrefixRules.Rule rule : rules) {
             String value = rule.settings().get(key.name());
             if (value != null) {
                 // The protocol has no source for rules. A dynamic default for many topics is the closest match.
-                places.add(new Synonym(RuleName.of(rule, key), value, ConfigSource.DYNAMIC_DEFAULT_BROKER));
+                synonyms.add(new Synonym(RuleName.of(rule, key), value, ConfigSource.DYNAMIC_DEFAULT_BROKER));
             }
         }
         key.brokerKey()
                 .flatMap(NodeKeys.TABLE::find)
                 .ifPresentOrElse(
-                        brokerKey -> places.addAll(BrokerConfigs.places(brokerKey, node, dynamic)),
-                        () -> places.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT)));
-        return places;
+                        brokerKey -> synonyms.addAll(BrokerConfigs.synonyms(brokerKey, node, dynamic)),
+                        () -> synonyms.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT)));
+        return synonyms;
     }
 }

@@ -4,9 +4,9 @@ import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.bool;
 import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
+import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.setOf;
-import static io.braid.broker.config.ConfigType.whole;
 
 import io.braid.log.entry.EntryBatch;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class TopicDefaultKeys {
             .atRunTime();
     public static final ConfigKey<Long> LOG_RETENTION_MS = key(
                     "log.retention.ms",
-                    whole(-1, Long.MAX_VALUE),
+                    longInteger(-1, Long.MAX_VALUE),
                     "604800000",
                     "ms",
                     "The default retention.ms for topics: the age after which records are deleted. The value -1"
@@ -80,7 +80,7 @@ public final class TopicDefaultKeys {
             .atRunTime();
     public static final ConfigKey<Long> LOG_RETENTION_BYTES = key(
                     "log.retention.bytes",
-                    whole(Long.MIN_VALUE, Long.MAX_VALUE),
+                    longInteger(Long.MIN_VALUE, Long.MAX_VALUE),
                     "-1",
                     "bytes",
                     "The default retention.bytes for topics: the partition size above which the oldest records"
@@ -88,21 +88,21 @@ public final class TopicDefaultKeys {
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_DELETE_RETENTION_MS = key(
                     "log.cleaner.delete.retention.ms",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     "86400000",
                     "ms",
                     "The default delete.retention.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_MIN_COMPACTION_LAG_MS = key(
                     "log.cleaner.min.compaction.lag.ms",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     "0",
                     "ms",
                     "The default min.compaction.lag.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_MAX_COMPACTION_LAG_MS = key(
                     "log.cleaner.max.compaction.lag.ms",
-                    whole(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE),
                     FOREVER,
                     "ms",
                     "The default max.compaction.lag.ms for topics.")
@@ -123,14 +123,14 @@ public final class TopicDefaultKeys {
             .atRunTime();
     public static final ConfigKey<Long> LOG_TIMESTAMP_BEFORE_MAX_MS = key(
                     "log.message.timestamp.before.max.ms",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     FOREVER,
                     "ms",
                     "The default message.timestamp.before.max.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_TIMESTAMP_AFTER_MAX_MS = key(
                     "log.message.timestamp.after.max.ms",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     "3600000",
                     "ms",
                     "The default message.timestamp.after.max.ms for topics. A timestamp far in the future would"
@@ -151,7 +151,7 @@ public final class TopicDefaultKeys {
             "Topics have no dedicated files. Their records are stored in the logs of their shards.";
     static final String NODE_FLUSH = "Flushing is configured per node with the key `flush`.";
     static final String NO_TIERS = "Remote storage is not supported.";
-    static final String OF_THE_POOL =
+    static final String SET_PER_POOL =
             "Unclean elections are enabled for all shards of a pool or for none. Use braid topics alter"
                     + " --unclean-election to change that setting, or braid shards elect --unclean for a single"
                     + " election.";
@@ -162,7 +162,7 @@ public final class TopicDefaultKeys {
             "false",
             "",
             "Whether a replica that is not in the ISR can become leader as a last resort.",
-            OF_THE_POOL);
+            SET_PER_POOL);
     static final ConfigKey<Integer> COMPRESSION_GZIP_LEVEL = unused(
             "compression.gzip.level",
             ConfigType.of(ConfigType.Wire.INT, "an integer from 1 to 9, or -1", text -> {
@@ -194,7 +194,7 @@ public final class TopicDefaultKeys {
             "Every batch has an entry in the index.");
     static final ConfigKey<Long> LOG_SEGMENT_DELETE_DELAY_MS = unused(
             "log.segment.delete.delay.ms",
-            whole(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE),
             "60000",
             "ms",
             "The time to wait before a file is deleted.",
@@ -208,21 +208,21 @@ public final class TopicDefaultKeys {
             "Segments are always preallocated.");
     static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = unused(
             "log.flush.interval.messages",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             FOREVER,
             "records",
             "The number of records between two fsyncs.",
             NODE_FLUSH);
     static final ConfigKey<Long> LOG_LOCAL_RETENTION_MS = unused(
             "log.local.retention.ms",
-            whole(-2, Long.MAX_VALUE),
+            longInteger(-2, Long.MAX_VALUE),
             "-2",
             "ms",
             "The age at which the local copy of a segment is deleted.",
             NO_TIERS);
     static final ConfigKey<Long> LOG_LOCAL_RETENTION_BYTES = unused(
             "log.local.retention.bytes",
-            whole(-2, Long.MAX_VALUE),
+            longInteger(-2, Long.MAX_VALUE),
             "-2",
             "bytes",
             "The maximum size of the local segments.",
@@ -231,7 +231,7 @@ public final class TopicDefaultKeys {
     private TopicDefaultKeys() {}
 
     private static <T> ConfigKey<T> unused(
-            String name, ConfigType<T> type, String defaultText, String unit, String doc, String why) {
-        return key(name, type, defaultText, unit, doc).atRunTime().ignored(why);
+            String name, ConfigType<T> type, String defaultText, String unit, String doc, String reason) {
+        return key(name, type, defaultText, unit, doc).atRunTime().ignored(reason);
     }
 }

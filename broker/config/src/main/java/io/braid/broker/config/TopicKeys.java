@@ -4,10 +4,10 @@ import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.bool;
 import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
+import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.setOf;
-import static io.braid.broker.config.ConfigType.whole;
 
 import io.braid.image.TopicImage;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class TopicKeys {
             .defaultFrom(TopicDefaultKeys.LOG_CLEANUP_POLICY);
     public static final ConfigKey<Long> RETENTION_MS = key(
                     "retention.ms",
-                    whole(-1, Long.MAX_VALUE),
+                    longInteger(-1, Long.MAX_VALUE),
                     "",
                     "ms",
                     "The minimum age at which records are deleted. The value -1 means no time limit. See also"
@@ -45,7 +45,7 @@ public final class TopicKeys {
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_MS);
     public static final ConfigKey<Long> RETENTION_BYTES = key(
                     "retention.bytes",
-                    whole(Long.MIN_VALUE, Long.MAX_VALUE),
+                    longInteger(Long.MIN_VALUE, Long.MAX_VALUE),
                     "",
                     "bytes",
                     "The partition size above which the oldest records are deleted. A negative value means no"
@@ -53,21 +53,21 @@ public final class TopicKeys {
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_BYTES);
     public static final ConfigKey<Long> DELETE_RETENTION_MS = key(
                     "delete.retention.ms",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     "",
                     "ms",
                     "The time for which tombstones are retained in a compacted topic.")
             .defaultFrom(TopicDefaultKeys.LOG_CLEANER_DELETE_RETENTION_MS);
     public static final ConfigKey<Long> MIN_COMPACTION_LAG_MS = key(
                     "min.compaction.lag.ms",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     "",
                     "ms",
                     "The minimum time for which a record remains uncompacted.")
             .defaultFrom(TopicDefaultKeys.LOG_CLEANER_MIN_COMPACTION_LAG_MS);
     public static final ConfigKey<Long> MAX_COMPACTION_LAG_MS = key(
                     "max.compaction.lag.ms",
-                    whole(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE),
                     "",
                     "ms",
                     "The maximum time for which a record remains ineligible for compaction.")
@@ -116,14 +116,14 @@ public final class TopicKeys {
             .defaultFrom(TopicDefaultKeys.LOG_TIMESTAMP_TYPE);
     public static final ConfigKey<Long> TIMESTAMP_BEFORE_MAX_MS = key(
                     "message.timestamp.before.max.ms",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     "",
                     "ms",
                     "The maximum amount by which a producer's timestamp can be earlier than the broker's clock.")
             .defaultFrom(TopicDefaultKeys.LOG_TIMESTAMP_BEFORE_MAX_MS);
     public static final ConfigKey<Long> TIMESTAMP_AFTER_MAX_MS = key(
                     "message.timestamp.after.max.ms",
-                    whole(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE),
                     "",
                     "ms",
                     "The maximum amount by which a producer's timestamp can be later than the broker's clock.")
@@ -132,7 +132,7 @@ public final class TopicKeys {
     // ---- segments
     public static final ConfigKey<Long> SEGMENT_MS = key(
                     "segment.ms",
-                    whole(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE),
                     "",
                     "ms",
                     "Retention keeps expired records that are up to this much older than the first retained"
@@ -178,7 +178,7 @@ public final class TopicKeys {
                     + " source. With `as-stored`, batches are returned as they were sent.");
 
     /** The keys that apply only to views. DescribeConfigs omits them for other topics. */
-    static final Set<ConfigKey<?>> OF_VIEWS = Set.of(VIEW_OF, VIEW_RECORDS);
+    static final Set<ConfigKey<?>> VIEW_KEYS = Set.of(VIEW_OF, VIEW_RECORDS);
 
     public static final ConfigTable TABLE = ConfigTable.builder("topic")
             .section(
@@ -213,7 +213,7 @@ public final class TopicKeys {
                     like("compression.zstd.level", TopicDefaultKeys.COMPRESSION_ZSTD_LEVEL),
                     key(
                                     "segment.jitter.ms",
-                                    whole(0, Long.MAX_VALUE),
+                                    longInteger(0, Long.MAX_VALUE),
                                     "0",
                                     "ms",
                                     "The random jitter that is applied to segment.ms.")
@@ -225,7 +225,7 @@ public final class TopicKeys {
                     like("flush.messages", TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES),
                     key(
                                     "flush.ms",
-                                    whole(0, Long.MAX_VALUE),
+                                    longInteger(0, Long.MAX_VALUE),
                                     "9223372036854775807",
                                     "ms",
                                     "The time between two fsyncs.")
@@ -248,14 +248,14 @@ public final class TopicKeys {
                             .ignored(TopicDefaultKeys.NO_TIERS),
                     key(
                                     "remote.copy.lag.ms",
-                                    whole(-1, Long.MAX_VALUE),
+                                    longInteger(-1, Long.MAX_VALUE),
                                     "0",
                                     "ms",
                                     "The age at which a segment is copied to remote storage.")
                             .ignored(TopicDefaultKeys.NO_TIERS),
                     key(
                                     "remote.copy.lag.bytes",
-                                    whole(-1, Long.MAX_VALUE),
+                                    longInteger(-1, Long.MAX_VALUE),
                                     "0",
                                     "bytes",
                                     "The amount of data after which a segment is copied to remote storage.")

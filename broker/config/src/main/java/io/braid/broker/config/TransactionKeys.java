@@ -2,7 +2,7 @@ package io.braid.broker.config;
 
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.integer;
-import static io.braid.broker.config.ConfigType.whole;
+import static io.braid.broker.config.ConfigType.longInteger;
 
 /** The node keys for the transaction coordinator. They have Kafka's names and, unless noted, Kafka's defaults. */
 public final class TransactionKeys {
@@ -15,13 +15,13 @@ public final class TransactionKeys {
                     + " longer than its timeout is aborted.");
     public static final ConfigKey<Long> ID_EXPIRATION_MS = key(
             "transactional.id.expiration.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "604800000",
             "ms",
             "The time for which a transactional id is retained after its last transaction.");
     public static final ConfigKey<Long> EXPIRATION_INTERVAL_MS = key(
             "transaction.remove.expired.transaction.cleanup.interval.ms",
-            whole(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE),
             "3600000",
             "ms",
             "The interval at which the coordinator checks for expired transactional ids.");

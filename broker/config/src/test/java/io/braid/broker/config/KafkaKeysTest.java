@@ -20,18 +20,18 @@ class KafkaKeysTest {
 
     @Test
     void everyKafkaDefaultIsAcceptedUnlessIgnoringItIsUnsafe() throws IOException {
-        Map<String, String> refused = new TreeMap<>();
+        Map<String, String> rejected = new TreeMap<>();
         keysOfKafka().forEach((name, value) -> {
             // An empty string cannot represent a key without a default.
             boolean known = value.isEmpty()
                     && (NodeKeys.TABLE.find(name).isPresent()
                             || NodeKeys.TABLE.names(name).size() > 1);
             if (!known) {
-                NodeKeys.TABLE.check(name, value).ifPresent(problem -> refused.put(name, problem.reason()));
+                NodeKeys.TABLE.check(name, value).ifPresent(problem -> rejected.put(name, problem.reason()));
             }
         });
 
-        assertThat(refused.keySet())
+        assertThat(rejected.keySet())
                 .filteredOn(name -> !name.matches("(ssl|sasl|delegation\\.token)\\..*"))
                 .containsExactly(
                         "alter.config.policy.class.name",
@@ -42,7 +42,7 @@ class KafkaKeysTest {
                         "create.topic.policy.class.name",
                         "principal.builder.class",
                         "security.providers");
-        assertThat(refused.values()).noneMatch(reason -> reason.contains("unknown"));
+        assertThat(rejected.values()).noneMatch(reason -> reason.contains("unknown"));
     }
 
     /** The keys of {@code config/server.properties} in Apache Kafka 4. */

@@ -14,7 +14,7 @@ final class BatchBuilder<R> {
     /** A batch is closed when it reaches this size; a single record may be larger. */
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
-    private static final int FIRST_BYTES = 1024;
+    private static final int INITIAL_BUFFER_BYTES = 1024;
 
     private final RecordFormat<R> format;
     private final List<ByteBuffer> full = new ArrayList<>();
@@ -36,7 +36,7 @@ final class BatchBuilder<R> {
     void add(R record, long nowMs) {
         if (open == null) {
             open = MemoryRecords.builder(
-                    ByteBuffer.allocate(FIRST_BYTES),
+                    ByteBuffer.allocate(INITIAL_BUFFER_BYTES),
                     RecordBatch.MAGIC_VALUE_V2,
                     Compression.NONE,
                     TimestampType.CREATE_TIME,
@@ -50,7 +50,7 @@ final class BatchBuilder<R> {
     }
 
     /** Returns the batches in order and empties the builder. */
-    List<ByteBuffer> take() {
+    List<ByteBuffer> drain() {
         close();
         List<ByteBuffer> taken = List.copyOf(full);
         full.clear();

@@ -22,7 +22,7 @@ public interface CoordinatorCore<R, Q extends CoordinatorRequest> {
     void onLoaded(long nowMs);
 
     /** Fails all waiting requests because leadership was lost or the state can no longer be trusted. */
-    List<Answer<?>> onUnload(Errors error);
+    List<DeferredResponse<?>> onUnload(Errors error);
 
     /** Processes a client request or the result of a computation. */
     Decision<R, Q> decide(Q request, ClusterImage image, long nowMs);

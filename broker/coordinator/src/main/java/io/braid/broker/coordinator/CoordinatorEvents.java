@@ -7,5 +7,5 @@ public interface CoordinatorEvents {
     void loaded(long records, long millis);
 
     /** Called when the core throws an exception, which is a bug. The partition then loads a new core. */
-    default void failed(RuntimeException why) {}
+    default void failed(RuntimeException reason) {}
 }

@@ -19,23 +19,23 @@ public interface CoordinatorLog {
      * Runs a task on the partition's thread even if the partition has left this broker. Callable from any thread; may
      * block while the queue is full.
      */
-    void runSurely(int partition, LongConsumer task);
+    void runUnconditionally(int partition, LongConsumer task);
 
     /**
      * Appends a record batch and calls {@code done} on the partition's thread when it commits or fails. Batches are
      * appended and completed in order. Must be called on the partition's thread.
      */
-    void append(int partition, ByteBuffer batch, Done done);
+    void append(int partition, ByteBuffer batch, AppendCallback done);
 
     /** Passes every record batch of the partition to {@code sink}, on a thread that may block on disk I/O. */
     void read(int partition, Sink sink);
 
     /** Asynchronously deletes all records below {@code offset}. Callable from any thread. */
-    void dropBefore(int partition, long offset);
+    void deleteBefore(int partition, long offset);
 
     /** Receives the result of an append: the batch's base offset and the next offset, both -1 after an error. */
     @FunctionalInterface
-    interface Done {
+    interface AppendCallback {
         void done(Errors error, long baseOffset, long nextOffset);
     }
 

@@ -60,8 +60,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     /** A batch in flight and the responses that wait for its commit. */
-    private static final class Flight {
-        private final List<Answer<?>> answers = new ArrayList<>();
+    private static final class InFlightBatch {
+        private final List<DeferredResponse<?>> responses = new ArrayList<>();
         private boolean beginsSnapshot;
         private boolean endsSnapshot;
         private int bytes;
@@ -76,27 +76,27 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private final Supplier<ClusterImage> image;
     private final Executor background;
     private final CoordinatorEvents events;
-    private final LogBound<R> bound;
+    private final LogSnapshotter<R> snapshotter;
     private final BatchBuilder<R> batches;
-    private final List<Answer<?>> openAnswers = new ArrayList<>();
-    private final ArrayDeque<Flight> flights = new ArrayDeque<>();
+    private final List<DeferredResponse<?>> unflushedResponses = new ArrayList<>();
+    private final ArrayDeque<InFlightBatch> inFlight = new ArrayDeque<>();
 
     private Phase phase = Phase.LOADING;
     // Incremented on every load and unload. Callbacks from an earlier incarnation are ignored.
     private int incarnation;
     private C core;
     private MemoryAccount account;
-    private long flightBytes;
+    private long inFlightBytes;
     // The size at which the last load was abandoned.
     private long neededBytes;
-    private boolean flushAsked;
+    private boolean flushScheduled;
     private long retryMs;
     private long lastTickMs;
     private long quietUntilMs;
 
     // The time of the next tick; read by the timer thread.
     private volatile long wakeMs = DeadlineHeap.NEVER;
-    private volatile boolean tickAsked;
+    private volatile boolean tickScheduled;
 
     /**
      * @param name the topic name, for log messages
@@ -124,7 +124,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         this.background = background;
         this.events = events;
         this.batches = new BatchBuilder<>(format);
-        this.bound = new LogBound<>();
+        this.snapshotter = new LogSnapshotter<>();
     }
 
     // ---- calls from other threads
@@ -136,13 +136,13 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** Fails all waiting requests after leadership is lost or when the node stops. Callable from any thread. */
     public void close() {
-        log.runSurely(partition, nowMs -> drop(Errors.NOT_COORDINATOR, Phase.CLOSED));
+        log.runUnconditionally(partition, nowMs -> unload(Errors.NOT_COORDINATOR, Phase.CLOSED));
     }
 
     /** Passes a request to the core, or rejects it. Callable from any thread. */
     public void submit(Q request) {
         if (!log.run(partition, nowMs -> handle(request, nowMs))) {
-            request.refuse(Errors.COORDINATOR_NOT_AVAILABLE);
+            request.reject(Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }
 
@@ -152,19 +152,19 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 partition,
                 nowMs -> guarded(() -> {
                     if (phase == Phase.ACTIVE) {
-                        take(step.decide(core, image.get(), nowMs), nowMs);
+                        process(step.decide(core, image.get(), nowMs), nowMs);
                     }
                 }));
     }
 
     /** Rewrites the existing records after the record layout has changed. Callable from any thread. */
-    public void renew() {
+    public void upgradeLayout() {
         log.run(
                 partition,
                 nowMs -> guarded(() -> {
                     if (phase == Phase.ACTIVE) {
                         flush(incarnation, nowMs); // the collected records use the old layout
-                        renewLog(nowMs);
+                        rewriteLog(nowMs);
                     }
                 }));
     }
@@ -182,7 +182,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             } else if (phase == Phase.TOO_LARGE && omitTooLarge) {
                 otherwise.accept(Errors.NOT_COORDINATOR);
             } else {
-                otherwise.accept(refusal());
+                otherwise.accept(unavailableError());
             }
         });
         if (!submitted) {
@@ -192,10 +192,10 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** Called by the timer every few milliseconds, from any thread. */
     public void poll(long nowMs) {
-        if (wakeMs <= nowMs && !tickAsked) {
-            tickAsked = true;
+        if (wakeMs <= nowMs && !tickScheduled) {
+            tickScheduled = true;
             if (!log.run(partition, this::tick)) {
-                tickAsked = false;
+                tickScheduled = false;
             }
         }
     }
@@ -231,20 +231,20 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             public void end(long logStartOffset, long nextOffset, long count, boolean outdated) {
                 log.run(partition, nowMs -> {
                     if (load == incarnation && phase == Phase.LOADING) {
-                        bound.begin(logStartOffset, nextOffset);
+                        snapshotter.onLoaded(logStartOffset, nextOffset);
                         loaded(count, startMs, nowMs);
                         if (outdated && format.writesNewest()) {
-                            guarded(() -> renewLog(nowMs));
+                            guarded(() -> rewriteLog(nowMs));
                         }
                     }
                 });
             }
 
             @Override
-            public void failed(Errors error, String why) {
+            public void failed(Errors error, String reason) {
                 log.run(partition, nowMs -> {
                     if (load == incarnation) {
-                        loadFailed(error, why, nowMs);
+                        loadFailed(error, reason, nowMs);
                     }
                 });
             }
@@ -273,7 +273,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 neededBytes,
                 memory.ceilingBytes(),
                 CoordinatorKeys.LOAD_MAX_HEAP_PERCENT.name());
-        drop(Errors.COORDINATOR_NOT_AVAILABLE, Phase.TOO_LARGE);
+        unload(Errors.COORDINATOR_NOT_AVAILABLE, Phase.TOO_LARGE);
         retryLater(Phase.TOO_LARGE, nowMs + RETRY_MS);
     }
 
@@ -292,8 +292,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 nowMs - startMs);
     }
 
-    private void loadFailed(Errors error, String why, long nowMs) {
-        drop(error, Phase.LOADING);
+    private void loadFailed(Errors error, String reason, long nowMs) {
+        unload(error, Phase.LOADING);
         if (error == Errors.COORDINATOR_LOAD_IN_PROGRESS) {
             retryLater(Phase.LOADING, nowMs + RETRY_SOON_MS); // the previous leader's last records are about to commit
             return;
@@ -303,7 +303,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 name,
                 partition,
                 error,
-                why);
+                reason);
         boolean corrupt = error == Errors.CORRUPT_MESSAGE;
         retryLater(corrupt ? Phase.FAILED : Phase.LOADING, nowMs + (corrupt ? RETRY_FAILED_MS : RETRY_MS));
     }
@@ -323,21 +323,21 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     private void handle(Q request, long nowMs) {
         if (phase != Phase.ACTIVE) {
-            request.refuse(refusal());
+            request.reject(unavailableError());
             return;
         }
         try {
-            take(core.decide(request, image.get(), nowMs), nowMs);
+            process(core.decide(request, image.get(), nowMs), nowMs);
         } catch (RuntimeException e) {
             LOG.error(
                     "event=coordinator_request_failed topic={} partition={} key={}", name, partition, request.key(), e);
             events.failed(e);
-            request.refuse(Errors.UNKNOWN_SERVER_ERROR);
+            request.reject(Errors.UNKNOWN_SERVER_ERROR);
             restart(Errors.COORDINATOR_NOT_AVAILABLE, nowMs);
         }
     }
 
-    private Errors refusal() {
+    private Errors unavailableError() {
         return switch (phase) {
             case LOADING -> Errors.COORDINATOR_LOAD_IN_PROGRESS;
             case CLOSED -> Errors.NOT_COORDINATOR;
@@ -346,7 +346,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     private void tick(long nowMs) {
-        tickAsked = false;
+        tickScheduled = false;
         if (phase != Phase.ACTIVE) {
             if (phase == Phase.TOO_LARGE && memory.usedBytes() + neededBytes >= memory.ceilingBytes()) {
                 retryLater(Phase.TOO_LARGE, nowMs + RETRY_MS);
@@ -362,19 +362,19 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             wakeMs = quietUntilMs;
             return;
         }
-        guarded(() -> take(core.tick(image.get(), nowMs), nowMs));
+        guarded(() -> process(core.tick(image.get(), nowMs), nowMs));
     }
 
     /** Adds a decision's records to the next batch and holds its responses until that batch is committed. */
-    private void take(Decision<R, Q> decision, long nowMs) {
+    private void process(Decision<R, Q> decision, long nowMs) {
         decision.records().forEach(record -> batches.add(record, nowMs));
         if (!batches.isEmpty()) {
-            openAnswers.addAll(decision.answers());
-            askFlush();
-        } else if (!flights.isEmpty()) {
-            flights.getLast().answers.addAll(decision.answers());
+            unflushedResponses.addAll(decision.responses());
+            scheduleFlush();
+        } else if (!inFlight.isEmpty()) {
+            inFlight.getLast().responses.addAll(decision.responses());
         } else {
-            decision.answers().forEach(Answer::send);
+            decision.responses().forEach(DeferredResponse::send);
         }
         decision.computations().forEach(this::compute);
         wakeMs = Math.max(core.nextDeadlineMs(), quietUntilMs);
@@ -388,14 +388,16 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 result = computation.compute();
             } catch (RuntimeException | StackOverflowError e) {
                 LOG.error("event=coordinator_computation_failed topic={} partition={}", name, partition, e);
-                log.run(partition, nowMs -> ifStill(startedIn, () -> restart(Errors.COORDINATOR_NOT_AVAILABLE, nowMs)));
+                log.run(
+                        partition,
+                        nowMs -> ifCurrent(startedIn, () -> restart(Errors.COORDINATOR_NOT_AVAILABLE, nowMs)));
                 return;
             }
-            log.run(partition, nowMs -> ifStill(startedIn, () -> handle(result, nowMs)));
+            log.run(partition, nowMs -> ifCurrent(startedIn, () -> handle(result, nowMs)));
         });
     }
 
-    private void ifStill(int startedIn, Runnable step) {
+    private void ifCurrent(int startedIn, Runnable step) {
         if (startedIn == incarnation) {
             step.run();
         }
@@ -404,10 +406,10 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     // ---- appending
 
     /** Queues the flush after the requests that are already waiting, so that they share one batch. */
-    private void askFlush() {
-        account.setQueued(flightBytes + batches.sizeInBytes());
-        if (!flushAsked) {
-            flushAsked = true;
+    private void scheduleFlush() {
+        account.setQueued(inFlightBytes + batches.sizeInBytes());
+        if (!flushScheduled) {
+            flushScheduled = true;
             int startedIn = incarnation;
             if (!log.run(partition, nowMs -> flush(startedIn, nowMs))) {
                 flush(startedIn, lastTickMs);
@@ -419,19 +421,19 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         if (startedIn != incarnation || phase != Phase.ACTIVE) {
             return;
         }
-        flushAsked = false;
-        List<ByteBuffer> taken = batches.take();
+        flushScheduled = false;
+        List<ByteBuffer> taken = batches.drain();
         for (int i = 0; i < taken.size(); i++) {
-            Flight flight = new Flight();
-            flight.beginsSnapshot = i == 0 && bound.takeBegins();
+            InFlightBatch flight = new InFlightBatch();
+            flight.beginsSnapshot = i == 0 && snapshotter.takeBegins();
             if (i == taken.size() - 1) {
-                flight.endsSnapshot = bound.takeEnds();
-                flight.answers.addAll(openAnswers);
-                openAnswers.clear();
+                flight.endsSnapshot = snapshotter.takeEnds();
+                flight.responses.addAll(unflushedResponses);
+                unflushedResponses.clear();
             }
             flight.bytes = taken.get(i).remaining();
-            flightBytes += flight.bytes;
-            flights.add(flight);
+            inFlightBytes += flight.bytes;
+            inFlight.add(flight);
             log.append(partition, taken.get(i), (error, baseOffset, nextOffset) -> {
                 if (startedIn == incarnation && phase == Phase.ACTIVE) {
                     guarded(() -> appended(error, baseOffset, nextOffset, nowMs));
@@ -446,33 +448,35 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             restart(CoordinatorErrors.ofAppend(error), nowMs);
             return;
         }
-        Flight flight = flights.remove();
-        flightBytes -= flight.bytes;
-        account.setQueued(flightBytes + batches.sizeInBytes());
-        flight.answers.forEach(Answer::send);
-        bound.appended(baseOffset, nextOffset, flight.beginsSnapshot, flight.endsSnapshot)
-                .ifPresent(offset -> log.dropBefore(partition, offset));
+        InFlightBatch flight = inFlight.remove();
+        inFlightBytes -= flight.bytes;
+        account.setQueued(inFlightBytes + batches.sizeInBytes());
+        flight.responses.forEach(DeferredResponse::send);
+        snapshotter
+                .appended(baseOffset, nextOffset, flight.beginsSnapshot, flight.endsSnapshot)
+                .ifPresent(offset -> log.deleteBefore(partition, offset));
         writeSnapshotIfDue(nowMs);
     }
 
-    private void renewLog(long nowMs) {
-        bound.renew();
+    private void rewriteLog(long nowMs) {
+        snapshotter.requestSnapshot();
         writeSnapshotIfDue(nowMs);
     }
 
     /** Writes the next slice of a snapshot, which makes the earlier records obsolete. */
     private void writeSnapshotIfDue(long nowMs) {
         if (account.takeShrunk(SHRUNK_BYTES)) {
-            bound.renew();
+            snapshotter.requestSnapshot();
         }
         // A slice holds a whole group, so writing it can double the memory of the partition.
-        if (account.bytes() <= memory.budgetBytes() && bound.isDue(core.state().size())) {
-            bound.nextSlice(core.state(), record -> batches.add(record, nowMs));
+        if (account.bytes() <= memory.budgetBytes()
+                && snapshotter.isDue(core.state().size())) {
+            snapshotter.nextSlice(core.state(), record -> batches.add(record, nowMs));
         }
         if (!batches.isEmpty()) {
-            askFlush();
-        } else if (flights.isEmpty()) {
-            bound.finishEmpty().ifPresent(offset -> log.dropBefore(partition, offset));
+            scheduleFlush();
+        } else if (inFlight.isEmpty()) {
+            snapshotter.finishEmpty().ifPresent(offset -> log.deleteBefore(partition, offset));
         }
     }
 
@@ -489,28 +493,28 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     private void restart(Errors error, long nowMs) {
-        drop(error, Phase.LOADING);
+        unload(error, Phase.LOADING);
         retryLater(Phase.LOADING, nowMs + RETRY_MS);
     }
 
-    private void drop(Errors error, Phase next) {
+    private void unload(Errors error, Phase next) {
         if (phase == Phase.CLOSED) {
             return;
         }
         incarnation++;
         enter(next);
         wakeMs = DeadlineHeap.NEVER;
-        flushAsked = false;
-        List<Answer<?>> waiting = new ArrayList<>();
-        flights.forEach(flight -> waiting.addAll(flight.answers));
-        waiting.addAll(openAnswers);
-        flights.clear();
-        flightBytes = 0;
-        openAnswers.clear();
+        flushScheduled = false;
+        List<DeferredResponse<?>> waiting = new ArrayList<>();
+        inFlight.forEach(flight -> waiting.addAll(flight.responses));
+        waiting.addAll(unflushedResponses);
+        inFlight.clear();
+        inFlightBytes = 0;
+        unflushedResponses.clear();
         batches.clear();
-        waiting.forEach(answer -> answer.fail(error));
+        waiting.forEach(response -> response.fail(error));
         if (core != null) {
-            core.onUnload(error).forEach(Answer::send);
+            core.onUnload(error).forEach(DeferredResponse::send);
             core = null;
         }
         account.close();

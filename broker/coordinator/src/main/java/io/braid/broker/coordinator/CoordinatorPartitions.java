@@ -41,14 +41,14 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
      * @param <Q> the request type
      */
     @FunctionalInterface
-    public interface Maker<C extends CoordinatorCore<R, Q>, R, Q extends CoordinatorRequest> {
-        CoordinatorPartition<C, R, Q> make(TopicImage topic, int partition);
+    public interface Factory<C extends CoordinatorCore<R, Q>, R, Q extends CoordinatorRequest> {
+        CoordinatorPartition<C, R, Q> create(TopicImage topic, int partition);
     }
 
     private final String topicName;
     private final int nodeId;
     private final Supplier<ClusterImage> image;
-    private final Maker<C, R, Q> factory;
+    private final Factory<C, R, Q> factory;
     private final Map<Integer, CoordinatorPartition<C, R, Q>> led = new ConcurrentHashMap<>();
     private final CoordinatorTimer timer;
     private Uuid topicId = Uuid.ZERO_UUID;
@@ -59,7 +59,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             CoordinatorTimer timer,
             int nodeId,
             Supplier<ClusterImage> image,
-            Maker<C, R, Q> factory) {
+            Factory<C, R, Q> factory) {
         this.topicName = topicName;
         this.timer = timer;
         this.nodeId = nodeId;
@@ -88,7 +88,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             if (shard.leader() != nodeId) {
                 drop(p);
             } else if (!led.containsKey(p)) { // a leader that stays in a new epoch keeps its log
-                CoordinatorPartition<C, R, Q> created = factory.make(topic.get(), p);
+                CoordinatorPartition<C, R, Q> created = factory.create(topic.get(), p);
                 led.put(p, created);
                 created.start();
             }
@@ -124,7 +124,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         ClusterImage now = image.get();
         Optional<TopicImage> topic = now.topic(topicName);
         if (topic.isEmpty()) {
-            request.refuse(Errors.NOT_COORDINATOR);
+            request.reject(Errors.NOT_COORDINATOR);
             return;
         }
         int partition = CoordinatorTopic.partitionOf(request.key(), topic.get());
@@ -133,7 +133,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             leading.submit(request);
         } else {
             boolean soon = now.shardOf(topic.get(), partition).leader() == nodeId;
-            request.refuse(soon ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_COORDINATOR);
+            request.reject(soon ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_COORDINATOR);
         }
     }
 

@@ -8,5 +8,5 @@ public interface CoordinatorRequest {
     String key();
 
     /** Fails the request because this coordinator cannot process it. */
-    default void refuse(Errors error) {}
+    default void reject(Errors error) {}
 }

@@ -32,17 +32,17 @@ public final class CoordinatorTopic {
      *
      * @param replicationFactor -1 for the number of brokers, up to 3
      */
-    public record Plan(int partitions, int replicationFactor, PoolPolicy policy) {}
+    public record TopicSpec(int partitions, int replicationFactor, PoolPolicy policy) {}
 
     private final String name;
     private final MetadataSource metadata;
-    private final Plan plan;
+    private final TopicSpec settings;
     private final AtomicReference<CompletableFuture<Errors>> creating = new AtomicReference<>();
 
-    public CoordinatorTopic(String name, MetadataSource metadata, Plan plan) {
+    public CoordinatorTopic(String name, MetadataSource metadata, TopicSpec settings) {
         this.name = name;
         this.metadata = metadata;
-        this.plan = plan;
+        this.settings = settings;
     }
 
     /** Returns the partition of a key, using the same hash as Kafka. */
@@ -94,12 +94,12 @@ public final class CoordinatorTopic {
         NewTopic topic = new NewTopic(
                 Uuid.randomUuid(),
                 name,
-                plan.partitions(),
-                plan.replicationFactor(),
+                settings.partitions(),
+                settings.replicationFactor(),
                 true,
                 true,
                 Configs.of(Map.of("cleanup.policy", "compact")));
-        var unused = metadata.submit(new Command.CreateTopics(List.of(topic), plan.policy(), false))
+        var unused = metadata.submit(new Command.CreateTopics(List.of(topic), settings.policy(), false))
                 .whenComplete((result, thrown) -> {
                     Errors error = thrown != null
                             ? Errors.COORDINATOR_NOT_AVAILABLE

@@ -22,17 +22,17 @@ public final class DeadlineHeap {
     private final Map<String, Long> earliest = new HashMap<>();
 
     /** Schedules a key for {@code deadlineMs}, unless it has an earlier deadline. Ignores {@link #NEVER}. */
-    public void want(String key, long deadlineMs) {
+    public void schedule(String key, long deadlineMs) {
         Long known = earliest.get(key);
         if (deadlineMs != NEVER && (known == null || deadlineMs < known)) {
-            forget(key);
+            cancel(key);
             earliest.put(key, deadlineMs);
             heap.add(new Entry(deadlineMs, key));
         }
     }
 
     /** Removes the deadline of a key, so that deleted state holds no memory here. */
-    public void forget(String key) {
+    public void cancel(String key) {
         Long known = earliest.remove(key);
         if (known != null) {
             heap.remove(new Entry(known, key));

@@ -6,15 +6,15 @@ import java.util.List;
  * The result of one step of a core. Immutable.
  *
  * @param records already applied to the state; must be appended in this order
- * @param answers the responses to send once these records and all earlier ones are committed
+ * @param responses the responses to send once these records and all earlier ones are committed
  * @param computations the tasks to run on background threads
  * @param <R> the record type
  * @param <Q> the result type of computations
  */
-public record Decision<R, Q>(List<R> records, List<Answer<?>> answers, List<Computation<Q>> computations) {
+public record Decision<R, Q>(List<R> records, List<DeferredResponse<?>> responses, List<Computation<Q>> computations) {
     public Decision {
         records = List.copyOf(records);
-        answers = List.copyOf(answers);
+        responses = List.copyOf(responses);
         computations = List.copyOf(computations);
     }
 }

@@ -12,8 +12,8 @@ public final class FutureReply<R> implements Reply<R> {
     }
 
     @Override
-    public void send(R answer) {
-        future.complete(answer);
+    public void send(R response) {
+        future.complete(response);
     }
 
     @Override

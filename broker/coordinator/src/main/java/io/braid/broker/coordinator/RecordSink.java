@@ -18,7 +18,7 @@ import org.apache.kafka.common.utils.Utils;
  * chunks are in flight at a time; the reader blocks until earlier ones have been applied.
  */
 final class RecordSink<R> implements CoordinatorLog.Sink {
-    private static final int PORTIONS_ON_THEIR_WAY = 4;
+    private static final int MAX_CHUNKS_IN_FLIGHT = 4;
     private static final long WAIT_S = 30;
 
     /** Receives the decoded records on the reader thread. */
@@ -32,12 +32,12 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
         /** Called at the end of the log. {@code outdated} is true if any record uses an older layout. */
         void end(long logStartOffset, long nextOffset, long count, boolean outdated);
 
-        void failed(Errors error, String why);
+        void failed(Errors error, String reason);
     }
 
     private final RecordFormat<R> format;
     private final Target<R> target;
-    private final Semaphore portions = new Semaphore(PORTIONS_ON_THEIR_WAY);
+    private final Semaphore chunkPermits = new Semaphore(MAX_CHUNKS_IN_FLIGHT);
     private long count;
     private boolean outdated;
     private boolean failed;
@@ -63,7 +63,7 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
                     count++;
                 }
             }
-            if (!portions.tryAcquire(WAIT_S, TimeUnit.SECONDS) || !target.apply(records, portions::release)) {
+            if (!chunkPermits.tryAcquire(WAIT_S, TimeUnit.SECONDS) || !target.apply(records, chunkPermits::release)) {
                 fail(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the partition's thread cannot keep up with the replay");
             }
         } catch (MalformedException | CorruptRecordException e) {
@@ -87,10 +87,10 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
         fail(error, "the log could not be read");
     }
 
-    private void fail(Errors error, String why) {
+    private void fail(Errors error, String reason) {
         if (!failed) {
             failed = true;
-            target.failed(error, why);
+            target.failed(error, reason);
         }
     }
 }

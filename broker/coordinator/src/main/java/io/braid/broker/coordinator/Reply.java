@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param <R> the response type
  */
 public interface Reply<R> {
-    void send(R answer);
+    void send(R response);
 
     /** Fails the entire request with {@code error}. */
     void fail(Errors error);

@@ -60,12 +60,12 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
     }
 
     @Override
-    public void runSurely(int partition, LongConsumer task) {
-        shards.runSurely(topic.shardOf(partition), task);
+    public void runUnconditionally(int partition, LongConsumer task) {
+        shards.runBlocking(topic.shardOf(partition), task);
     }
 
     @Override
-    public void append(int partition, ByteBuffer batch, Done done) {
+    public void append(int partition, ByteBuffer batch, AppendCallback done) {
         int records = BatchHeader.count(batch, batch.position());
         PartitionAppend append = new PartitionAppend(
                 topic.id(), partition, batch, minInSyncReplicas.applyAsInt(current.get()), NO_APPEND_TIME);
@@ -81,7 +81,7 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
     }
 
     @Override
-    public void dropBefore(int partition, long offset) {
+    public void deleteBefore(int partition, long offset) {
         shards.moveLogStart(topic.shardOf(partition), topic.id(), partition, offset, (error, logStart) -> {
             if (error != Errors.NONE) {
                 LOG.warn(
@@ -96,7 +96,7 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
     @Override
     public void read(int partition, Sink sink) {
         PartitionSnapshot[] found = new PartitionSnapshot[1];
-        shards.look(
+        shards.read(
                 topic.shardOf(partition),
                 (snapshots, removal) -> found[0] = snapshots.of(topic.id(), partition, -1, null),
                 () -> begin(found[0], sink));

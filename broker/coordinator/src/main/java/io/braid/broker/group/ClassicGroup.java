@@ -1,7 +1,7 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
-import io.braid.broker.group.assignment.ClassicBytes;
+import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.protocol.page.GroupMember;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +45,7 @@ public final class ClassicGroup implements Group {
     // The group's latest record in the log, or null if there is none.
     private ClassicGroupChanged written;
     // A lower bound on the earliest session expiry.
-    private long sessionsFromMs = NEVER;
+    private long nextSessionCheckMs = NEVER;
 
     // Parts of the estimated heap.
     private final long emptyBytes;
@@ -125,19 +125,19 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public List<Holding> holdings(int from, int max) {
+    public List<MemberAssignment> memberAssignments(int from, int max) {
         return members.values().stream()
                 .skip(from)
                 .limit(max)
-                .map(ClassicGroup::holding)
+                .map(ClassicGroup::assignmentOf)
                 .toList();
     }
 
-    private static Holding holding(ClassicMember member) {
+    private static MemberAssignment assignmentOf(ClassicMember member) {
         byte[] assignment = member.assignment();
-        return new Holding(
+        return new MemberAssignment(
                 new GroupMember(member.memberId(), member.instanceId(), member.clientId(), member.clientHost()),
-                image -> ClassicBytes.assignment(assignment, image));
+                image -> ClassicConsumerCodec.assignment(assignment, image));
     }
 
     @Override
@@ -146,7 +146,7 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public boolean isWaiting() {
+    public boolean hasPendingMembers() {
         return !pending.isEmpty();
     }
 
@@ -180,7 +180,7 @@ public final class ClassicGroup implements Group {
      * Removes the group for an upgrade to the consumer protocol: tells members that wait for a rebalance to rejoin, and
      * writes a tombstone. Read the members before calling this.
      */
-    public void convertTo(Turn context) {
+    public void removeForUpgrade(DecisionContext context) {
         failWaiting(context, Errors.REBALANCE_IN_PROGRESS);
         context.write(new ClassicGroupRemoved(groupId));
     }
@@ -188,10 +188,10 @@ public final class ClassicGroup implements Group {
     /**
      * Makes all members rejoin. Used after a consumer group was downgraded by writing a {@link ClassicGroupChanged}.
      */
-    public void rebalance(Turn context) {
+    public void rebalance(DecisionContext context) {
         for (ClassicMember member : members.values()) {
             if (member.sessionEndMs() == NEVER) {
-                heard(member, context.nowMs());
+                renewSession(member, context.nowMs());
             }
         }
         rebalance.prepare(context);
@@ -235,7 +235,7 @@ public final class ClassicGroup implements Group {
                     m.clientHost(),
                     m.rebalanceTimeoutMs(),
                     m.sessionTimeoutMs(),
-                    m.metadata(protocol).orElse(ClassicMember.NOTHING),
+                    m.metadata(protocol).orElse(ClassicMember.EMPTY_BYTES),
                     m.assignment()));
         }
         return new ClassicGroupChanged(groupId, generation, protocolType, protocol, leader, atMs, rows);
@@ -263,7 +263,7 @@ public final class ClassicGroup implements Group {
         leader = memberId;
     }
 
-    void beginGeneration(String chosenProtocol) {
+    void startGeneration(String chosenProtocol) {
         generation++;
         protocol = chosenProtocol;
         topics = SubscribedTopics.of(this);
@@ -290,7 +290,7 @@ public final class ClassicGroup implements Group {
     }
 
     /** Removes a member. If it was the leader, the oldest remaining member becomes the leader. */
-    void take(ClassicMember member) {
+    void removeMember(ClassicMember member) {
         if (members.remove(member.memberId()) != null) {
             memberBytes -= member.bytes();
         }
@@ -305,7 +305,7 @@ public final class ClassicGroup implements Group {
     /** Replaces a member. The new member inherits leadership. */
     void replace(ClassicMember before, ClassicMember now) {
         boolean leads = leader.equals(before.memberId());
-        take(before);
+        removeMember(before);
         put(now);
         if (leads) {
             leader = now.memberId();
@@ -313,13 +313,13 @@ public final class ClassicGroup implements Group {
     }
 
     /** Restarts the member's session timeout. */
-    void heard(ClassicMember member, long nowMs) {
-        heard(member, nowMs, member.sessionTimeoutMs());
+    void renewSession(ClassicMember member, long nowMs) {
+        renewSession(member, nowMs, member.sessionTimeoutMs());
     }
 
-    void heard(ClassicMember member, long nowMs, int timeoutMs) {
-        member.heard(nowMs, timeoutMs);
-        sessionsFromMs = Math.min(sessionsFromMs, member.sessionEndMs());
+    void renewSession(ClassicMember member, long nowMs, int timeoutMs) {
+        member.renewSession(nowMs, timeoutMs);
+        nextSessionCheckMs = Math.min(nextSessionCheckMs, member.sessionEndMs());
     }
 
     /** Validates the member id and the instance id of a request (KIP-345). */
@@ -335,9 +335,9 @@ public final class ClassicGroup implements Group {
     }
 
     /** Discards the group if it is empty, has no pending members, and was never written to the log. */
-    void forgetIfUnused(Turn context) {
+    void discardIfUnused(DecisionContext context) {
         if (written == null && isEmpty() && pending.isEmpty()) {
-            context.state().forget(this);
+            context.state().discard(this);
         }
     }
 
@@ -362,7 +362,7 @@ public final class ClassicGroup implements Group {
         if (state == ClassicState.COMPLETING) {
             return Errors.REBALANCE_IN_PROGRESS;
         }
-        heard(members.get(memberId), nowMs);
+        renewSession(members.get(memberId), nowMs);
         return Errors.NONE;
     }
 
@@ -380,16 +380,16 @@ public final class ClassicGroup implements Group {
 
     @Override
     public long nextDeadlineMs() {
-        return Math.min(Math.min(sessionsFromMs, rebalance.nextDeadlineMs()), pending.nextDeadlineMs());
+        return Math.min(Math.min(nextSessionCheckMs, rebalance.nextDeadlineMs()), pending.nextDeadlineMs());
     }
 
     @Override
-    public void onDeadline(Turn context) {
+    public void onDeadline(DecisionContext context) {
         long nowMs = context.nowMs();
         if (pending.expire(nowMs)) {
             rebalance.completeIfAllJoined(context);
         }
-        if (nowMs >= sessionsFromMs) {
+        if (nowMs >= nextSessionCheckMs) {
             for (ClassicMember member : List.copyOf(members.values())) {
                 if (member.expiresMs() <= nowMs && members.containsKey(member.memberId())) {
                     rebalance.remove(context, member);
@@ -397,33 +397,33 @@ public final class ClassicGroup implements Group {
             }
             // Members that wait for a response cannot expire. Their session restarts, and lowers this bound, when the
             // wait ends.
-            sessionsFromMs = members.values().stream()
+            nextSessionCheckMs = members.values().stream()
                     .mapToLong(ClassicMember::expiresMs)
                     .min()
                     .orElse(NEVER);
         }
         rebalance.onDeadline(context);
-        forgetIfUnused(context);
+        discardIfUnused(context);
     }
 
     @Override
     public void onLoaded(long nowMs) {
-        members.values().forEach(member -> heard(member, nowMs));
+        members.values().forEach(member -> renewSession(member, nowMs));
     }
 
     @Override
-    public void failWaiting(Turn context, Errors error) {
+    public void failWaiting(DecisionContext context, Errors error) {
         for (ClassicMember member : members.values()) {
-            rebalance.answerWaiting(context, member, error);
+            rebalance.failWaiting(context, member, error);
         }
     }
 
     @Override
-    public void remove(Turn context) {
+    public void remove(DecisionContext context) {
         if (written != null) {
             context.write(new ClassicGroupRemoved(groupId));
         } else {
-            context.state().forget(this);
+            context.state().discard(this);
         }
     }
 

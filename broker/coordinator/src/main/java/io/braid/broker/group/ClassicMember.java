@@ -33,7 +33,7 @@ public final class ClassicMember {
         }
     }
 
-    static final byte[] NOTHING = {};
+    static final byte[] EMPTY_BYTES = {};
 
     private static final int MEMBER_BYTES = 300;
     private static final int PROTOCOL_BYTES = 48;
@@ -45,7 +45,7 @@ public final class ClassicMember {
     private int rebalanceTimeoutMs;
     private int sessionTimeoutMs;
     private List<Protocol> protocols;
-    private byte[] assignment = NOTHING;
+    private byte[] assignment = EMPTY_BYTES;
 
     // Transient state, lost on restart.
     private long sessionEndMs = Group.NEVER;
@@ -165,7 +165,7 @@ public final class ClassicMember {
     // ---- session and waiting
 
     /** Extends the session to {@code timeoutMs} from now. */
-    void heard(long nowMs, int timeoutMs) {
+    void renewSession(long nowMs, int timeoutMs) {
         sessionEndMs = nowMs + timeoutMs;
     }
 

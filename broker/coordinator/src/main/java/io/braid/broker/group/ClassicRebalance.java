@@ -28,7 +28,7 @@ final class ClassicRebalance {
     private final Set<String> notSynced = new HashSet<>();
 
     private boolean initial;
-    private boolean joinedMeanwhile;
+    private boolean newMemberAdded;
     private long initialLeftMs;
 
     ClassicRebalance(ClassicGroup group, int initialDelayMs) {
@@ -43,7 +43,7 @@ final class ClassicRebalance {
     // ---- joining
 
     /** Starts a rebalance unless one is in preparation, and completes it immediately if all members have joined. */
-    void prepare(Turn context) {
+    void prepare(DecisionContext context) {
         if (group.state() == ClassicState.PREPARING) {
             completeIfAllJoined(context);
             return;
@@ -51,15 +51,15 @@ final class ClassicRebalance {
         initial = group.state() == ClassicState.EMPTY;
         for (ClassicMember member : group.members()) {
             if (member.isSyncing()) {
-                answerSync(context, member, Errors.REBALANCE_IN_PROGRESS);
-                group.heard(member, context.nowMs());
+                failSync(context, member, Errors.REBALANCE_IN_PROGRESS);
+                group.renewSession(member, context.nowMs());
             }
         }
         notSynced.clear();
         syncEndMs = Group.NEVER;
         group.state(ClassicState.PREPARING);
         if (initial) {
-            joinedMeanwhile = false;
+            newMemberAdded = false;
             initialLeftMs = Math.max(0, rebalanceTimeoutMs() - initialDelayMs);
             joinEndMs = context.nowMs() + initialDelayMs;
             onJoinEnd(context);
@@ -71,10 +71,10 @@ final class ClassicRebalance {
     }
 
     void onAdded() {
-        joinedMeanwhile |= initial && group.state() == ClassicState.PREPARING;
+        newMemberAdded |= initial && group.state() == ClassicState.PREPARING;
     }
 
-    void completeIfAllJoined(Turn context) {
+    void completeIfAllJoined(DecisionContext context) {
         if (group.state() == ClassicState.PREPARING
                 && !initial
                 && group.pending().isEmpty()
@@ -84,19 +84,19 @@ final class ClassicRebalance {
     }
 
     /** Processes the join and sync timeouts. */
-    void onDeadline(Turn context) {
+    void onDeadline(DecisionContext context) {
         onJoinEnd(context);
         if (syncEndMs <= context.nowMs()) {
             onSyncEnd(context);
         }
     }
 
-    private void onJoinEnd(Turn context) {
+    private void onJoinEnd(DecisionContext context) {
         if (joinEndMs > context.nowMs()) {
             return;
         }
-        if (initial && joinedMeanwhile && initialLeftMs > 0) {
-            joinedMeanwhile = false;
+        if (initial && newMemberAdded && initialLeftMs > 0) {
+            newMemberAdded = false;
             long delayMs = Math.min(initialDelayMs, initialLeftMs);
             initialLeftMs -= delayMs;
             joinEndMs = context.nowMs() + delayMs;
@@ -105,11 +105,11 @@ final class ClassicRebalance {
         }
     }
 
-    private void complete(Turn context) {
+    private void complete(DecisionContext context) {
         initial = false;
         for (ClassicMember member : List.copyOf(group.members())) {
             if (!member.isJoining() && !member.isStatic()) {
-                group.take(member);
+                group.removeMember(member);
             }
         }
         if (!group.members().isEmpty() && !electLeader()) {
@@ -119,22 +119,22 @@ final class ClassicRebalance {
         joinEndMs = Group.NEVER;
         context.rebalanced();
         if (group.members().isEmpty()) {
-            group.beginGeneration("");
+            group.startGeneration("");
             group.leader("");
             context.write(group.record(context.nowMs()));
             return;
         }
-        group.beginGeneration(selectProtocol(context.image()));
+        group.startGeneration(selectProtocol(context.image()));
         group.state(ClassicState.COMPLETING);
         syncEndMs = context.nowMs() + rebalanceTimeoutMs();
         for (ClassicMember member : group.members()) {
-            member.assignment(ClassicMember.NOTHING);
+            member.assignment(ClassicMember.EMPTY_BYTES);
             member.isNew(false);
             notSynced.add(member.memberId());
             if (member.isJoining()) {
-                context.answer(member.takeJoining(), joined(member));
+                context.respond(member.takeJoining(), joinResponse(member));
             }
-            group.heard(member, context.nowMs());
+            group.renewSession(member, context.nowMs());
         }
     }
 
@@ -154,7 +154,7 @@ final class ClassicRebalance {
 
     /**
      * Selects the protocol by vote: each member votes for its first protocol that all members support. Ties go to the
-     * first member's preference. {@link LoneMember} describes an exception.
+     * first member's preference. {@link SingleMemberProtocol} describes an exception.
      */
     String selectProtocol(ClusterImage image) {
         Map<String, Integer> votes = new LinkedHashMap<>();
@@ -172,7 +172,7 @@ final class ClassicRebalance {
                 chosen = vote.getKey();
             }
         }
-        return LoneMember.protocol(group, chosen, image);
+        return SingleMemberProtocol.protocol(group, chosen, image);
     }
 
     private boolean allSupport(String protocol) {
@@ -181,10 +181,10 @@ final class ClassicRebalance {
     }
 
     /** Builds a member's JoinGroup response for the current generation. Only the leader receives the member list. */
-    JoinGroupResponseData joined(ClassicMember member) {
+    JoinGroupResponseData joinResponse(ClassicMember member) {
         boolean leads = group.leader().equals(member.memberId());
         return new JoinGroupResponseData()
-                .setMembers(leads ? rows() : List.of())
+                .setMembers(leads ? responseMembers() : List.of())
                 .setMemberId(member.memberId())
                 .setGenerationId(group.generation())
                 .setProtocolName(group.protocol())
@@ -192,13 +192,13 @@ final class ClassicRebalance {
                 .setLeader(group.leader());
     }
 
-    List<JoinGroupResponseMember> rows() {
+    List<JoinGroupResponseMember> responseMembers() {
         List<JoinGroupResponseMember> rows = new ArrayList<>();
         for (ClassicMember member : group.members()) {
             rows.add(new JoinGroupResponseMember()
                     .setMemberId(member.memberId())
                     .setGroupInstanceId(member.isStatic() ? member.instanceId() : null)
-                    .setMetadata(member.metadata(group.protocol()).orElse(ClassicMember.NOTHING)));
+                    .setMetadata(member.metadata(group.protocol()).orElse(ClassicMember.EMPTY_BYTES)));
         }
         return rows;
     }
@@ -213,14 +213,14 @@ final class ClassicRebalance {
         }
     }
 
-    private void onSyncEnd(Turn context) {
+    private void onSyncEnd(DecisionContext context) {
         syncEndMs = Group.NEVER;
         List<ClassicMember> late = group.members().stream()
                 .filter(member -> notSynced.contains(member.memberId()))
                 .toList();
         notSynced.clear();
         if (!late.isEmpty()) {
-            late.forEach(group::take);
+            late.forEach(group::removeMember);
             prepare(context);
         }
     }
@@ -228,9 +228,9 @@ final class ClassicRebalance {
     // ---- leaving
 
     /** Removes a member and starts a rebalance. */
-    void remove(Turn context, ClassicMember member) {
-        answerWaiting(context, member, Errors.UNKNOWN_MEMBER_ID);
-        group.take(member);
+    void remove(DecisionContext context, ClassicMember member) {
+        failWaiting(context, member, Errors.UNKNOWN_MEMBER_ID);
+        group.removeMember(member);
         onSynced(member);
         prepare(context);
     }
@@ -243,16 +243,16 @@ final class ClassicRebalance {
     }
 
     /** Fails the member's pending JoinGroup or SyncGroup request, if any. */
-    void answerWaiting(Turn context, ClassicMember member, Errors error) {
+    void failWaiting(DecisionContext context, ClassicMember member, Errors error) {
         if (member.isJoining()) {
-            context.answer(member.takeJoining(), ClassicAnswers.joinFailed(member.memberId(), error));
+            context.respond(member.takeJoining(), ClassicResponses.joinFailed(member.memberId(), error));
         }
-        answerSync(context, member, error);
+        failSync(context, member, error);
     }
 
-    private static void answerSync(Turn context, ClassicMember member, Errors error) {
+    private static void failSync(DecisionContext context, ClassicMember member, Errors error) {
         if (member.isSyncing()) {
-            context.answer(member.takeSyncing(), new SyncGroupResponseData().setErrorCode(error.code()));
+            context.respond(member.takeSyncing(), new SyncGroupResponseData().setErrorCode(error.code()));
         }
     }
 

@@ -12,14 +12,14 @@ final class CommitAdmission {
 
     private static final int RECORD_BYTES = 64;
 
-    private final Turn context;
+    private final DecisionContext context;
     private final String groupId;
     private final String user;
 
     private long recordBytes;
     private long repeatedNameBytes;
 
-    CommitAdmission(Turn context, String groupId, String user) {
+    CommitAdmission(DecisionContext context, String groupId, String user) {
         this.context = context;
         this.groupId = groupId;
         this.user = user;

@@ -19,9 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommitResponseData> {
     /** The first version that returns GROUP_ID_NOT_FOUND for an unknown group (KIP-848). */
-    private static final int GROUP_NOT_FOUND = 9;
+    private static final int GROUP_NOT_FOUND_VERSION = 9;
 
-    private static final int TOPIC_IDS = 10;
+    private static final int TOPIC_IDS_VERSION = 10;
 
     private final RequestInfo from;
     private final GroupConfig config;
@@ -41,12 +41,12 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Errors groupError = checkGroup(context);
         CommitAdmission admission = new CommitAdmission(context, groupId(), from.user());
-        OffsetCommitResponseData answer = new OffsetCommitResponseData();
+        OffsetCommitResponseData response = new OffsetCommitResponseData();
         for (OffsetCommitRequestTopic requested : request().topics()) {
-            boolean byId = from.version() >= TOPIC_IDS;
+            boolean byId = from.version() >= TOPIC_IDS_VERSION;
             Optional<TopicImage> topic = byId
                     ? context.image().topic(requested.topicId())
                     : context.image().topic(requested.name());
@@ -69,12 +69,12 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setErrorCode(error.code()));
             }
-            answer.topics().add(result);
+            response.topics().add(result);
         }
-        context.answer(reply(), answer);
+        context.respond(reply(), response);
     }
 
-    private Errors checkGroup(Turn context) {
+    private Errors checkGroup(DecisionContext context) {
         int generation = request().generationIdOrMemberEpoch();
         Optional<Group> group = context.group(groupId());
         if (group.isPresent()) {
@@ -89,12 +89,12 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
         if (generation < 0) {
             return Errors.NONE; // a consumer with manual assignment
         }
-        return from.version() >= GROUP_NOT_FOUND ? Errors.GROUP_ID_NOT_FOUND : Errors.ILLEGAL_GENERATION;
+        return from.version() >= GROUP_NOT_FOUND_VERSION ? Errors.GROUP_ID_NOT_FOUND : Errors.ILLEGAL_GENERATION;
     }
 
     /** Returns the member's validation error, unless the member may still commit this partition with a stale epoch. */
     private Errors memberError(
-            Turn context, Errors groupError, TopicImage topic, OffsetCommitRequestPartition partition) {
+            DecisionContext context, Errors groupError, TopicImage topic, OffsetCommitRequestPartition partition) {
         boolean outdated = groupError == Errors.STALE_MEMBER_EPOCH || groupError == Errors.ILLEGAL_GENERATION;
         boolean held = outdated
                 && context.group(groupId())
@@ -128,7 +128,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                 : Errors.NONE;
     }
 
-    private void write(Turn context, TopicImage topic, OffsetCommitRequestPartition partition) {
+    private void write(DecisionContext context, TopicImage topic, OffsetCommitRequestPartition partition) {
         long expireMs = request().retentionTimeMs() < 0
                 ? CommittedOffset.NO_EXPIRY
                 : context.nowMs() + request().retentionTimeMs();

@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
  * older clients, without one. This offsets partition has already been added to the transaction.
  */
 final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
-    private static final int TOPIC_IDS = 6;
+    private static final int TOPIC_IDS_VERSION = 6;
     /** The OffsetCommit version whose validation rules apply. */
     private static final short COMMIT_VERSION = 9;
 
@@ -50,12 +50,12 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Errors groupError = groupError(context);
         CommitAdmission admission = new CommitAdmission(context, groupId(), from.user());
-        TxnOffsetCommitResponseData answer = new TxnOffsetCommitResponseData();
+        TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
         for (TxnOffsetCommitRequestTopic requested : request().topics()) {
-            boolean byId = from.version() >= TOPIC_IDS;
+            boolean byId = from.version() >= TOPIC_IDS_VERSION;
             Optional<TopicImage> topic = byId
                     ? context.image().topic(requested.topicId())
                     : context.image().topic(requested.name());
@@ -79,12 +79,12 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setErrorCode(error.code()));
             }
-            answer.topics().add(result);
+            response.topics().add(result);
         }
-        context.answer(reply(), answer);
+        context.respond(reply(), response);
     }
 
-    private Errors groupError(Turn context) {
+    private Errors groupError(DecisionContext context) {
         if (context.nowMs() - joinedMs > EndedTransactions.JOIN_VALID_MS) {
             return Errors.COORDINATOR_NOT_AVAILABLE; // the retry checks again that the transaction is open
         }
@@ -124,7 +124,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
                 : Errors.NONE;
     }
 
-    private void write(Turn context, TopicImage topic, TxnOffsetCommitRequestPartition partition) {
+    private void write(DecisionContext context, TopicImage topic, TxnOffsetCommitRequestPartition partition) {
         context.write(new OffsetPending(
                 groupId(),
                 request().producerId(),

@@ -14,13 +14,13 @@ final class CommitOrder {
     private CommitOrder() {}
 
     /** Returns the time for a commit outside a transaction, which follows all pending offsets. */
-    static long ofPlainCommit(Turn context, String groupId, TopicImage topic, int partition) {
+    static long ofPlainCommit(DecisionContext context, String groupId, TopicImage topic, int partition) {
         long latestMs = context.state().pending().latestCommitMs(groupId, topic.name(), topic.id(), partition);
         return Math.max(context.nowMs(), latestMs + 1);
     }
 
     /** Returns the time for a commit in a transaction, which also follows the committed offset. */
-    static long ofPendingCommit(Turn context, String groupId, TopicImage topic, int partition) {
+    static long ofPendingCommit(DecisionContext context, String groupId, TopicImage topic, int partition) {
         GroupOffsets offsets = context.state().offsets(groupId);
         CommittedOffset current = offsets == null ? null : offsets.get(topic.name(), topic.id(), partition);
         long commitMs = ofPlainCommit(context, groupId, topic, partition);
@@ -28,7 +28,7 @@ final class CommitOrder {
     }
 
     /** Returns whether the group's committed offset was written after the pending one. */
-    static boolean isSuperseded(Turn context, OffsetPending pending) {
+    static boolean isSuperseded(DecisionContext context, OffsetPending pending) {
         GroupOffsets offsets = context.state().offsets(pending.groupId());
         CommittedOffset current =
                 offsets == null ? null : offsets.get(pending.topic(), pending.topicId(), pending.partition());
@@ -39,7 +39,7 @@ final class CommitOrder {
      * Returns the offset to store when its transaction commits. A time in the future is reset if no other transaction competes with
      * it; otherwise a clock that was once far ahead would keep the offset from expiring.
      */
-    static CommittedOffset onCommit(Turn context, OffsetPending pending) {
+    static CommittedOffset onCommit(DecisionContext context, OffsetPending pending) {
         CommittedOffset offset = pending.offset();
         if (offset.commitMs() <= context.nowMs() || context.state().pending().hasCompetitor(pending)) {
             return offset;

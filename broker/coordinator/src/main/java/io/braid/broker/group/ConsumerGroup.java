@@ -19,18 +19,29 @@ public non-sealed interface ConsumerGroup extends Group {
     void apply(ConsumerGroupRecord record);
 
     /** Returns whether the last applied record deleted the group, so that the state can discard it. */
-    boolean isGone();
+    boolean isDeleted();
 
-    void classicJoin(Turn context, JoinGroupRequestData request, RequestInfo from, Reply<JoinGroupResponseData> reply);
+    void classicJoin(
+            DecisionContext context,
+            JoinGroupRequestData request,
+            RequestInfo from,
+            Reply<JoinGroupResponseData> reply);
 
-    void classicSync(Turn context, SyncGroupRequestData request, RequestInfo from, Reply<SyncGroupResponseData> reply);
+    void classicSync(
+            DecisionContext context,
+            SyncGroupRequestData request,
+            RequestInfo from,
+            Reply<SyncGroupResponseData> reply);
 
     void classicHeartbeat(
-            Turn context, HeartbeatRequestData request, RequestInfo from, Reply<HeartbeatResponseData> reply);
+            DecisionContext context,
+            HeartbeatRequestData request,
+            RequestInfo from,
+            Reply<HeartbeatResponseData> reply);
 
     /**
      * Removes a member of either protocol for a LeaveGroup request, which may come from an administrator. Returns the
      * error code.
      */
-    Errors classicLeave(Turn context, MemberIdentity member, RequestInfo from);
+    Errors classicLeave(DecisionContext context, MemberIdentity member, RequestInfo from);
 }

@@ -13,7 +13,7 @@ public non-sealed interface ConsumerGroupRecord extends GroupRecord {
     byte type();
 
     /** Returns whether the record is a tombstone, which has no value. */
-    boolean removes();
+    boolean isTombstone();
 
     /** Writes the part of the key after the version, type and group id, such as a member id. */
     void writeKey(ByteWriter out);

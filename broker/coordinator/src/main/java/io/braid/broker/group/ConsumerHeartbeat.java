@@ -20,7 +20,7 @@ final class ConsumerHeartbeat extends GroupCall<ConsumerGroupHeartbeatRequestDat
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         protocol.heartbeat(context, request(), from, reply());
     }
 }

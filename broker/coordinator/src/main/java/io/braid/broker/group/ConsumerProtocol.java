@@ -25,15 +25,15 @@ public interface ConsumerProtocol {
 
     /**
      * Processes ConsumerGroupHeartbeat. The group may be missing, a {@link ConsumerGroup}, or a {@link ClassicGroup} to
-     * upgrade. For an upgrade, {@link ClassicGroup#convertTo} removes the old group before the new group's records are
+     * upgrade. For an upgrade, {@link ClassicGroup#removeForUpgrade} removes the old group before the new group's records are
      * written.
      */
     void heartbeat(
-            Turn context,
+            DecisionContext context,
             ConsumerGroupHeartbeatRequestData request,
             RequestInfo from,
             Reply<ConsumerGroupHeartbeatResponseData> reply);
 
     /** Returns one group's entry in a ConsumerGroupDescribe response, which may be an error. */
-    DescribedGroup describe(Turn context, String groupId);
+    DescribedGroup describe(DecisionContext context, String groupId);
 }

@@ -12,7 +12,7 @@ final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Optional<Group> group = context.group(groupId());
         GroupOffsets offsets = context.state().offsets(groupId());
         Errors error = Errors.NONE;
@@ -26,6 +26,7 @@ final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
             }
             group.ifPresent(empty -> empty.remove(context));
         }
-        context.answer(reply(), new DeletableGroupResult().setGroupId(groupId()).setErrorCode(error.code()));
+        context.respond(
+                reply(), new DeletableGroupResult().setGroupId(groupId()).setErrorCode(error.code()));
     }
 }

@@ -22,22 +22,22 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Optional<Group> group = context.group(groupId());
-        OffsetDeleteResponseData answer = new OffsetDeleteResponseData();
+        OffsetDeleteResponseData response = new OffsetDeleteResponseData();
         if (groupId().isEmpty()) {
-            context.answer(reply(), answer.setErrorCode(Errors.INVALID_GROUP_ID.code()));
+            context.respond(reply(), response.setErrorCode(Errors.INVALID_GROUP_ID.code()));
             return;
         }
         if (group.isEmpty() && context.state().offsets(groupId()) == null) {
-            context.answer(reply(), answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
+            context.respond(reply(), response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
             return;
         }
         boolean foreign = group.isPresent()
                 && !group.get().isEmpty()
                 && !group.get().protocolType().equals(ClassicGroup.CONSUMER);
         if (foreign) {
-            context.answer(reply(), answer.setErrorCode(Errors.NON_EMPTY_GROUP.code()));
+            context.respond(reply(), response.setErrorCode(Errors.NON_EMPTY_GROUP.code()));
             return;
         }
         for (OffsetDeleteRequestTopic requested : request().topics()) {
@@ -53,9 +53,9 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setErrorCode(error.code()));
             }
-            answer.topics().add(result);
+            response.topics().add(result);
         }
-        context.answer(reply(), answer);
+        context.respond(reply(), response);
     }
 
     private Errors check(Optional<Group> group, String name, Optional<TopicImage> topic, int partition) {
@@ -70,7 +70,7 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
         return used ? Errors.GROUP_SUBSCRIBED_TO_TOPIC : Errors.NONE;
     }
 
-    private void remove(Turn context, TopicImage topic, int partition) {
+    private void remove(DecisionContext context, TopicImage topic, int partition) {
         GroupOffsets offsets = context.state().offsets(groupId());
         if (offsets != null && offsets.get(topic.name(), topic.id(), partition) != null) {
             context.write(new OffsetRemoved(groupId(), topic.name(), topic.id(), partition));

@@ -14,8 +14,8 @@ final class DescribeConsumerGroup extends GroupCall<String, DescribedGroup> {
     }
 
     @Override
-    public void decide(Turn context) {
-        context.answer(
+    public void decide(DecisionContext context) {
+        context.respond(
                 reply(),
                 groupId().isEmpty()
                         ? new DescribedGroup().setErrorCode(Errors.INVALID_GROUP_ID.code())

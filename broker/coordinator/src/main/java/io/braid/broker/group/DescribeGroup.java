@@ -11,7 +11,7 @@ final class DescribeGroup extends GroupCall<String, DescribedGroup> {
     /**
      * The first version that returns an error for an unknown group (KIP-1043). Earlier versions report the state Dead.
      */
-    private static final int NOT_FOUND = 6;
+    private static final int NOT_FOUND_VERSION = 6;
 
     private static final String DEAD = "Dead";
 
@@ -23,35 +23,35 @@ final class DescribeGroup extends GroupCall<String, DescribedGroup> {
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Optional<Group> group = context.group(groupId());
-        DescribedGroup answer = new DescribedGroup().setGroupId(groupId());
+        DescribedGroup response = new DescribedGroup().setGroupId(groupId());
         if (group.isPresent() && group.get() instanceof ClassicGroup classic) {
-            describe(classic, answer);
+            describe(classic, response);
         } else if (group.isPresent()) {
-            notFound(answer, "Group " + groupId() + " is not a classic group.");
+            notFound(response, "Group " + groupId() + " is not a classic group.");
         } else if (context.state().offsets(groupId()) != null) {
-            answer.setGroupState(ClassicState.EMPTY.protocolName());
+            response.setGroupState(ClassicState.EMPTY.protocolName());
         } else {
-            notFound(answer, "Group " + groupId() + " not found.");
+            notFound(response, "Group " + groupId() + " not found.");
         }
-        context.answer(reply(), answer);
+        context.respond(reply(), response);
     }
 
-    private void notFound(DescribedGroup answer, String message) {
-        answer.setGroupState(DEAD);
-        if (version >= NOT_FOUND) {
-            answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage(message);
+    private void notFound(DescribedGroup response, String message) {
+        response.setGroupState(DEAD);
+        if (version >= NOT_FOUND_VERSION) {
+            response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage(message);
         }
     }
 
-    private static void describe(ClassicGroup group, DescribedGroup answer) {
+    private static void describe(ClassicGroup group, DescribedGroup response) {
         boolean stable = group.state() == ClassicState.STABLE;
-        answer.setGroupState(group.stateName())
+        response.setGroupState(group.stateName())
                 .setProtocolType(group.protocolType())
                 .setProtocolData(stable ? group.protocol() : "");
         for (ClassicMember member : group.members()) {
-            answer.members()
+            response.members()
                     .add(new DescribedGroupMember()
                             .setMemberId(member.memberId())
                             .setGroupInstanceId(member.isStatic() ? member.instanceId() : null)
@@ -59,8 +59,8 @@ final class DescribeGroup extends GroupCall<String, DescribedGroup> {
                             .setClientHost(member.clientHost())
                             .setMemberMetadata(
                                     stable
-                                            ? member.metadata(group.protocol()).orElse(ClassicMember.NOTHING)
-                                            : ClassicMember.NOTHING)
+                                            ? member.metadata(group.protocol()).orElse(ClassicMember.EMPTY_BYTES)
+                                            : ClassicMember.EMPTY_BYTES)
                             .setMemberAssignment(member.assignment()));
         }
     }

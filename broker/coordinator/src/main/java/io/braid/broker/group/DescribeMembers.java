@@ -22,22 +22,23 @@ final class DescribeMembers extends GroupCall<GroupMembersRequest, GroupMembersR
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Optional<Group> group = context.group(groupId());
         if (!context.exists(groupId())) {
-            context.answer(reply(), new GroupMembersResponse(Errors.GROUP_ID_NOT_FOUND));
+            context.respond(reply(), new GroupMembersResponse(Errors.GROUP_ID_NOT_FOUND));
             return;
         }
         Summary summary = new Summary(
-                GroupListing.typeName(group.map(Group::type).orElse(GroupType.CLASSIC)),
+                GroupFilter.typeName(group.map(Group::type).orElse(GroupType.CLASSIC)),
                 group.map(Group::stateName).orElse(ClassicState.EMPTY.protocolName()),
                 group.map(Group::assignor).orElse(""),
                 group.map(Group::memberCount).orElse(0));
-        List<Holding> members =
-                group.map(some -> some.holdings(request().from(), MAX_MEMBERS)).orElse(List.of());
-        context.answer(
+        List<MemberAssignment> members = group.map(
+                        some -> some.memberAssignments(request().from(), MAX_MEMBERS))
+                .orElse(List.of());
+        context.respond(
                 reply(),
                 new GroupMembersResponse(
-                        summary, members.stream().map(Holding::member).toList(), LagSeries.NONE));
+                        summary, members.stream().map(MemberAssignment::member).toList(), LagSeries.NONE));
     }
 }

@@ -14,14 +14,14 @@ final class EndedTransactions {
      */
     static final long JOIN_VALID_MS = 10_000;
 
-    private static final long REMEMBERED_MS = 3 * JOIN_VALID_MS;
+    private static final long RETENTION_MS = 3 * JOIN_VALID_MS;
 
     private record Ended(long stamp, long atMs) {}
 
     private final Map<Long, Ended> byProducer = new LinkedHashMap<>();
 
     void add(long producerId, long stamp, long nowMs) {
-        byProducer.values().removeIf(ended -> nowMs - ended.atMs() > REMEMBERED_MS);
+        byProducer.values().removeIf(ended -> nowMs - ended.atMs() > RETENTION_MS);
         Ended known = byProducer.remove(producerId);
         byProducer.put(producerId, new Ended(known == null ? stamp : Math.max(stamp, known.stamp()), nowMs));
     }

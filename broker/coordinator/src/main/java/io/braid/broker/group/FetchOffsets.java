@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
  * change the offset (KIP-447).
  */
 final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchResponseGroup> {
-    private static final int TOPIC_IDS = 10;
+    private static final int TOPIC_IDS_VERSION = 10;
     private static final CommittedOffset NONE = new CommittedOffset(-1, -1, "", -1, -1);
 
     private final RequestInfo from;
@@ -51,20 +51,20 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Errors error = context.group(groupId())
                 .map(group -> group.checkFetch(request().memberId(), request().memberEpoch(), context.nowMs()))
                 .orElse(Errors.NONE);
-        OffsetFetchResponseGroup answer =
+        OffsetFetchResponseGroup response =
                 new OffsetFetchResponseGroup().setGroupId(groupId()).setErrorCode(error.code());
         if (error == Errors.NONE) {
             GroupOffsets offsets = context.state().offsets(groupId());
-            answer.setTopics(request().topics() == null ? all(context, offsets) : asked(context, offsets));
+            response.setTopics(request().topics() == null ? all(context, offsets) : requestedOffsets(context, offsets));
         }
-        context.answer(reply(), answer);
+        context.respond(reply(), response);
     }
 
-    private List<OffsetFetchResponseTopics> all(Turn context, GroupOffsets offsets) {
+    private List<OffsetFetchResponseTopics> all(DecisionContext context, GroupOffsets offsets) {
         List<OffsetFetchResponseTopics> topics = new ArrayList<>();
         if (offsets == null) {
             return topics;
@@ -76,16 +76,16 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                         .setName(name)
                         .setTopicId(topic.get().id());
                 offsets.forEach(name, (of, id, partition, offset) -> found.partitions()
-                        .add(row(context, topic.get(), partition, offset, Errors.NONE)));
+                        .add(partitionResponse(context, topic.get(), partition, offset, Errors.NONE)));
                 topics.add(found);
             }
         }
         return topics;
     }
 
-    private List<OffsetFetchResponseTopics> asked(Turn context, GroupOffsets offsets) {
+    private List<OffsetFetchResponseTopics> requestedOffsets(DecisionContext context, GroupOffsets offsets) {
         List<OffsetFetchResponseTopics> topics = new ArrayList<>();
-        boolean byId = from.version() >= TOPIC_IDS;
+        boolean byId = from.version() >= TOPIC_IDS_VERSION;
         for (OffsetFetchRequestTopics requested : request().topics()) {
             Optional<TopicImage> topic = byId
                     ? context.image().topic(requested.topicId())
@@ -103,15 +103,15 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                 CommittedOffset offset = error != Errors.NONE || offsets == null || topic.isEmpty()
                         ? null
                         : offsets.get(topic.get().name(), topic.get().id(), partition);
-                found.partitions().add(row(context, topic.orElse(null), partition, offset, error));
+                found.partitions().add(partitionResponse(context, topic.orElse(null), partition, offset, error));
             }
             topics.add(found);
         }
         return topics;
     }
 
-    private OffsetFetchResponsePartitions row(
-            Turn context, TopicImage topic, int partition, CommittedOffset known, Errors topicError) {
+    private OffsetFetchResponsePartitions partitionResponse(
+            DecisionContext context, TopicImage topic, int partition, CommittedOffset known, Errors topicError) {
         boolean unstable = stable
                 && topic != null
                 && topicError == Errors.NONE

@@ -40,13 +40,13 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
      * @param from the number of members to skip
      * @param max the maximum number of members to return
      */
-    List<Holding> holdings(int from, int max);
+    List<MemberAssignment> memberAssignments(int from, int max);
 
     /** Returns whether the group has no members, in which case it may be deleted and any client may commit offsets. */
     boolean isEmpty();
 
     /** Returns whether a member is about to join, in which case the group must be kept even if it is empty. */
-    boolean isWaiting();
+    boolean hasPendingMembers();
 
     /** Returns when the group became empty, in epoch milliseconds. Offset retention starts no earlier than this. */
     long emptySinceMs();
@@ -78,16 +78,16 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
     long nextDeadlineMs();
 
     /** Processes expired timeouts, if any. */
-    void onDeadline(Turn context);
+    void onDeadline(DecisionContext context);
 
     /** Starts a full session timeout for every member after the state has been loaded. */
     void onLoaded(long nowMs);
 
     /** Fails all waiting requests with {@code error}, because the group is moving or being removed. */
-    void failWaiting(Turn context, Errors error);
+    void failWaiting(DecisionContext context, Errors error);
 
     /** Writes the group's tombstones, but keeps its offsets. The group must be empty. */
-    void remove(Turn context);
+    void remove(DecisionContext context);
 
     /** Emits the minimal sequence of records that rebuilds the group. */
     void snapshot(Consumer<GroupRecord> records);

@@ -35,7 +35,7 @@ abstract class GroupCall<Q, R> implements GroupRequest {
     }
 
     @Override
-    public final void refuse(Errors error) {
+    public final void reject(Errors error) {
         reply.fail(error);
     }
 }

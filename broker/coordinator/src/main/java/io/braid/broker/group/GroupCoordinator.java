@@ -13,7 +13,7 @@ import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupMembersResponse;
 import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.GroupsPageResponse;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -56,11 +56,11 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class GroupCoordinator {
     /** The first TxnOffsetCommit version whose clients skip AddOffsetsToTxn (KIP-890). */
-    private static final int JOINS_BY_COMMITTING = 5;
+    private static final int IMPLICIT_ADD_VERSION = 5;
     /** The number of groups scanned per page, across all partitions. */
-    public static final int GROUPS_A_PAGE = 10_000;
+    public static final int GROUPS_PER_PAGE = 10_000;
 
-    private static final int MIN_GROUPS_A_PART = 100;
+    private static final int MIN_GROUPS_PER_PARTITION = 100;
 
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
     private final CoordinatorTopic offsetsTopic;
@@ -97,24 +97,24 @@ public final class GroupCoordinator {
     // ---- members
 
     public CompletableFuture<JoinGroupResponseData> join(JoinGroupRequestData request, RequestInfo from) {
-        return ask(reply -> new JoinGroup(request, from, config, reply));
+        return submit(reply -> new JoinGroup(request, from, config, reply));
     }
 
     public CompletableFuture<SyncGroupResponseData> sync(SyncGroupRequestData request, RequestInfo from) {
-        return ask(reply -> new SyncGroup(request, from, reply));
+        return submit(reply -> new SyncGroup(request, from, reply));
     }
 
     public CompletableFuture<HeartbeatResponseData> heartbeat(HeartbeatRequestData request, RequestInfo from) {
-        return ask(reply -> new Heartbeat(request, from, reply));
+        return submit(reply -> new Heartbeat(request, from, reply));
     }
 
     public CompletableFuture<LeaveGroupResponseData> leave(LeaveGroupRequestData request, RequestInfo from) {
-        return ask(reply -> new LeaveGroup(request, from, reply));
+        return submit(reply -> new LeaveGroup(request, from, reply));
     }
 
     public CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerHeartbeat(
             ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
-        return ask(reply -> new ConsumerHeartbeat(request, from, consumerProtocol, reply));
+        return submit(reply -> new ConsumerHeartbeat(request, from, consumerProtocol, reply));
     }
 
     // ---- offsets
@@ -128,7 +128,7 @@ public final class GroupCoordinator {
             OffsetCommitRequestData request, RequestInfo from, Predicate<String> mayRead) {
         long startNs = System.nanoTime();
         CompletableFuture<OffsetCommitResponseData> answer =
-                ask(reply -> new CommitOffsets(request, from, config, mayRead, reply));
+                submit(reply -> new CommitOffsets(request, from, config, mayRead, reply));
         return answer.whenComplete((response, thrown) -> {
             if (thrown == null) {
                 int offsets = 0;
@@ -148,7 +148,7 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<OffsetFetchResponseGroup> fetch(
             OffsetFetchRequestGroup request, RequestInfo from, Predicate<String> mayDescribe, boolean stable) {
-        return ask(reply -> new FetchOffsets(request, from, mayDescribe, stable, reply));
+        return submit(reply -> new FetchOffsets(request, from, mayDescribe, stable, reply));
     }
 
     /**
@@ -164,7 +164,7 @@ public final class GroupCoordinator {
         }
         long nowMs = clockMs.getAsLong();
         Participant participant = Participant.offsets(CoordinatorTopic.partitionOf(request.groupId(), topic.get()));
-        boolean announced = from.version() < JOINS_BY_COMMITTING;
+        boolean announced = from.version() < IMPLICIT_ADD_VERSION;
         return joins.join(new Join(
                         request.transactionalId(),
                         request.producerId(),
@@ -172,17 +172,17 @@ public final class GroupCoordinator {
                         participant,
                         announced))
                 .thenCompose(joined -> joined.error() == Errors.NONE
-                        ? ask(reply -> new CommitOffsetsInTransaction(
+                        ? submit(reply -> new CommitOffsetsInTransaction(
                                 request, from, config, mayRead, joined.stamp(), nowMs, reply))
                         : CompletableFuture.failedFuture(
-                                forCommitter(joined.error()).exception()));
+                                toCommitError(joined.error()).exception()));
     }
 
     /**
      * Maps transient errors to COORDINATOR_LOAD_IN_PROGRESS, on which producers retry without looking up the
      * coordinator again.
      */
-    private static Errors forCommitter(Errors error) {
+    private static Errors toCommitError(Errors error) {
         return switch (error) {
             case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
             case CONCURRENT_TRANSACTIONS,
@@ -201,7 +201,7 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             OffsetDeleteRequestData request, Predicate<String> mayRead) {
-        return ask(reply -> new DeleteOffsets(request, mayRead, reply));
+        return submit(reply -> new DeleteOffsets(request, mayRead, reply));
     }
 
     // ---- administration
@@ -211,14 +211,14 @@ public final class GroupCoordinator {
      * loading.
      */
     public CompletableFuture<List<ListedGroup>> list(Collection<String> states, Collection<String> types) {
-        GroupListing listing = GroupListing.of(states, types);
+        GroupFilter listing = GroupFilter.of(states, types);
         return partitions.inspectFitting(core -> listing.of(core.state()));
     }
 
     /** Returns the next page of this broker's groups, ordered by id. */
     public CompletableFuture<GroupsPageResponse> page(GroupsPageRequest request) {
-        GroupListing listing = GroupListing.of(request.states(), request.types());
-        int each = Math.max(MIN_GROUPS_A_PART, GROUPS_A_PAGE / Math.max(1, partitions.count()));
+        GroupFilter listing = GroupFilter.of(request.states(), request.types());
+        int each = Math.max(MIN_GROUPS_PER_PARTITION, GROUPS_PER_PAGE / Math.max(1, partitions.count()));
         return partitions
                 .inspectFitting(
                         core -> List.of(GroupsPart.of(core.state(), listing, request.prefix(), request.after(), each)))
@@ -227,7 +227,7 @@ public final class GroupCoordinator {
 
     /** Returns a group with a page of its members. An unknown group yields GROUP_ID_NOT_FOUND in the response. */
     public CompletableFuture<GroupMembersResponse> members(GroupMembersRequest request) {
-        return ask(reply -> new DescribeMembers(request, reply));
+        return submit(reply -> new DescribeMembers(request, reply));
     }
 
     /**
@@ -236,24 +236,24 @@ public final class GroupCoordinator {
      * @param max the number of partitions to scan
      * @param visible selects the topics to include, by name
      */
-    public CompletableFuture<GroupStretch> stretch(
-            String groupId, TopicPlace from, int max, Predicate<String> visible) {
-        return ask(reply -> new LookAtPartitions(groupId, from, max, visible, reply));
+    public CompletableFuture<GroupPartitionsPage> describePartitions(
+            String groupId, PartitionCursor from, int max, Predicate<String> visible) {
+        return submit(reply -> new DescribeGroupPartitions(groupId, from, max, visible, reply));
     }
 
     public CompletableFuture<DescribedGroup> describe(String groupId, short version) {
-        return ask(reply -> new DescribeGroup(groupId, version, reply));
+        return submit(reply -> new DescribeGroup(groupId, version, reply));
     }
 
     public CompletableFuture<ConsumerGroupDescribeResponseData.DescribedGroup> describeConsumerGroup(String groupId) {
-        return ask(reply -> new DescribeConsumerGroup(groupId, consumerProtocol, reply));
+        return submit(reply -> new DescribeConsumerGroup(groupId, consumerProtocol, reply));
     }
 
     public CompletableFuture<DeletableGroupResult> delete(String groupId) {
-        return ask(reply -> new DeleteGroup(groupId, reply));
+        return submit(reply -> new DeleteGroup(groupId, reply));
     }
 
-    private <R> CompletableFuture<R> ask(Function<Reply<R>, GroupRequest> request) {
+    private <R> CompletableFuture<R> submit(Function<Reply<R>, GroupRequest> request) {
         FutureReply<R> reply = new FutureReply<>();
         partitions.submit(request.apply(reply));
         return reply.future();

@@ -1,10 +1,10 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.CoordinatorCore;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -22,16 +22,16 @@ import org.apache.kafka.common.protocol.Errors;
  * deterministic. Owned by the thread of the partition's shard.
  */
 public final class GroupCore implements CoordinatorCore<GroupRecord, GroupRequest> {
-    private final GroupIds ids;
+    private final IdGenerator ids;
     private final GroupState state;
     private final DeadlineHeap deadlines = new DeadlineHeap();
-    private final Consumer<String> forgetDeadline = deadlines::forget;
+    private final Consumer<String> cancelDeadline = deadlines::cancel;
     private final EndedTransactions ended = new EndedTransactions();
     private final OffsetExpiry expiry;
     private final IntConsumer rebalances;
     private long lastMs;
 
-    public GroupCore(ConsumerProtocol consumerProtocol, GroupConfig config, GroupIds ids) {
+    public GroupCore(ConsumerProtocol consumerProtocol, GroupConfig config, IdGenerator ids) {
         this(consumerProtocol, config, ids, CoordinatorMemory.unlimited().open(), count -> {});
     }
 
@@ -39,7 +39,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     GroupCore(
             ConsumerProtocol consumerProtocol,
             GroupConfig config,
-            GroupIds ids,
+            IdGenerator ids,
             MemoryAccount memory,
             IntConsumer rebalances) {
         this.rebalances = rebalances;
@@ -53,7 +53,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     @Override
     public void apply(GroupRecord record) {
         state.apply(record);
-        state.updateAccount(forgetDeadline);
+        state.updateAccount(cancelDeadline);
     }
 
     /** Starts a full session timeout for every member. */
@@ -63,15 +63,15 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         expiry.start(lastMs);
         for (Group group : state.groups()) {
             group.onLoaded(lastMs);
-            deadlines.want(group.groupId(), group.nextDeadlineMs());
+            deadlines.schedule(group.groupId(), group.nextDeadlineMs());
         }
     }
 
     @Override
-    public List<Answer<?>> onUnload(Errors error) {
-        Turn context = turn(ClusterImage.EMPTY, lastMs);
+    public List<DeferredResponse<?>> onUnload(Errors error) {
+        DecisionContext context = newContext(ClusterImage.EMPTY, lastMs);
         List.copyOf(state.groups()).forEach(group -> group.failWaiting(context, error));
-        return context.decision().answers();
+        return context.decision().responses();
     }
 
     /** Emits the minimal sequence of records that rebuilds this state. */
@@ -83,7 +83,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
 
     @Override
     public Decision<GroupRecord, GroupRequest> decide(GroupRequest request, ClusterImage image, long nowMs) {
-        Turn context = turn(image, nowMs);
+        DecisionContext context = newContext(image, nowMs);
         request.decide(context);
         reschedule(request.groupId());
         return done(context);
@@ -92,7 +92,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     /** Processes session timeouts, rebalance timeouts and offset expiry. */
     @Override
     public Decision<GroupRecord, GroupRequest> tick(ClusterImage image, long nowMs) {
-        Turn context = turn(image, nowMs);
+        DecisionContext context = newContext(image, nowMs);
         for (String groupId : deadlines.due(context.nowMs())) {
             state.group(groupId).ifPresent(group -> group.onDeadline(context));
             reschedule(groupId);
@@ -104,7 +104,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     /** Deletes the committed offsets of deleted topics. */
     public Decision<GroupRecord, GroupRequest> onTopicsDeleted(
             Collection<TopicImage> topics, ClusterImage image, long nowMs) {
-        Turn context = turn(image, nowMs);
+        DecisionContext context = newContext(image, nowMs);
         Map<String, Uuid> deleted = new HashMap<>();
         topics.forEach(topic -> deleted.put(topic.name(), topic.id()));
         state.offsetsByGroup().forEach((groupId, offsets) -> {
@@ -136,13 +136,13 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return state;
     }
 
-    private Turn turn(ClusterImage image, long nowMs) {
+    private DecisionContext newContext(ClusterImage image, long nowMs) {
         lastMs = Math.max(lastMs, nowMs);
-        return new Turn(state, image, lastMs, ids, ended);
+        return new DecisionContext(state, image, lastMs, ids, ended);
     }
 
-    private Decision<GroupRecord, GroupRequest> done(Turn context) {
-        state.updateAccount(forgetDeadline);
+    private Decision<GroupRecord, GroupRequest> done(DecisionContext context) {
+        state.updateAccount(cancelDeadline);
         if (context.rebalances() > 0) {
             rebalances.accept(context.rebalances());
         }
@@ -151,6 +151,6 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
 
     private void reschedule(String groupId) {
         state.onChanged(groupId);
-        state.group(groupId).ifPresent(group -> deadlines.want(groupId, group.nextDeadlineMs()));
+        state.group(groupId).ifPresent(group -> deadlines.schedule(groupId, group.nextDeadlineMs()));
     }
 }

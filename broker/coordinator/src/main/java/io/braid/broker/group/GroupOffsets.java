@@ -55,10 +55,10 @@ final class GroupOffsets {
      * offsets.
      */
     int put(String topic, Uuid topicId, int partition, CommittedOffset offset) {
-        int gone = 0;
+        int removed = 0;
         TopicOffsets topicOffsets = byTopic.get(topic);
         if (topicOffsets == null || !topicOffsets.isOf(topicId)) {
-            gone = topicOffsets == null ? 0 : topicOffsets.size();
+            removed = topicOffsets == null ? 0 : topicOffsets.size();
             forEach(topic, (name, id, former, any) -> remove(name, former));
             topicOffsets = new TopicOffsets(topicId);
             byTopic.put(topic, topicOffsets);
@@ -66,7 +66,7 @@ final class GroupOffsets {
         CommittedOffset previous = topicOffsets.put(partition, offset);
         bytes += Footprint.of(offset.metadata())
                 + (previous == null ? entryBytes(topic, topicOffsets.size() - 1) : -Footprint.of(previous.metadata()));
-        return (previous == null ? 1 : 0) - gone;
+        return (previous == null ? 1 : 0) - removed;
     }
 
     /** Removes an offset and returns whether it existed. */

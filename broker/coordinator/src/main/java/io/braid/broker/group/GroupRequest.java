@@ -10,7 +10,7 @@ public interface GroupRequest extends CoordinatorRequest {
      * Processes the request, once. All effects go through the context, except that the group itself tracks waiting
      * requests and timeouts.
      */
-    void decide(Turn context);
+    void decide(DecisionContext context);
 
     @Override
     default String key() {

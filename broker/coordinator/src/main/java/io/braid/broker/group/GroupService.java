@@ -61,11 +61,11 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
 
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
     private final GroupCoordinator coordinator;
-    private final GroupCensusTaker census;
+    private final GroupStatsCollector stats;
     private final LagHistory lags = new LagHistory();
     private volatile HighWatermarks leaders =
             (broker, partitions) -> CompletableFuture.failedFuture(new IOException("the node is starting"));
-    private boolean renewed;
+    private boolean layoutUpgraded;
 
     public GroupService(Node node, ConsumerProtocol consumerProtocol) {
         GroupConfig config = config(node.values());
@@ -87,11 +87,11 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         metadata::image,
                         node.background(),
                         node.events()));
-        census = new GroupCensusTaker(partitions);
+        stats = new GroupStatsCollector(partitions);
         CoordinatorTopic offsetsTopic = new CoordinatorTopic(
                 TOPIC,
                 metadata,
-                new CoordinatorTopic.Plan(
+                new CoordinatorTopic.TopicSpec(
                         node.values().get(CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS),
                         node.values().get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
                         node.pools()));
@@ -107,36 +107,36 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         return lags;
     }
 
-    /** Returns the source of high watermarks, which fails every request until {@link #measureBy} is called. */
+    /** Returns the source of high watermarks, which fails every request until {@link #useHighWatermarks} is called. */
     public HighWatermarks highWatermarks() {
-        return (broker, partitions) -> leaders.ask(broker, partitions);
+        return (broker, partitions) -> leaders.fetch(broker, partitions);
     }
 
     @Override
-    public void end(int partition, TransactionEnd end, Consumer<Errors> answer) {
+    public void end(int partition, TransactionEnd end, Consumer<Errors> response) {
         partitions
                 .get(partition)
                 .ifPresentOrElse(
-                        leading -> leading.submit(new EndOffsets(end, new Reply<>() {
+                        leading -> leading.submit(new CompletePendingOffsets(end, new Reply<>() {
                             @Override
                             public void send(Errors error) {
-                                answer.accept(error);
+                                response.accept(error);
                             }
 
                             @Override
                             public void fail(Errors error) {
-                                answer.accept(error);
+                                response.accept(error);
                             }
                         })),
-                        () -> answer.accept(Errors.NOT_COORDINATOR));
+                        () -> response.accept(Errors.NOT_COORDINATOR));
     }
 
     /** Applies a metadata image that the shards have already applied, with its changes. */
     public void apply(ClusterImage image, Optional<ImageChanges> changes) {
         partitions.apply(image);
-        if (!renewed && image.metadataVersion() >= MetadataVersion.KAFKA_GROUP_RECORDS) {
-            renewed = true;
-            partitions.forEach(CoordinatorPartition::renew);
+        if (!layoutUpgraded && image.metadataVersion() >= MetadataVersion.KAFKA_GROUP_RECORDS) {
+            layoutUpgraded = true;
+            partitions.forEach(CoordinatorPartition::upgradeLayout);
         }
         changes.map(ImageChanges::topicsDeleted)
                 .filter(topics -> !topics.isEmpty())
@@ -145,13 +145,13 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     }
 
     /** Sets the source of high watermarks. Lag cannot be measured until this is called. */
-    public void measureBy(HighWatermarks leadersOfData) {
+    public void useHighWatermarks(HighWatermarks leadersOfData) {
         leaders = leadersOfData;
     }
 
     /** Counts groups and measures their lag. Fails while a partition is loading. Thread-safe and non-blocking. */
-    public CompletableFuture<GroupCensus> census() {
-        return census.take(leaders).thenApply(taken -> {
+    public CompletableFuture<GroupStats> stats() {
+        return stats.collect(leaders).thenApply(taken -> {
             lags.add(taken, System.currentTimeMillis());
             return taken;
         });

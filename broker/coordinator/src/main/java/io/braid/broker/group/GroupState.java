@@ -213,7 +213,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /** Discards an empty classic group that was never written to the log. */
-    void forget(ClassicGroup group) {
+    void discard(ClassicGroup group) {
         groups.remove(group.groupId(), group);
         onChanged(group.groupId());
     }
@@ -226,7 +226,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private void apply(ConsumerGroupRecord record) {
         String groupId = record.groupId();
         boolean known = groups.get(groupId) instanceof ConsumerGroup;
-        if (!known && record.removes()) {
+        if (!known && record.isTombstone()) {
             return;
         }
         if (!known) {
@@ -234,7 +234,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         }
         ConsumerGroup group = (ConsumerGroup) groups.get(groupId);
         group.apply(record);
-        if (group.isGone()) {
+        if (group.isDeleted()) {
             groups.remove(groupId);
         }
     }

@@ -1,12 +1,12 @@
 package io.braid.broker.group;
 
-import io.braid.broker.group.GroupStretch.Committed;
+import io.braid.broker.group.GroupPartitionsPage.Committed;
 import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupPartitionsResponse;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class GroupWindow {
      * Sorts before every character that is legal in a topic name, so appending it gives a lower bound for the next
      * name.
      */
-    private static final char BEHIND = '!';
+    private static final char LOWEST_SUFFIX = '!';
 
     /**
      * A partition of the page.
@@ -35,12 +35,12 @@ public final class GroupWindow {
     public record Row(TopicImage topic, int partition, long committed, int member) {}
 
     /** The partitions of one topic that are assigned to a member. */
-    private record Held(int member, PartitionRanges partitions) {}
+    private record Assigned(int member, PartitionRanges partitions) {}
 
     /** A topic that may be in the page. */
     private static final class Candidate {
         final TopicImage topic;
-        final List<Held> held = new ArrayList<>();
+        final List<Assigned> held = new ArrayList<>();
         Optional<Committed> committed = Optional.empty();
 
         Candidate(TopicImage topic) {
@@ -48,15 +48,15 @@ public final class GroupWindow {
         }
     }
 
-    private final TopicPlace from;
+    private final PartitionCursor from;
     private final int max;
     private final TreeMap<String, Candidate> candidates = new TreeMap<>();
     private final List<Row> rows = new ArrayList<>();
     private long size; // partitions of all candidates, from the start of the page
     private boolean more; // whether topics follow the candidates
-    private TopicPlace next = TopicPlace.START;
+    private PartitionCursor next = PartitionCursor.START;
 
-    private GroupWindow(TopicPlace from, int max) {
+    private GroupWindow(PartitionCursor from, int max) {
         this.from = from;
         this.max = max;
     }
@@ -69,12 +69,12 @@ public final class GroupWindow {
      * @param visible selects the topics to include, by name
      */
     public static GroupWindow of(
-            GroupStretch page, TopicPlace from, int max, ClusterImage image, Predicate<String> visible) {
+            GroupPartitionsPage page, PartitionCursor from, int max, ClusterImage image, Predicate<String> visible) {
         GroupWindow window = new GroupWindow(from, max);
         for (Committed committed : page.topics()) {
             window.candidate(committed.topic()).committed = Optional.of(committed);
         }
-        List<Holding> assignments = page.holdings();
+        List<MemberAssignment> assignments = page.assignments();
         for (int i = 0; i < assignments.size(); i++) {
             int member = i;
             PartitionSet has = assignments.get(i).partitions().apply(image);
@@ -94,7 +94,7 @@ public final class GroupWindow {
             more = true;
             return;
         }
-        candidate(topic).held.add(new Held(member, partitions));
+        candidate(topic).held.add(new Assigned(member, partitions));
         while (size - width(candidates.lastEntry().getValue().topic) >= max) {
             size -= width(candidates.pollLastEntry().getValue().topic);
             more = true;
@@ -113,7 +113,7 @@ public final class GroupWindow {
     }
 
     /** Fills the rows, stopping at {@code end}. */
-    private void walk(TopicPlace end) {
+    private void walk(PartitionCursor end) {
         int room = max;
         String passed = from.topic();
         next = end;
@@ -121,10 +121,10 @@ public final class GroupWindow {
             String name = candidate.topic.name();
             int first = from.firstPartitionOf(name);
             if (room == 0) {
-                next = new TopicPlace(name, 0);
+                next = new PartitionCursor(name, 0);
                 return;
             }
-            if (!end.isStart() && new TopicPlace(name, first).compareTo(end) >= 0) {
+            if (!end.isStart() && new PartitionCursor(name, first).compareTo(end) >= 0) {
                 return;
             }
             int count = candidate.topic.partitionCount();
@@ -134,14 +134,14 @@ public final class GroupWindow {
             }
             add(candidate, first, last);
             if (last < count) {
-                next = new TopicPlace(name, last);
+                next = new PartitionCursor(name, last);
                 return;
             }
             room -= Math.max(1, last - first);
             passed = name;
         }
         if (more) {
-            next = new TopicPlace(passed + BEHIND, 0);
+            next = new PartitionCursor(passed + LOWEST_SUFFIX, 0);
         }
     }
 
@@ -153,7 +153,7 @@ public final class GroupWindow {
         long[] offsets = new long[end - first];
         Arrays.fill(members, NONE);
         Arrays.fill(offsets, NONE);
-        for (Held held : candidate.held) {
+        for (Assigned held : candidate.held) {
             held.partitions()
                     .intersect(PartitionRanges.of(first, end))
                     .forEach(partition -> members[partition - first] = held.member());
@@ -174,8 +174,8 @@ public final class GroupWindow {
         return rows;
     }
 
-    /** Returns the start of the next page, or {@link TopicPlace#START} if this is the last page. */
-    public TopicPlace next() {
+    /** Returns the start of the next page, or {@link PartitionCursor#START} if this is the last page. */
+    public PartitionCursor next() {
         return next;
     }
 }

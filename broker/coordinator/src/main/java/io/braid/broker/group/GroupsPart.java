@@ -19,7 +19,7 @@ record GroupsPart(List<ListedGroup> groups, String end) {
     }
 
     /** Scans the next {@code max} groups of a core. */
-    static GroupsPart of(GroupState state, GroupListing listing, String prefix, String after, int max) {
+    static GroupsPart of(GroupState state, GroupFilter listing, String prefix, String after, int max) {
         List<String> ids = state.groupIds(prefix, after, max);
         return new GroupsPart(listing.of(state, ids), ids.size() < max ? "" : ids.get(ids.size() - 1));
     }

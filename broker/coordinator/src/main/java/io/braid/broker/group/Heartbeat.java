@@ -16,7 +16,7 @@ final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseD
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Optional<Group> known = context.group(groupId());
         if (known.isPresent() && known.get() instanceof ConsumerGroup other) {
             other.classicHeartbeat(context, request(), from, reply());
@@ -28,10 +28,10 @@ final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseD
         } else if (known.isPresent() && known.get() instanceof ClassicGroup group) {
             error = beat(context, group);
         }
-        context.answer(reply(), new HeartbeatResponseData().setErrorCode(error.code()));
+        context.respond(reply(), new HeartbeatResponseData().setErrorCode(error.code()));
     }
 
-    private Errors beat(Turn context, ClassicGroup group) {
+    private Errors beat(DecisionContext context, ClassicGroup group) {
         Errors error = group.checkMember(request().memberId(), request().groupInstanceId());
         if (error != Errors.NONE) {
             return error;
@@ -39,7 +39,7 @@ final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseD
         if (request().generationId() != group.generation()) {
             return Errors.ILLEGAL_GENERATION;
         }
-        group.heard(group.member(request().memberId()).orElseThrow(), context.nowMs());
+        group.renewSession(group.member(request().memberId()).orElseThrow(), context.nowMs());
         return group.state() == ClassicState.PREPARING ? Errors.REBALANCE_IN_PROGRESS : Errors.NONE;
     }
 }

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseData> {
     /** The first version in which a new member must obtain its id before it joins (KIP-394). */
-    private static final int MEMBER_ID_FIRST = 4;
+    private static final int MEMBER_ID_REQUIRED_VERSION = 4;
 
     /** The maximum time that a new member waits for its first generation, as in Kafka. */
     private static final int NEW_MEMBER_SESSION_MS = 5 * 60_000;
@@ -32,7 +32,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Optional<Group> known = context.group(groupId());
         if (groupId().isEmpty()) {
             fail(context, Errors.INVALID_GROUP_ID);
@@ -47,16 +47,16 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
             known.filter(ConsumerGroup.class::isInstance).ifPresent(group -> group.remove(context));
             ClassicGroup group = context.state().classicFor(groupId());
             join(context, group, known.filter(ClassicGroup.class::isInstance).isEmpty());
-            group.forgetIfUnused(context);
+            group.discardIfUnused(context);
         }
     }
 
-    private void join(Turn context, ClassicGroup group, boolean newGroup) {
+    private void join(DecisionContext context, ClassicGroup group, boolean newGroup) {
         String memberId = request().memberId();
         String instanceId = instanceId();
         if (!hasRoom(group)) {
-            context.answer(reply(), ClassicAnswers.joinFailed("", Errors.GROUP_MAX_SIZE_REACHED));
-        } else if (!suits(group)) {
+            context.respond(reply(), ClassicResponses.joinFailed("", Errors.GROUP_MAX_SIZE_REACHED));
+        } else if (!supportsProtocols(group)) {
             fail(context, Errors.INCONSISTENT_GROUP_PROTOCOL);
         } else if (!hasMemory(context, group, newGroup)) {
             fail(context, Errors.GROUP_MAX_SIZE_REACHED);
@@ -78,19 +78,19 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
 
     // ---- joining
 
-    private void joinNew(Turn context, ClassicGroup group) {
+    private void joinNew(DecisionContext context, ClassicGroup group) {
         String memberId = context.newMemberId(from.clientId());
-        if (from.version() < MEMBER_ID_FIRST) {
+        if (from.version() < MEMBER_ID_REQUIRED_VERSION) {
             add(context, group, new ClassicMember(memberId, ""));
         } else if (group.pending().isFull()) {
             fail(context, Errors.GROUP_MAX_SIZE_REACHED);
         } else {
             group.pending().add(memberId, context.nowMs() + request().sessionTimeoutMs());
-            context.answer(reply(), ClassicAnswers.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED));
+            context.respond(reply(), ClassicResponses.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED));
         }
     }
 
-    private void joinStatic(Turn context, ClassicGroup group, String instanceId) {
+    private void joinStatic(DecisionContext context, ClassicGroup group, String instanceId) {
         ClassicMember now = new ClassicMember(context.newMemberId(instanceId), instanceId);
         Optional<ClassicMember> before = group.memberOfInstance(instanceId);
         if (before.isEmpty()) {
@@ -100,18 +100,18 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         }
     }
 
-    private void add(Turn context, ClassicGroup group, ClassicMember member) {
+    private void add(DecisionContext context, ClassicGroup group, ClassicMember member) {
         if (group.members().isEmpty()) {
             group.protocolType(request().protocolType());
         }
-        describe(member);
+        updateMember(member);
         member.isNew(true);
         member.joining(reply());
         group.put(member);
         if (group.leader().isEmpty()) {
             group.leader(member.memberId());
         }
-        group.heard(member, context.nowMs(), NEW_MEMBER_SESSION_MS);
+        group.renewSession(member, context.nowMs(), NEW_MEMBER_SESSION_MS);
         group.rebalance().onAdded();
         group.rebalance().prepare(context);
     }
@@ -120,18 +120,18 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
      * Replaces a static member with its restarted instance. A stable group does not rebalance (KIP-345), and a leader
      * is told to skip the assignment (KIP-814).
      */
-    private void replace(Turn context, ClassicGroup group, ClassicMember before, ClassicMember now) {
+    private void replace(DecisionContext context, ClassicGroup group, ClassicMember before, ClassicMember now) {
         boolean led = group.leader().equals(before.memberId());
-        group.rebalance().answerWaiting(context, before, Errors.FENCED_INSTANCE_ID);
-        describe(now);
+        group.rebalance().failWaiting(context, before, Errors.FENCED_INSTANCE_ID);
+        updateMember(now);
         now.assignment(before.assignment());
         group.rebalance().replaced(before, now);
         group.replace(before, now);
-        group.heard(now, context.nowMs());
+        group.renewSession(now, context.nowMs());
         if (group.state() == ClassicState.STABLE
                 && group.rebalance().selectProtocol(context.image()).equals(group.protocol())) {
             context.write(group.record(context.nowMs()));
-            context.answer(reply(), replaced(group, now, led ? before.memberId() : group.leader(), led));
+            context.respond(reply(), replaced(group, now, led ? before.memberId() : group.leader(), led));
         } else {
             now.joining(reply());
             group.rebalance().prepare(context);
@@ -139,13 +139,13 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
     }
 
     private JoinGroupResponseData replaced(ClassicGroup group, ClassicMember now, String leaderBefore, boolean leads) {
-        JoinGroupResponseData answer = group.rebalance().joined(now);
+        JoinGroupResponseData response = group.rebalance().joinResponse(now);
         return from.version() >= 9
-                ? answer.setSkipAssignment(leads)
-                : answer.setMembers(List.of()).setLeader(leaderBefore); // a non-leader does not compute an assignment
+                ? response.setSkipAssignment(leads)
+                : response.setMembers(List.of()).setLeader(leaderBefore); // a non-leader does not compute an assignment
     }
 
-    private void rejoin(Turn context, ClassicGroup group, ClassicMember member) {
+    private void rejoin(DecisionContext context, ClassicGroup group, ClassicMember member) {
         boolean same =
                 member.protocols().equals(ClassicMember.protocolsOf(request().protocols()));
         boolean noRebalance = (group.state() == ClassicState.COMPLETING && same)
@@ -154,14 +154,14 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
                         && !group.leader().equals(member.memberId()));
         if (noRebalance) {
             // The member lost the response, or rejoined unnecessarily.
-            group.heard(member, context.nowMs());
-            context.answer(reply(), group.rebalance().joined(member));
+            group.renewSession(member, context.nowMs());
+            context.respond(reply(), group.rebalance().joinResponse(member));
             return;
         }
-        group.change(member, this::describe);
+        group.change(member, this::updateMember);
         if (member.isJoining()) {
-            context.answer(
-                    member.takeJoining(), ClassicAnswers.joinFailed(member.memberId(), Errors.REBALANCE_IN_PROGRESS));
+            context.respond(
+                    member.takeJoining(), ClassicResponses.joinFailed(member.memberId(), Errors.REBALANCE_IN_PROGRESS));
         }
         member.joining(reply());
         group.rebalance().prepare(context);
@@ -180,7 +180,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         return known.isPresent() || group.members().size() < config.maxSize();
     }
 
-    private boolean hasMemory(Turn context, ClassicGroup group, boolean newGroup) {
+    private boolean hasMemory(DecisionContext context, ClassicGroup group, boolean newGroup) {
         Optional<ClassicMember> known =
                 group.member(request().memberId()).or(() -> group.memberOfInstance(instanceId()));
         String memberId = known.map(ClassicMember::memberId)
@@ -202,7 +202,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
     }
 
     /** Returns whether the joining member shares a protocol with all other members. */
-    private boolean suits(ClassicGroup group) {
+    private boolean supportsProtocols(ClassicGroup group) {
         if (request().protocolType().isEmpty() || request().protocols().isEmpty()) {
             return false;
         }
@@ -221,7 +221,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
                                 .allMatch(member -> member.metadata(name).isPresent()));
     }
 
-    private void describe(ClassicMember member) {
+    private void updateMember(ClassicMember member) {
         int rebalanceMs = request().rebalanceTimeoutMs();
         member.client(from.clientId(), from.clientHost());
         member.timeouts(
@@ -234,7 +234,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         return Objects.requireNonNullElse(request().groupInstanceId(), "");
     }
 
-    private void fail(Turn context, Errors error) {
-        context.answer(reply(), ClassicAnswers.joinFailed(request().memberId(), error));
+    private void fail(DecisionContext context, Errors error) {
+        context.respond(reply(), ClassicResponses.joinFailed(request().memberId(), error));
     }
 }

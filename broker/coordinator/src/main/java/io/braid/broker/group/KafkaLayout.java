@@ -74,7 +74,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         } else if (record instanceof ClassicGroupChanged changed) {
             writeInt16(out, VALUE_VERSION);
             writeGroup(out, changed);
-        } else if (record instanceof ConsumerGroupRecord of && !of.removes()) {
+        } else if (record instanceof ConsumerGroupRecord of && !of.isTombstone()) {
             out.writeByte(OWN_VALUE_VERSION);
             of.writeValue(out);
         } else {

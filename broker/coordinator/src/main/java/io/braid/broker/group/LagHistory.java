@@ -15,7 +15,7 @@ public final class LagHistory {
      * Each group uses 3 KB. One sample has fewer groups, but short-lived groups accumulate. Beyond this limit, new
      * groups are ignored until others age out.
      */
-    static final int MAX_GROUPS = 5 * GroupCensus.MAX_LAGS;
+    static final int MAX_GROUPS = 5 * GroupStats.MAX_LAGS;
 
     /** A ring buffer per group: the lag of step n is at index n modulo {@link #STEPS}. */
     private final Map<String, long[]> lags = new HashMap<>(); // all fields are guarded by this
@@ -25,7 +25,7 @@ public final class LagHistory {
     /**
      * Adds a sample. The lag stays unknown for steps without a sample and for groups with an incomplete measurement.
      */
-    public synchronized void add(GroupCensus census, long nowMs) {
+    public synchronized void add(GroupStats census, long nowMs) {
         long now = nowMs / STEP_MS;
         if (now < last) {
             return; // the clock moved backward; resume when it catches up

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupResponseData> {
     /** The first version in which a request lists several members. */
-    private static final int BATCHED = 3;
+    private static final int BATCHED_VERSION = 3;
 
     private final RequestInfo from;
 
@@ -27,12 +27,12 @@ final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupRespon
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         if (groupId().isEmpty()) {
-            context.answer(reply(), new LeaveGroupResponseData().setErrorCode(Errors.INVALID_GROUP_ID.code()));
+            context.respond(reply(), new LeaveGroupResponseData().setErrorCode(Errors.INVALID_GROUP_ID.code()));
             return;
         }
-        List<MemberIdentity> leaving = from.version() >= BATCHED
+        List<MemberIdentity> leaving = from.version() >= BATCHED_VERSION
                 ? request().members()
                 : List.of(new MemberIdentity().setMemberId(request().memberId()));
         List<MemberResponse> results = new ArrayList<>();
@@ -43,16 +43,16 @@ final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupRespon
                     .setErrorCode(
                             leave(context, context.group(groupId()), member).code()));
         }
-        LeaveGroupResponseData answer = new LeaveGroupResponseData();
-        if (from.version() >= BATCHED) {
-            answer.setMembers(results);
+        LeaveGroupResponseData response = new LeaveGroupResponseData();
+        if (from.version() >= BATCHED_VERSION) {
+            response.setMembers(results);
         } else {
-            answer.setErrorCode(results.get(0).errorCode());
+            response.setErrorCode(results.get(0).errorCode());
         }
-        context.answer(reply(), answer);
+        context.respond(reply(), response);
     }
 
-    private Errors leave(Turn context, Optional<Group> known, MemberIdentity member) {
+    private Errors leave(DecisionContext context, Optional<Group> known, MemberIdentity member) {
         if (known.isEmpty()) {
             return Errors.UNKNOWN_MEMBER_ID;
         }
@@ -63,7 +63,7 @@ final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupRespon
         String instanceId = Objects.requireNonNullElse(member.groupInstanceId(), "");
         if (instanceId.isEmpty() && group.pending().remove(member.memberId())) {
             group.rebalance().completeIfAllJoined(context);
-            group.forgetIfUnused(context);
+            group.discardIfUnused(context);
             return Errors.NONE;
         }
         Optional<ClassicMember> of =

@@ -7,14 +7,14 @@ import io.braid.broker.coordinator.KeySweep;
  * groups per poll, and every group once per interval. Owned by the core's thread.
  */
 final class OffsetExpiry {
-    private static final int GROUPS_A_POLL = 200;
+    private static final int GROUPS_PER_POLL = 200;
 
     private final GroupConfig config;
     private final KeySweep sweep;
 
     OffsetExpiry(GroupConfig config) {
         this.config = config;
-        this.sweep = new KeySweep(config.offsetsCheckIntervalMs(), GROUPS_A_POLL);
+        this.sweep = new KeySweep(config.offsetsCheckIntervalMs(), GROUPS_PER_POLL);
     }
 
     void start(long nowMs) {
@@ -25,11 +25,11 @@ final class OffsetExpiry {
         return sweep.nextMs();
     }
 
-    void poll(Turn context) {
+    void poll(DecisionContext context) {
         sweep.poll(context.nowMs(), context.state()::groupIds, groupId -> expire(context, groupId));
     }
 
-    private void expire(Turn context, String groupId) {
+    private void expire(DecisionContext context, String groupId) {
         GroupOffsets offsets = context.state().offsets(groupId);
         Group group = context.group(groupId).orElse(null);
         if (offsets != null) {
@@ -44,7 +44,7 @@ final class OffsetExpiry {
         }
         boolean nothingLeft = context.state().offsets(groupId) == null
                 && !context.state().pending().has(groupId);
-        if (group != null && group.isEmpty() && nothingLeft && !group.isWaiting()) {
+        if (group != null && group.isEmpty() && nothingLeft && !group.hasPendingMembers()) {
             group.remove(context);
         }
     }

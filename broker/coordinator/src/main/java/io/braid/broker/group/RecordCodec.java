@@ -16,7 +16,7 @@ final class RecordCodec implements RecordFormat<GroupRecord> {
     private final Supplier<ClusterImage> image;
 
     RecordCodec(ConsumerProtocol consumerProtocol, Supplier<ClusterImage> image) {
-        this.first = new FirstLayout(consumerProtocol, image);
+        this.first = new LegacyLayout(consumerProtocol, image);
         this.kafka = new KafkaLayout(consumerProtocol);
         this.image = image;
     }
@@ -33,7 +33,7 @@ final class RecordCodec implements RecordFormat<GroupRecord> {
 
     /** Returns whether the key uses an older layout than a fully upgraded cluster would write. */
     static boolean isOutdated(byte[] key) {
-        return FirstLayout.wrote(key);
+        return LegacyLayout.matches(key);
     }
 
     @Override

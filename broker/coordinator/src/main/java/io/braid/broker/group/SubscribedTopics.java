@@ -60,7 +60,7 @@ final class SubscribedTopics {
         Set<String> names = new HashSet<>();
         try {
             for (ClassicMember member : members) {
-                byte[] metadata = member.metadata(protocol).orElse(ClassicMember.NOTHING);
+                byte[] metadata = member.metadata(protocol).orElse(ClassicMember.EMPTY_BYTES);
                 names.addAll(ConsumerProtocol.deserializeSubscription(DuplicateKeys.checkedSubscription(metadata))
                         .topics());
             }

@@ -29,7 +29,7 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
     }
 
     @Override
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         Optional<Group> known = context.group(groupId());
         if (groupId().isEmpty()) {
             fail(context, Errors.INVALID_GROUP_ID);
@@ -42,17 +42,17 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
         }
     }
 
-    private void sync(Turn context, ClassicGroup group) {
+    private void sync(DecisionContext context, ClassicGroup group) {
         Errors error = check(group);
         if (error != Errors.NONE) {
             fail(context, error);
             return;
         }
         ClassicMember member = group.member(request().memberId()).orElseThrow();
-        group.heard(member, context.nowMs());
+        group.renewSession(member, context.nowMs());
         group.rebalance().onSynced(member);
         if (group.state() == ClassicState.STABLE) {
-            context.answer(reply(), synced(group, member));
+            context.respond(reply(), syncResponse(group, member));
             return;
         }
         member.syncing(reply());
@@ -81,28 +81,28 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
         return requested != null && !requested.equals(expected);
     }
 
-    private void finish(Turn context, ClassicGroup group) {
+    private void finish(DecisionContext context, ClassicGroup group) {
         Map<String, byte[]> given = new HashMap<>();
         for (SyncGroupRequestAssignment assignment : request().assignments()) {
             given.put(assignment.memberId(), assignment.assignment());
         }
         long bytes = 0;
         for (ClassicMember member : group.members()) {
-            member.assignment(given.getOrDefault(member.memberId(), ClassicMember.NOTHING));
+            member.assignment(given.getOrDefault(member.memberId(), ClassicMember.EMPTY_BYTES));
             bytes += member.assignment().length
-                    + member.metadata(group.protocol()).orElse(ClassicMember.NOTHING).length;
+                    + member.metadata(group.protocol()).orElse(ClassicMember.EMPTY_BYTES).length;
         }
         ClassicGroupChanged record = group.record(context.nowMs());
         boolean tooLarge = bytes > MAX_GROUP_BYTES;
         if (tooLarge || !context.admits(groupId(), from.user(), group.growth(record), Growth.EXISTING)) {
             for (ClassicMember member : group.members()) {
-                member.assignment(ClassicMember.NOTHING);
+                member.assignment(ClassicMember.EMPTY_BYTES);
                 group.rebalance()
-                        .answerWaiting(
+                        .failWaiting(
                                 context,
                                 member,
                                 tooLarge ? Errors.UNKNOWN_SERVER_ERROR : Errors.GROUP_MAX_SIZE_REACHED);
-                group.heard(member, context.nowMs());
+                group.renewSession(member, context.nowMs());
             }
             group.rebalance().prepare(context);
             return;
@@ -110,20 +110,20 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
         context.write(record);
         for (ClassicMember member : group.members()) {
             if (member.isSyncing()) {
-                group.heard(member, context.nowMs());
-                context.answer(member.takeSyncing(), synced(group, member));
+                group.renewSession(member, context.nowMs());
+                context.respond(member.takeSyncing(), syncResponse(group, member));
             }
         }
     }
 
-    private static SyncGroupResponseData synced(ClassicGroup group, ClassicMember member) {
+    private static SyncGroupResponseData syncResponse(ClassicGroup group, ClassicMember member) {
         return new SyncGroupResponseData()
                 .setProtocolType(group.protocolType())
                 .setProtocolName(group.protocol())
                 .setAssignment(member.assignment());
     }
 
-    private void fail(Turn context, Errors error) {
-        context.answer(reply(), new SyncGroupResponseData().setErrorCode(error.code()));
+    private void fail(DecisionContext context, Errors error) {
+        context.respond(reply(), new SyncGroupResponseData().setErrorCode(error.code()));
     }
 }

@@ -3,7 +3,7 @@
  *
  * <p>{@link io.braid.broker.group.GroupCore} is the pure state machine, one per partition of
  * {@code __consumer_offsets}. It processes each {@link io.braid.broker.group.GroupRequest} with a
- * {@link io.braid.broker.group.Turn}, which collects records, responses and background computations. Only
+ * {@link io.braid.broker.group.DecisionContext}, which collects records, responses and background computations. Only
  * {@link io.braid.broker.group.GroupState#apply} changes persistent state, both for new records and during replay.
  * Time, ids and metadata are inputs, and deadlines are plain data. A core is owned by the thread of its partition's
  * shard.
@@ -11,6 +11,6 @@
  * <p>{@link io.braid.broker.group.ClassicGroup} implements the classic protocol. The consumer protocol (KIP-848) is in
  * {@code group.consumer}, behind {@link io.braid.broker.group.ConsumerProtocol}.
  *
- * <p>Read {@link io.braid.broker.group.GroupCore} first, then {@link io.braid.broker.group.Turn}.
+ * <p>Read {@link io.braid.broker.group.GroupCore} first, then {@link io.braid.broker.group.DecisionContext}.
  */
 package io.braid.broker.group;

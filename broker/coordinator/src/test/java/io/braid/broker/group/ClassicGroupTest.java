@@ -5,7 +5,7 @@ import static io.braid.broker.group.CoreDriver.SESSION_MS;
 import static io.braid.broker.group.CoreDriver.joinRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.coordinator.Answer;
+import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.group.CoreDriver.Sent;
 import io.braid.broker.group.api.HeartbeatHandler;
 import io.braid.broker.group.api.SyncGroupHandler;
@@ -29,24 +29,24 @@ class ClassicGroupTest {
     void newMemberReceivesItsIdBeforeJoining_KIP394() {
         Sent<JoinGroupResponseData> first = driver.join(joinRequest("g", "", "range"), 4);
         assertThat(error(first)).isEqualTo(Errors.MEMBER_ID_REQUIRED);
-        assertThat(first.answer.memberId()).startsWith("client-");
-        Sent<JoinGroupResponseData> second = driver.join(joinRequest("g", first.answer.memberId(), "range"), 4);
+        assertThat(first.response.memberId()).startsWith("client-");
+        Sent<JoinGroupResponseData> second = driver.join(joinRequest("g", first.response.memberId(), "range"), 4);
         assertThat(error(second)).isEqualTo(Errors.NONE);
-        assertThat(second.answer.leader()).isEqualTo(first.answer.memberId());
-        assertThat(second.answer.generationId()).isEqualTo(1);
+        assertThat(second.response.leader()).isEqualTo(first.response.memberId());
+        assertThat(second.response.generationId()).isEqualTo(1);
     }
 
     @Test
     void unusedMemberIdExpiresWithItsGroup_KIP394() {
         driver.join(joinRequest("g", "", "range"), 4);
-        driver.pass(SESSION_MS);
+        driver.advance(SESSION_MS);
         assertThat(driver.core.groups()).isEmpty();
         assertThat(driver.log).isEmpty();
     }
 
     @Test
     void groupWithOnlyPendingMemberIsEmpty() {
-        String last = driver.join("g", "").answer.memberId();
+        String last = driver.join("g", "").response.memberId();
         driver.sync("g", 1, last, last);
         driver.join(joinRequest("g", "", "range"), 4);
         driver.leave("g", new MemberIdentity().setMemberId(last));
@@ -58,7 +58,7 @@ class ClassicGroupTest {
         SyncGroupHandler handler = new SyncGroupHandler(null, null);
         SyncGroupRequestData request =
                 new SyncGroupRequestData().setGroupId("g").setProtocolType("consumer");
-        assertThat(handler.answer(null, (short) 5, request).get().errorCode())
+        assertThat(handler.respond(null, (short) 5, request).get().errorCode())
                 .isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
     }
 
@@ -96,13 +96,13 @@ class ClassicGroupTest {
         Sent<JoinGroupResponseData> one = driver.join("g", "");
         Sent<JoinGroupResponseData> two = driver.join("g", "");
         assertThat(two.isDone()).isFalse();
-        String leader = one.answer.memberId();
+        String leader = one.response.memberId();
         one = driver.join("g", leader);
-        assertThat(one.answer.members()).hasSize(2);
-        assertThat(two.answer.members()).isEmpty();
-        assertThat(two.answer.leader()).isEqualTo(leader);
-        assertThat(one.answer.generationId())
-                .isEqualTo(two.answer.generationId())
+        assertThat(one.response.members()).hasSize(2);
+        assertThat(two.response.members()).isEmpty();
+        assertThat(two.response.leader()).isEqualTo(leader);
+        assertThat(one.response.generationId())
+                .isEqualTo(two.response.generationId())
                 .isEqualTo(2);
     }
 
@@ -110,12 +110,12 @@ class ClassicGroupTest {
     void initialRebalanceDelayRepeatsWhileMembersArrive_KIP134() {
         CoreDriver slow = new CoreDriver(GroupConfig.DEFAULT);
         Sent<JoinGroupResponseData> one = slow.join("g", "");
-        slow.pass(2999);
+        slow.advance(2999);
         Sent<JoinGroupResponseData> two = slow.join("g", "");
-        slow.pass(2999);
+        slow.advance(2999);
         assertThat(one.isDone()).isFalse();
-        slow.pass(2);
-        assertThat(one.answer.members()).hasSize(2);
+        slow.advance(2);
+        assertThat(one.response.members()).hasSize(2);
         assertThat(two.isDone()).isTrue();
     }
 
@@ -126,7 +126,7 @@ class ClassicGroupTest {
                 slow.join(joinRequest("g", "", "range").setRebalanceTimeoutMs(7000), 3);
         for (int i = 0; i < 7; i++) {
             slow.join(joinRequest("g", "", "range").setRebalanceTimeoutMs(7000), 3);
-            slow.pass(1000);
+            slow.advance(1000);
         }
         assertThat(first.isDone()).isTrue();
     }
@@ -134,24 +134,24 @@ class ClassicGroupTest {
     /** The range assignor of kafka-clients would take a single member minutes for 100,000 partitions. */
     @Test
     void singleMemberWithManyPartitionsAvoidsRangeAssignor() {
-        driver.createTopic("t", LoneMember.MANY_PARTITIONS);
+        driver.createTopic("t", SingleMemberProtocol.MANY_PARTITIONS);
         assertThat(protocolOf("few", "range", "cooperative-sticky")).isEqualTo("range");
 
         CoreDriver wide = CoreDriver.withoutDelay();
-        wide.createTopic("t", LoneMember.MANY_PARTITIONS + 1);
+        wide.createTopic("t", SingleMemberProtocol.MANY_PARTITIONS + 1);
         Sent<JoinGroupResponseData> one = wide.join(joinRequest("g", "", "range", "cooperative-sticky"), 3);
-        assertThat(one.answer.protocolName()).isEqualTo("cooperative-sticky");
-        assertThat(wide.join(joinRequest("old", "", "range"), 3).answer.protocolName())
+        assertThat(one.response.protocolName()).isEqualTo("cooperative-sticky");
+        assertThat(wide.join(joinRequest("old", "", "range"), 3).response.protocolName())
                 .as("the only supported protocol")
                 .isEqualTo("range");
 
         Sent<JoinGroupResponseData> two = wide.join(joinRequest("g", "", "range", "cooperative-sticky"), 3);
-        wide.join(joinRequest("g", one.answer.memberId(), "range", "cooperative-sticky"), 3);
-        assertThat(two.answer.protocolName()).as("both members prefer it").isEqualTo("range");
+        wide.join(joinRequest("g", one.response.memberId(), "range", "cooperative-sticky"), 3);
+        assertThat(two.response.protocolName()).as("both members prefer it").isEqualTo("range");
     }
 
     private String protocolOf(String group, String... protocols) {
-        return driver.join(joinRequest(group, "", protocols), 3).answer.protocolName();
+        return driver.join(joinRequest(group, "", protocols), 3).response.protocolName();
     }
 
     @Test
@@ -159,9 +159,9 @@ class ClassicGroupTest {
         Sent<JoinGroupResponseData> one = driver.join(joinRequest("g", "", "a", "b", "c"), 3);
         Sent<JoinGroupResponseData> two = driver.join(joinRequest("g", "", "c", "b"), 3);
         Sent<JoinGroupResponseData> three = driver.join(joinRequest("g", "", "c", "b"), 3);
-        one = driver.join(joinRequest("g", one.answer.memberId(), "a", "b", "c"), 3);
+        one = driver.join(joinRequest("g", one.response.memberId(), "a", "b", "c"), 3);
         assertThat(List.of(one, two, three))
-                .allSatisfy(sent -> assertThat(sent.answer.protocolName()).isEqualTo("c"));
+                .allSatisfy(sent -> assertThat(sent.response.protocolName()).isEqualTo("c"));
     }
 
     @Test
@@ -184,7 +184,7 @@ class ClassicGroupTest {
     void followerRejoiningWithSameMetadataCausesNoRebalance() {
         List<String> members = stableGroup("g", 2);
         Sent<JoinGroupResponseData> retry = driver.join("g", members.get(1));
-        assertThat(retry.answer.generationId()).isEqualTo(2);
+        assertThat(retry.response.generationId()).isEqualTo(2);
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.NONE);
     }
 
@@ -204,60 +204,61 @@ class ClassicGroupTest {
         for (int i = 0; i < 12; i++) {
             driver.heartbeat("g", 2, members.get(0));
             driver.heartbeat("g", 2, members.get(1));
-            driver.pass(REBALANCE_MS / 12);
+            driver.advance(REBALANCE_MS / 12);
         }
-        assertThat(newcomer.answer.members()).hasSize(1);
-        assertThat(newcomer.answer.leader()).isEqualTo(newcomer.answer.memberId());
+        assertThat(newcomer.response.members()).hasSize(1);
+        assertThat(newcomer.response.leader()).isEqualTo(newcomer.response.memberId());
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
     @Test
     void sessionTimeoutRemovesMemberAndStartsRebalance() {
         List<String> members = stableGroup("g", 2);
-        driver.pass(SESSION_MS - 1);
+        driver.advance(SESSION_MS - 1);
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.NONE);
-        driver.pass(2);
+        driver.advance(2);
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
         assertThat(driver.heartbeat("g", 2, members.get(1))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
-        assertThat(driver.join("g", members.get(0)).answer.generationId()).isEqualTo(3);
+        assertThat(driver.join("g", members.get(0)).response.generationId()).isEqualTo(3);
     }
 
     @Test
     void memberThatDoesNotSyncInTimeIsRemoved() {
         Sent<JoinGroupResponseData> one = driver.join("g", "");
         Sent<JoinGroupResponseData> two = driver.join("g", "");
-        one = driver.join("g", one.answer.memberId());
-        Sent<SyncGroupResponseData> waiting = driver.sync("g", 2, two.answer.memberId());
+        one = driver.join("g", one.response.memberId());
+        Sent<SyncGroupResponseData> waiting = driver.sync("g", 2, two.response.memberId());
         for (int i = 0; i < 12; i++) {
-            driver.heartbeat("g", 2, one.answer.memberId());
-            driver.pass(REBALANCE_MS / 12);
+            driver.heartbeat("g", 2, one.response.memberId());
+            driver.advance(REBALANCE_MS / 12);
         }
-        assertThat(waiting.answer.errorCode()).isEqualTo(Errors.REBALANCE_IN_PROGRESS.code());
-        assertThat(driver.heartbeat("g", 2, one.answer.memberId())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
-        assertThat(driver.join("g", two.answer.memberId()).answer.leader()).isEqualTo(two.answer.memberId());
+        assertThat(waiting.response.errorCode()).isEqualTo(Errors.REBALANCE_IN_PROGRESS.code());
+        assertThat(driver.heartbeat("g", 2, one.response.memberId())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(driver.join("g", two.response.memberId()).response.leader()).isEqualTo(two.response.memberId());
     }
 
     @Test
     void leaderSyncCompletesAllWaitingSyncs() {
         Sent<JoinGroupResponseData> one = driver.join("g", "");
         Sent<JoinGroupResponseData> two = driver.join("g", "");
-        driver.join("g", one.answer.memberId());
-        Sent<SyncGroupResponseData> waiting = driver.sync("g", 2, two.answer.memberId());
+        driver.join("g", one.response.memberId());
+        Sent<SyncGroupResponseData> waiting = driver.sync("g", 2, two.response.memberId());
         assertThat(waiting.isDone()).isFalse();
         Sent<SyncGroupResponseData> leaders =
-                driver.sync("g", 2, one.answer.memberId(), one.answer.memberId(), two.answer.memberId());
-        assertThat(text(waiting.answer.assignment())).isEqualTo(two.answer.memberId());
-        assertThat(text(leaders.answer.assignment())).isEqualTo(one.answer.memberId());
-        assertThat(leaders.answer.protocolName()).isEqualTo("range");
-        Sent<SyncGroupResponseData> retry = driver.sync("g", 2, two.answer.memberId());
-        assertThat(text(retry.answer.assignment())).isEqualTo(two.answer.memberId());
+                driver.sync("g", 2, one.response.memberId(), one.response.memberId(), two.response.memberId());
+        assertThat(text(waiting.response.assignment())).isEqualTo(two.response.memberId());
+        assertThat(text(leaders.response.assignment())).isEqualTo(one.response.memberId());
+        assertThat(leaders.response.protocolName()).isEqualTo("range");
+        Sent<SyncGroupResponseData> retry = driver.sync("g", 2, two.response.memberId());
+        assertThat(text(retry.response.assignment())).isEqualTo(two.response.memberId());
     }
 
     @Test
     void requestsWithWrongGenerationAreRejected() {
         List<String> members = stableGroup("g", 1);
         assertThat(driver.heartbeat("g", 0, members.get(0))).isEqualTo(Errors.ILLEGAL_GENERATION);
-        assertThat(driver.sync("g", 2, members.get(0)).answer.errorCode()).isEqualTo(Errors.ILLEGAL_GENERATION.code());
+        assertThat(driver.sync("g", 2, members.get(0)).response.errorCode())
+                .isEqualTo(Errors.ILLEGAL_GENERATION.code());
         assertThat(driver.heartbeat("g", 1, "other")).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
         assertThat(driver.heartbeat("nobody", 1, "other")).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
@@ -265,15 +266,15 @@ class ClassicGroupTest {
     @Test
     void leaveStartsRebalanceImmediately_KIP800() {
         List<String> members = stableGroup("g", 2);
-        var answer = driver.leave(
+        var response = driver.leave(
                 "g",
                 new MemberIdentity().setMemberId(members.get(0)).setReason("done"),
                 new MemberIdentity().setMemberId("other"));
-        assertThat(answer.members())
+        assertThat(response.members())
                 .extracting(row -> Errors.forCode(row.errorCode()))
                 .containsExactly(Errors.NONE, Errors.UNKNOWN_MEMBER_ID);
         Sent<JoinGroupResponseData> rest = driver.join("g", members.get(1));
-        assertThat(rest.answer.leader()).isEqualTo(members.get(1));
+        assertThat(rest.response.leader()).isEqualTo(members.get(1));
     }
 
     @Test
@@ -285,7 +286,7 @@ class ClassicGroupTest {
             assertThat(((ClassicGroup) group).generation()).isEqualTo(2);
         });
         driver.restart();
-        assertThat(driver.join("g", "").answer.generationId()).isEqualTo(3);
+        assertThat(driver.join("g", "").response.generationId()).isEqualTo(3);
     }
 
     @Test
@@ -293,9 +294,9 @@ class ClassicGroupTest {
         List<String> members = stableGroup("g", 2);
         driver.restart();
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.NONE);
-        assertThat(text(driver.sync("g", 2, members.get(1)).answer.assignment()))
+        assertThat(text(driver.sync("g", 2, members.get(1)).response.assignment()))
                 .isEqualTo(members.get(1));
-        driver.pass(SESSION_MS + 1);
+        driver.advance(SESSION_MS + 1);
         assertThat(driver.heartbeat("g", 2, members.get(0))).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
@@ -303,7 +304,7 @@ class ClassicGroupTest {
     void waitingRequestsFailWhenCoordinatorMoves() {
         driver.join("g", "");
         Sent<JoinGroupResponseData> waiting = driver.join("g", "");
-        driver.core.onUnload(Errors.NOT_COORDINATOR).forEach(Answer::send);
+        driver.core.onUnload(Errors.NOT_COORDINATOR).forEach(DeferredResponse::send);
         assertThat(error(waiting)).isEqualTo(Errors.NOT_COORDINATOR);
     }
 
@@ -313,38 +314,38 @@ class ClassicGroupTest {
     void staticMemberRejoinsWithoutRebalanceAndFencesOldInstance_KIP345() {
         Sent<JoinGroupResponseData> one = driver.joinStatic("g", "", "i1", 5);
         Sent<JoinGroupResponseData> two = driver.joinStatic("g", "", "i2", 5);
-        driver.joinStatic("g", one.answer.memberId(), "i1", 5);
-        driver.sync("g", 2, one.answer.memberId(), one.answer.memberId(), two.answer.memberId());
+        driver.joinStatic("g", one.response.memberId(), "i1", 5);
+        driver.sync("g", 2, one.response.memberId(), one.response.memberId(), two.response.memberId());
         Sent<JoinGroupResponseData> back = driver.joinStatic("g", "", "i2", 5);
-        assertThat(back.answer.generationId()).isEqualTo(2);
-        assertThat(back.answer.memberId()).isNotEqualTo(two.answer.memberId());
-        Sent<SyncGroupResponseData> sync = driver.sync("g", 2, back.answer.memberId());
-        assertThat(text(sync.answer.assignment())).isEqualTo(two.answer.memberId());
-        assertThat(error(driver.joinStatic("g", two.answer.memberId(), "i2", 5)))
+        assertThat(back.response.generationId()).isEqualTo(2);
+        assertThat(back.response.memberId()).isNotEqualTo(two.response.memberId());
+        Sent<SyncGroupResponseData> sync = driver.sync("g", 2, back.response.memberId());
+        assertThat(text(sync.response.assignment())).isEqualTo(two.response.memberId());
+        assertThat(error(driver.joinStatic("g", two.response.memberId(), "i2", 5)))
                 .isEqualTo(Errors.FENCED_INSTANCE_ID);
-        assertThat(driver.heartbeat("g", 2, one.answer.memberId())).isEqualTo(Errors.NONE);
+        assertThat(driver.heartbeat("g", 2, one.response.memberId())).isEqualTo(Errors.NONE);
     }
 
     @Test
     void returningStaticLeaderSkipsAssignment_KIP814() {
         Sent<JoinGroupResponseData> one = driver.joinStatic("g", "", "i1", 9);
-        driver.sync("g", 1, one.answer.memberId(), one.answer.memberId());
+        driver.sync("g", 1, one.response.memberId(), one.response.memberId());
         Sent<JoinGroupResponseData> back = driver.joinStatic("g", "", "i1", 9);
-        assertThat(back.answer.skipAssignment()).isTrue();
-        assertThat(back.answer.leader()).isEqualTo(back.answer.memberId());
-        assertThat(back.answer.members()).hasSize(1);
+        assertThat(back.response.skipAssignment()).isTrue();
+        assertThat(back.response.leader()).isEqualTo(back.response.memberId());
+        assertThat(back.response.members()).hasSize(1);
         Sent<JoinGroupResponseData> older = driver.joinStatic("g", "", "i1", 8);
-        assertThat(older.answer.skipAssignment()).isFalse();
-        assertThat(older.answer.leader()).isEqualTo(back.answer.memberId());
-        assertThat(older.answer.members()).isEmpty();
+        assertThat(older.response.skipAssignment()).isFalse();
+        assertThat(older.response.leader()).isEqualTo(back.response.memberId());
+        assertThat(older.response.members()).isEmpty();
     }
 
     @Test
     void staticMemberIsRemovedByInstanceId_KIP345() {
         Sent<JoinGroupResponseData> one = driver.joinStatic("g", "", "i1", 5);
-        driver.sync("g", 1, one.answer.memberId(), one.answer.memberId());
-        var answer = driver.leave("g", new MemberIdentity().setGroupInstanceId("i1"));
-        assertThat(answer.members().get(0).errorCode()).isEqualTo(Errors.NONE.code());
+        driver.sync("g", 1, one.response.memberId(), one.response.memberId());
+        var response = driver.leave("g", new MemberIdentity().setGroupInstanceId("i1"));
+        assertThat(response.members().get(0).errorCode()).isEqualTo(Errors.NONE.code());
         var wrong = driver.leave("g", new MemberIdentity().setGroupInstanceId("i1"));
         assertThat(wrong.members().get(0).errorCode()).isEqualTo(Errors.UNKNOWN_MEMBER_ID.code());
     }
@@ -352,12 +353,12 @@ class ClassicGroupTest {
     @Test
     void absentStaticMemberStaysUntilSessionTimeout_KIP345() {
         Sent<JoinGroupResponseData> one = driver.joinStatic("g", "", "i1", 5);
-        driver.sync("g", 1, one.answer.memberId(), one.answer.memberId());
+        driver.sync("g", 1, one.response.memberId(), one.response.memberId());
         Sent<JoinGroupResponseData> two = driver.joinStatic("g", "", "i2", 5);
-        driver.pass(SESSION_MS - 1);
+        driver.advance(SESSION_MS - 1);
         assertThat(two.isDone()).isFalse();
-        driver.pass(2);
-        assertThat(two.answer.members()).hasSize(1);
+        driver.advance(2);
+        assertThat(two.response.members()).hasSize(1);
     }
 
     // ---- helpers
@@ -366,13 +367,13 @@ class ClassicGroupTest {
     private List<String> stableGroup(String group, int members) {
         Sent<JoinGroupResponseData> leader = driver.join(group, "");
         List<Sent<JoinGroupResponseData>> others = new java.util.ArrayList<>();
-        String leaderId = leader.answer.memberId();
+        String leaderId = leader.response.memberId();
         if (members == 2) {
             others.add(driver.join(group, ""));
             driver.join(group, leaderId);
         }
         List<String> ids = new java.util.ArrayList<>(List.of(leaderId));
-        others.forEach(other -> ids.add(other.answer.memberId()));
+        others.forEach(other -> ids.add(other.response.memberId()));
         driver.sync(group, members, leaderId, ids.toArray(String[]::new));
         ids.stream().skip(1).forEach(id -> driver.sync(group, members, id));
         return ids;
@@ -383,6 +384,6 @@ class ClassicGroupTest {
     }
 
     private static Errors error(Sent<JoinGroupResponseData> sent) {
-        return Errors.forCode(sent.answer.errorCode());
+        return Errors.forCode(sent.response.errorCode());
     }
 }

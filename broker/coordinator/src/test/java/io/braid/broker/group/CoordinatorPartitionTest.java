@@ -69,8 +69,8 @@ class CoordinatorPartitionTest {
         assertThat(sent).noneMatch(Sent::isDone);
         assertThat(read.isDone()).as("a read of uncommitted state").isFalse();
         log.release();
-        assertThat(sent).allMatch(one -> one.answer != null);
-        assertThat(read.answer.topics()).hasSize(1);
+        assertThat(sent).allMatch(one -> one.response != null);
+        assertThat(read.response.topics()).hasSize(1);
     }
 
     @Test
@@ -137,8 +137,8 @@ class CoordinatorPartitionTest {
         next.submit(new FetchOffsets(
                 new OffsetFetchRequestGroup().setGroupId("g1").setTopics(null), CoreDriver.from(8), t -> true, read));
         log.turn();
-        assertThat(read.answer.topics().get(0).partitions()).isNotEmpty();
-        assertThat(read.answer.topics().get(0).partitions())
+        assertThat(read.response.topics().get(0).partitions()).isNotEmpty();
+        assertThat(read.response.topics().get(0).partitions())
                 .allSatisfy(p -> assertThat(p.committedOffset()).isGreaterThan(59_000));
     }
 
@@ -156,7 +156,7 @@ class CoordinatorPartitionTest {
 
         var unused = upgraded.controller.apply(new Command.RaiseMetadataVersion(MetadataVersion.KAFKA_GROUP_RECORDS));
         commitTo(old, "g", 2);
-        old.renew();
+        old.upgradeLayout();
         log.turn();
         assertThat(log.keys()).hasSizeGreaterThan(1).noneMatch(RecordCodec::isOutdated);
         old.close();
@@ -166,7 +166,7 @@ class CoordinatorPartitionTest {
         log.turn();
         Sent<OffsetFetchResponseGroup> read = fetch(next, "g");
         log.turn();
-        assertThat(read.answer.topics().get(0).partitions()).hasSize(2);
+        assertThat(read.response.topics().get(0).partitions()).hasSize(2);
     }
 
     /** The leader at the time of the upgrade failed before it rewrote the records. */
@@ -232,7 +232,7 @@ class CoordinatorPartitionTest {
         pass(next, 1000);
         Sent<OffsetFetchResponseGroup> read = fetch(next, "g99");
         log.turn();
-        assertThat(read.answer.topics()).hasSize(1);
+        assertThat(read.response.topics()).hasSize(1);
         assertThat(memory.unloadedPartitions()).isZero();
         assertThat(memory.usedBytes()).isEqualTo(size);
     }
@@ -275,7 +275,7 @@ class CoordinatorPartitionTest {
         CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> next = shard();
         next.start();
         log.turn();
-        next.renew();
+        next.upgradeLayout();
         log.turn();
         assertThat(log.nextOffset).isEqualTo(2);
 
@@ -306,7 +306,7 @@ class CoordinatorPartitionTest {
 
         assertThat(sent)
                 .extracting(one -> Errors.forCode(
-                        one.answer.topics().get(0).partitions().get(7999).errorCode()))
+                        one.response.topics().get(0).partitions().get(7999).errorCode()))
                 .containsExactly(Errors.NONE, Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.NONE);
     }
 
@@ -362,7 +362,7 @@ class CoordinatorPartitionTest {
     private Errors commitNow(String group, long offset) {
         Sent<OffsetCommitResponseData> sent = commit(group, offset);
         log.turn();
-        return Errors.forCode(sent.answer.topics().get(0).partitions().get(0).errorCode());
+        return Errors.forCode(sent.response.topics().get(0).partitions().get(0).errorCode());
     }
 
     private Sent<OffsetFetchResponseGroup> fetch(String group) {
@@ -383,7 +383,7 @@ class CoordinatorPartitionTest {
     private int offsets(String group) {
         Sent<OffsetFetchResponseGroup> sent = fetch(group);
         log.turn();
-        return sent.answer.topics().size();
+        return sent.response.topics().size();
     }
 
     private record Stored(long baseOffset, ByteBuffer batch) {}
@@ -435,12 +435,12 @@ class CoordinatorPartitionTest {
         }
 
         @Override
-        public void runSurely(int partition, LongConsumer task) {
+        public void runUnconditionally(int partition, LongConsumer task) {
             tasks.add(task);
         }
 
         @Override
-        public void append(int partition, ByteBuffer batch, Done done) {
+        public void append(int partition, ByteBuffer batch, AppendCallback done) {
             if (failsWith != Errors.NONE) {
                 Errors error = failsWith;
                 tasks.add(now -> done.done(error, -1, -1));
@@ -472,7 +472,7 @@ class CoordinatorPartitionTest {
         }
 
         @Override
-        public void dropBefore(int partition, long offset) {
+        public void deleteBefore(int partition, long offset) {
             startOffset = offset;
         }
     }

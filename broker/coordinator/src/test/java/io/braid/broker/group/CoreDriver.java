@@ -2,9 +2,9 @@ package io.braid.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.RecordLayout;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
@@ -52,23 +52,23 @@ final class CoreDriver {
 
     /** The result of a request; the fields are null while it is pending. */
     static final class Sent<R> implements Reply<R> {
-        R answer;
+        R response;
         Errors error;
 
         @Override
         public void send(R value) {
             assertThat(isDone()).as("completed twice").isFalse();
-            answer = value;
+            response = value;
         }
 
         @Override
-        public void fail(Errors why) {
+        public void fail(Errors reason) {
             assertThat(isDone()).as("completed twice").isFalse();
-            error = why;
+            error = reason;
         }
 
         boolean isDone() {
-            return answer != null || error != null;
+            return response != null || error != null;
         }
     }
 
@@ -119,7 +119,7 @@ final class CoreDriver {
     }
 
     /** Advances the clock, running a tick at each of the core's deadlines. */
-    void pass(long ms) {
+    void advance(long ms) {
         long end = nowMs + ms;
         while (core.nextDeadlineMs() <= end) {
             nowMs = Math.max(nowMs, core.nextDeadlineMs());
@@ -155,7 +155,7 @@ final class CoreDriver {
         return other;
     }
 
-    <R> Sent<R> ask(Function<Reply<R>, GroupRequest> request) {
+    <R> Sent<R> submit(Function<Reply<R>, GroupRequest> request) {
         Sent<R> sent = new Sent<>();
         take(core.decide(request.apply(sent), image(), nowMs));
         return sent;
@@ -163,7 +163,7 @@ final class CoreDriver {
 
     private void take(Decision<GroupRecord, GroupRequest> decision) {
         log.addAll(decision.records());
-        decision.answers().forEach(Answer::send);
+        decision.responses().forEach(DeferredResponse::send);
         decision.computations().forEach(computation -> take(core.decide(computation.compute(), image(), nowMs)));
     }
 
@@ -199,7 +199,7 @@ final class CoreDriver {
     }
 
     Sent<JoinGroupResponseData> join(JoinGroupRequestData request, int version) {
-        return ask(reply -> new JoinGroup(request, from(version), config, reply));
+        return submit(reply -> new JoinGroup(request, from(version), config, reply));
     }
 
     /** Joins without requesting a member id first, as clients before KIP-394 do. */
@@ -223,7 +223,7 @@ final class CoreDriver {
                             .setMemberId(member)
                             .setAssignment(member.getBytes(StandardCharsets.UTF_8)));
         }
-        return ask(reply -> new SyncGroup(request, from(5), reply));
+        return submit(reply -> new SyncGroup(request, from(5), reply));
     }
 
     Errors heartbeat(String group, int generation, String memberId) {
@@ -237,16 +237,16 @@ final class CoreDriver {
                 .setGroupInstanceId(instanceId)
                 .setGenerationId(generation)
                 .setMemberId(memberId);
-        return Errors.forCode(ask((Reply<org.apache.kafka.common.message.HeartbeatResponseData> reply) ->
+        return Errors.forCode(submit((Reply<org.apache.kafka.common.message.HeartbeatResponseData> reply) ->
                         new Heartbeat(request, from(4), reply))
-                .answer
+                .response
                 .errorCode());
     }
 
     LeaveGroupResponseData leave(String group, MemberIdentity... members) {
         LeaveGroupRequestData request =
                 new LeaveGroupRequestData().setGroupId(group).setMembers(List.of(members));
-        return ask((Reply<LeaveGroupResponseData> reply) -> new LeaveGroup(request, from(5), reply)).answer;
+        return submit((Reply<LeaveGroupResponseData> reply) -> new LeaveGroup(request, from(5), reply)).response;
     }
 
     Errors commit(String group, String memberId, int generation, String topic, int partition, long offset) {
@@ -277,10 +277,10 @@ final class CoreDriver {
     }
 
     Errors commit(OffsetCommitRequestData request, int version) {
-        OffsetCommitResponseData answer = ask((Reply<OffsetCommitResponseData> reply) ->
+        OffsetCommitResponseData response = submit((Reply<OffsetCommitResponseData> reply) ->
                         new CommitOffsets(request, from(version), config, topic -> true, reply))
-                .answer;
-        return Errors.forCode(answer.topics().get(0).partitions().get(0).errorCode());
+                .response;
+        return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
     }
 
     /** Returns the committed offset, or -1. */
@@ -289,9 +289,9 @@ final class CoreDriver {
                 .setGroupId(group)
                 .setTopics(
                         List.of(new OffsetFetchRequestTopics().setName(topic).setPartitionIndexes(List.of(partition))));
-        OffsetFetchResponseGroup answer = ask((Reply<OffsetFetchResponseGroup> reply) ->
+        OffsetFetchResponseGroup response = submit((Reply<OffsetFetchResponseGroup> reply) ->
                         new FetchOffsets(request, from(8), name -> true, reply))
-                .answer;
-        return answer.topics().get(0).partitions().get(0).committedOffset();
+                .response;
+        return response.topics().get(0).partitions().get(0).committedOffset();
     }
 }

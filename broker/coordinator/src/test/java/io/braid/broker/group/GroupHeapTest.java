@@ -71,10 +71,10 @@ class GroupHeapTest {
         for (int i = 0; i < members; i++) {
             joins.add(driver.join(group, ""));
         }
-        String leader = joins.get(0).answer.memberId();
+        String leader = joins.get(0).response.memberId();
         JoinGroupResponseData led = members == 1
-                ? joins.get(0).answer
-                : driver.join(CoreDriver.joinRequest(group, leader, "range"), 3).answer;
+                ? joins.get(0).response
+                : driver.join(CoreDriver.joinRequest(group, leader, "range"), 3).response;
         SyncGroupRequestData sync = new SyncGroupRequestData()
                 .setGroupId(group)
                 .setGenerationId(led.generationId())
@@ -85,7 +85,7 @@ class GroupHeapTest {
                             .setMemberId(led.members().get(i).memberId())
                             .setAssignment(assignment(i, members)));
         }
-        driver.ask((Reply<SyncGroupResponseData> reply) -> new SyncGroup(sync, CoreDriver.from(3), reply));
+        driver.submit((Reply<SyncGroupResponseData> reply) -> new SyncGroup(sync, CoreDriver.from(3), reply));
     }
 
     private static byte[] assignment(int member, int members) {
@@ -116,15 +116,15 @@ class GroupHeapTest {
                         .setRebalanceTimeoutMs(epochs[i] == 0 ? CoreDriver.REBALANCE_MS : -1)
                         .setSubscribedTopicNames(epochs[i] == 0 ? List.of("t") : null)
                         .setTopicPartitions(of(topic, owned.get(i)));
-                ConsumerGroupHeartbeatResponseData answer = driver.ask(
+                ConsumerGroupHeartbeatResponseData response = driver.submit(
                                 (Reply<ConsumerGroupHeartbeatResponseData> reply) -> new ConsumerHeartbeat(
                                         request, CoreDriver.from(1), driver.consumerProtocol, reply))
-                        .answer;
-                assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
-                epochs[i] = answer.memberEpoch();
-                if (answer.assignment() != null) {
+                        .response;
+                assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
+                epochs[i] = response.memberEpoch();
+                if (response.assignment() != null) {
                     List<Integer> given = new ArrayList<>();
-                    answer.assignment().topicPartitions().forEach(one -> given.addAll(one.partitions()));
+                    response.assignment().topicPartitions().forEach(one -> given.addAll(one.partitions()));
                     owned.set(i, given);
                 }
             }

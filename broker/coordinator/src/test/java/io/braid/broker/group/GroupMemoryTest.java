@@ -65,7 +65,7 @@ class GroupMemoryTest {
         assertThat(full).isBetween(BUDGET - 1000, BUDGET);
         assertThat(commit("new", 0, "")).isEqualTo(Errors.INVALID_COMMIT_OFFSET_SIZE);
         assertThat(commitPending("new", 1, 0, "")).isEqualTo(Errors.INVALID_COMMIT_OFFSET_SIZE);
-        assertThat(driver.join("new", "").answer.errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
+        assertThat(driver.join("new", "").response.errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
         ConsumerGroupHeartbeatResponseData rejected = heartbeat(Requests.join("m", "t"));
         assertThat(rejected.errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
         assertThat(rejected.errorMessage()).contains("coordinator.state.max.heap.percent");
@@ -78,7 +78,7 @@ class GroupMemoryTest {
 
     @Test
     void admittedClientsKeepWorkingBeyondTheBudget() {
-        String member = driver.join("classic", "").answer.memberId();
+        String member = driver.join("classic", "").response.memberId();
         driver.sync("classic", 1, member, member);
         int epoch = heartbeat(Requests.join("m", "t")).memberEpoch();
         fill("g");
@@ -92,8 +92,9 @@ class GroupMemoryTest {
         }
         assertThat(heartbeat(Requests.beat("m", epoch)).errorCode()).isZero();
         JoinGroupRequestData rejoin = CoreDriver.joinRequest("classic", member, "range", "sticky");
-        assertThat(driver.join(rejoin, 3).answer.generationId()).isEqualTo(2);
-        assertThat(driver.sync("classic", 2, member, member).answer.errorCode()).isZero();
+        assertThat(driver.join(rejoin, 3).response.generationId()).isEqualTo(2);
+        assertThat(driver.sync("classic", 2, member, member).response.errorCode())
+                .isZero();
         assertThat(heartbeat(Requests.beat("m", -1)).errorCode()).isZero();
         assertThat(delete("g1")).isEqualTo(Errors.NONE);
     }
@@ -147,7 +148,7 @@ class GroupMemoryTest {
 
     @Test
     void largeClassicAssignmentIsRejected() {
-        String member = driver.join("g", "").answer.memberId();
+        String member = driver.join("g", "").response.memberId();
         long before = driver.memory.usedBytes();
         SyncGroupRequestData request = new SyncGroupRequestData()
                 .setGroupId("g")
@@ -155,8 +156,8 @@ class GroupMemoryTest {
                 .setMemberId(member)
                 .setAssignments(List.of(
                         new SyncGroupRequestAssignment().setMemberId(member).setAssignment(new byte[(int) BUDGET])));
-        Sent<SyncGroupResponseData> sent = driver.ask(reply -> new SyncGroup(request, from(3), reply));
-        assertThat(sent.answer.errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
+        Sent<SyncGroupResponseData> sent = driver.submit(reply -> new SyncGroup(request, from(3), reply));
+        assertThat(sent.response.errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
         assertThat(driver.memory.usedBytes()).isEqualTo(before);
     }
 
@@ -173,8 +174,8 @@ class GroupMemoryTest {
         IntStream.range(1, 10).forEach(i -> delete("g" + i));
         heartbeat(Requests.beat("m", -1));
         epoch = heartbeat(Requests.join("n").setSubscribedTopicRegex("p.*")).memberEpoch();
-        driver.pass(1000);
-        assertThat(Requests.given(heartbeat(Requests.beat("n", epoch))).topicCount())
+        driver.advance(1000);
+        assertThat(Requests.assignment(heartbeat(Requests.beat("n", epoch))).topicCount())
                 .isEqualTo(100);
     }
 
@@ -200,12 +201,12 @@ class GroupMemoryTest {
         for (int i = 0; i < 60; i++) {
             heartbeat(Requests.join("m" + i).setSubscribedTopicRegex("p.*").setServerAssignor("range"));
         }
-        driver.pass(2000);
+        driver.advance(2000);
         assertThat(driver.core.groups()).extracting(Group::stateName).containsExactly("Assigning");
         assertThat(driver.memory.usedBytes()).isLessThanOrEqualTo(BUDGET);
 
         IntStream.range(2, 60).forEach(i -> heartbeat(Requests.beat("m" + i, -1)));
-        driver.pass(10_000);
+        driver.advance(10_000);
         assertThat(driver.core.groups()).extracting(Group::stateName).containsExactly("Reconciling");
     }
 
@@ -243,7 +244,7 @@ class GroupMemoryTest {
             assertThat(driver.memory.usedBytes()).isLessThan(budget + budget / 2);
         }
         IntStream.range(0, 3).forEach(producer -> end(producer, false));
-        driver.pass(driver.config.offsetsRetentionMs() + 3_600_000);
+        driver.advance(driver.config.offsetsRetentionMs() + 3_600_000);
 
         assertThat(CoreDriver.stateOf(driver.core)).isEmpty();
         assertThat(driver.memory.usedBytes()).isZero();
@@ -253,7 +254,7 @@ class GroupMemoryTest {
         String metadata = (random.nextBoolean() ? "m" : "€").repeat(random.nextInt(3) * 40);
         String member = "m" + random.nextInt(3);
         JoinGroupResponseData joined =
-                joins.isEmpty() ? null : joins.get(Math.max(0, joins.size() - 1 - random.nextInt(4))).answer;
+                joins.isEmpty() ? null : joins.get(Math.max(0, joins.size() - 1 - random.nextInt(4))).response;
         String classic = joined == null ? "" : joined.memberId();
         switch (random.nextInt(13)) {
             case 0 -> commit(group, random.nextInt(4), metadata);
@@ -273,7 +274,7 @@ class GroupMemoryTest {
                 heartbeat(Requests.join(member, random.nextBoolean() ? "t" : "u")
                         .setGroupId(group)
                         .setSubscribedTopicRegex(random.nextInt(3) == 0 ? "[tu]" : null));
-            case 11 -> driver.pass(random.nextInt(20_000));
+            case 11 -> driver.advance(random.nextInt(20_000));
             default -> {
                 if (random.nextInt(10) == 0) {
                     driver.restart();
@@ -289,7 +290,7 @@ class GroupMemoryTest {
         CoreDriver.stateOf(driver.core).forEach(copy::apply);
         long expected = recounted.usedBytes();
         for (Group group : driver.core.groups()) {
-            if (group instanceof ClassicGroup classic && (!classic.isEmpty() || classic.isWaiting())) {
+            if (group instanceof ClassicGroup classic && (!classic.isEmpty() || classic.hasPendingMembers())) {
                 assertThat(classic.bytes())
                         .isGreaterThan(classic.members().stream()
                                 .mapToLong(ClassicMember::bytes)
@@ -330,8 +331,8 @@ class GroupMemoryTest {
                                 .setPartitionIndex(partition)
                                 .setCommittedMetadata(metadata)))));
         Sent<OffsetCommitResponseData> sent =
-                driver.ask(reply -> new CommitOffsets(request, from(9), driver.config, topic -> true, reply));
-        return Errors.forCode(sent.answer.topics().get(0).partitions().get(0).errorCode());
+                driver.submit(reply -> new CommitOffsets(request, from(9), driver.config, topic -> true, reply));
+        return Errors.forCode(sent.response.topics().get(0).partitions().get(0).errorCode());
     }
 
     private Errors commitPending(String group, long producer, int partition, String metadata) {
@@ -343,19 +344,19 @@ class GroupMemoryTest {
                         .setPartitions(List.of(new TxnOffsetCommitRequestPartition()
                                 .setPartitionIndex(partition)
                                 .setCommittedMetadata(metadata)))));
-        Sent<TxnOffsetCommitResponseData> sent = driver.ask(reply -> new CommitOffsetsInTransaction(
+        Sent<TxnOffsetCommitResponseData> sent = driver.submit(reply -> new CommitOffsetsInTransaction(
                 request, from(4), driver.config, topic -> true, stamp, driver.nowMs, reply));
-        return Errors.forCode(sent.answer.topics().get(0).partitions().get(0).errorCode());
+        return Errors.forCode(sent.response.topics().get(0).partitions().get(0).errorCode());
     }
 
     private void end(long producer, boolean commit) {
         TransactionEnd end = new TransactionEnd(producer, (short) 0, commit, stamp++);
-        driver.ask((Reply<Errors> reply) -> new EndOffsets(end, reply));
+        driver.submit((Reply<Errors> reply) -> new CompletePendingOffsets(end, reply));
     }
 
     private Errors delete(String group) {
-        Sent<DeletableGroupResult> sent = driver.ask(reply -> new DeleteGroup(group, reply));
-        return Errors.forCode(sent.answer.errorCode());
+        Sent<DeletableGroupResult> sent = driver.submit(reply -> new DeleteGroup(group, reply));
+        return Errors.forCode(sent.response.errorCode());
     }
 
     private void deleteOffset(String group, int partition) {
@@ -364,12 +365,12 @@ class GroupMemoryTest {
                 .add(new OffsetDeleteRequestTopic()
                         .setName("t")
                         .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(partition))));
-        driver.ask((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, topic -> true, reply));
+        driver.submit((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, topic -> true, reply));
     }
 
     private ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request) {
         Sent<ConsumerGroupHeartbeatResponseData> sent =
-                driver.ask(reply -> new ConsumerHeartbeat(request, from(1), driver.consumerProtocol, reply));
-        return sent.answer;
+                driver.submit(reply -> new ConsumerHeartbeat(request, from(1), driver.consumerProtocol, reply));
+        return sent.response;
     }
 }

@@ -10,7 +10,7 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that pagination returns every group and partition once and in order, for any page size. */
 class GroupPagesTest {
-    private static final GroupListing ALL = GroupListing.of(List.of(), List.of());
+    private static final GroupFilter ALL = GroupFilter.of(List.of(), List.of());
 
     @Test
     void groupsOfSeveralPartitionsAreListedOnceInOrder() {
@@ -75,7 +75,7 @@ class GroupPagesTest {
             topics.add(driver.image().topic(name).orElseThrow());
         }
         Predicate<String> visible = name -> seed % 2 == 0 || !name.startsWith("t1");
-        TreeMap<TopicPlace, Row> expected = new TreeMap<>();
+        TreeMap<PartitionCursor, Row> expected = new TreeMap<>();
         List<Map<Uuid, PartitionRanges>> owned = List.of(new HashMap<>(), new HashMap<>(), new HashMap<>());
         for (TopicImage topic : topics) {
             for (int p = 0; p < topic.partitionCount(); p++) {
@@ -90,28 +90,32 @@ class GroupPagesTest {
                 }
                 if (visible.test(topic.name()) && (offset >= 0 || member < owned.size())) {
                     expected.put(
-                            new TopicPlace(topic.name(), p),
+                            new PartitionCursor(topic.name(), p),
                             new Row(topic, p, offset, member < owned.size() ? member : -1));
                 }
             }
         }
-        List<Holding> assignments = IntStream.range(0, owned.size())
-                .mapToObj(
-                        i -> new Holding(new GroupMember("m" + i, "", "", ""), image -> PartitionSet.of(owned.get(i))))
+        List<MemberAssignment> assignments = IntStream.range(0, owned.size())
+                .mapToObj(i -> new MemberAssignment(
+                        new GroupMember("m" + i, "", "", ""), image -> PartitionSet.of(owned.get(i))))
                 .toList();
 
         List<Row> found = new ArrayList<>();
-        TopicPlace next = TopicPlace.START;
+        PartitionCursor next = PartitionCursor.START;
         int pages = 0;
         do {
-            TopicPlace from = next;
-            CoreDriver.Sent<GroupStretch> sent =
-                    driver.ask((Reply<GroupStretch> reply) -> new LookAtPartitions("g", from, max, visible, reply));
-            GroupStretch known = sent.error == Errors.GROUP_ID_NOT_FOUND
-                    ? new GroupStretch(List.of(), List.of(), TopicPlace.START)
-                    : sent.answer;
+            PartitionCursor from = next;
+            CoreDriver.Sent<GroupPartitionsPage> sent = driver.submit(
+                    (Reply<GroupPartitionsPage> reply) -> new DescribeGroupPartitions("g", from, max, visible, reply));
+            GroupPartitionsPage known = sent.error == Errors.GROUP_ID_NOT_FOUND
+                    ? new GroupPartitionsPage(List.of(), List.of(), PartitionCursor.START)
+                    : sent.response;
             GroupWindow page = GroupWindow.of(
-                    new GroupStretch(known.topics(), assignments, known.end()), from, max, driver.image(), visible);
+                    new GroupPartitionsPage(known.topics(), assignments, known.end()),
+                    from,
+                    max,
+                    driver.image(),
+                    visible);
             found.addAll(page.rows());
             assertThat(page.rows()).hasSizeLessThanOrEqualTo(max);
             next = page.next();

@@ -15,12 +15,12 @@ class LagHistoryTest {
 
     private final LagHistory history = new LagHistory();
 
-    private void census(int step, Map<String, Long> lags, String... unmeasured) {
+    private void sample(int step, Map<String, Long> lags, String... unmeasured) {
         history.add(
-                new GroupCensus(
+                new GroupStats(
                         Map.of(),
                         lags.entrySet().stream()
-                                .map(lag -> new GroupCensus.Lag(lag.getKey(), "t", lag.getValue()))
+                                .map(lag -> new GroupStats.Lag(lag.getKey(), "t", lag.getValue()))
                                 .toList(),
                         Set.of(unmeasured)),
                 BEGIN_MS + (long) step * LagHistory.STEP_MS);
@@ -28,11 +28,11 @@ class LagHistoryTest {
 
     @Test
     void stepsWithoutMeasurementAreUnknown() {
-        census(0, Map.of("other", 1L));
-        census(1, Map.of("g", 5L));
-        census(3, Map.of("g", 7L));
-        census(4, Map.of("g", 2L), "g");
-        census(5, Map.of("g", 9L));
+        sample(0, Map.of("other", 1L));
+        sample(1, Map.of("g", 5L));
+        sample(3, Map.of("g", 7L));
+        sample(4, Map.of("g", 2L), "g");
+        sample(5, Map.of("g", 9L));
         assertThat(history.of("g"))
                 .isEqualTo(new LagSeries(
                         BEGIN_MS + LagHistory.STEP_MS,
@@ -43,27 +43,27 @@ class LagHistoryTest {
     @Test
     void retainsOneHour() {
         for (int step = 0; step < 2 * LagHistory.STEPS; step++) {
-            census(step, Map.of("g", (long) step));
+            sample(step, Map.of("g", (long) step));
         }
         assertThat(history.of("g").lags()).hasSize(LagHistory.STEPS).first().isEqualTo((long) LagHistory.STEPS);
 
-        census(4 * LagHistory.STEPS, Map.of("new", 1L));
+        sample(4 * LagHistory.STEPS, Map.of("new", 1L));
         assertThat(history.of("g")).isEqualTo(LagSeries.NONE);
         assertThat(history.of("new").lags()).containsExactly(1L);
     }
 
     @Test
     void shortLivedGroupsStayWithinGroupLimit() {
-        census(
+        sample(
                 0,
                 IntStream.range(0, LagHistory.MAX_GROUPS)
                         .mapToObj(group -> "g" + group)
                         .collect(Collectors.toMap(group -> group, group -> 1L)));
-        census(1, Map.of("late", 1L, "g0", 2L));
+        sample(1, Map.of("late", 1L, "g0", 2L));
         assertThat(history.of("late")).isEqualTo(LagSeries.NONE);
         assertThat(history.of("g0").lags()).containsExactly(1L, 2L);
 
-        census(LagHistory.STEPS, Map.of("late", 1L));
+        sample(LagHistory.STEPS, Map.of("late", 1L));
         assertThat(history.of("late").lags()).containsExactly(1L);
     }
 }

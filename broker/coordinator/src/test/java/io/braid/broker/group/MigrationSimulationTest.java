@@ -68,7 +68,7 @@ class MigrationSimulationTest {
     /** Returns how often the group changed its protocol. */
     private int run(int seed) {
         random = new Random(seed);
-        h = GroupHarness.thatAssignsAtOnce();
+        h = GroupHarness.withoutAssignmentInterval();
         topic = h.createTopic("t", PARTITIONS);
         consumers.clear();
         int conversions = 0;
@@ -85,21 +85,21 @@ class MigrationSimulationTest {
     }
 
     private void step() {
-        int what = random.nextInt(30);
-        if (what < 2 && consumers.size() < 5) {
+        int description = random.nextInt(30);
+        if (description < 2 && consumers.size() < 5) {
             consumers.add(random.nextBoolean() ? new Modern() : new Classic(random.nextBoolean()));
-        } else if (what == 2 && !consumers.isEmpty()) {
+        } else if (description == 2 && !consumers.isEmpty()) {
             Consumer leaving = consumers.remove(random.nextInt(consumers.size()));
             leaving.owned = Set.of();
             leaving.leave();
-        } else if (what == 3 && !consumers.isEmpty() && random.nextInt(3) == 0) {
+        } else if (description == 3 && !consumers.isEmpty() && random.nextInt(3) == 0) {
             consumers.remove(random.nextInt(consumers.size())); // crashes without leaving
-        } else if (what == 4 && random.nextInt(3) == 0) {
+        } else if (description == 4 && random.nextInt(3) == 0) {
             h.restart();
             consumers.forEach(Consumer::onDisconnect);
-        } else if (what == 5 && random.nextInt(3) == 0) {
+        } else if (description == 5 && random.nextInt(3) == 0) {
             h.compact();
-        } else if (what < 7) {
+        } else if (description < 7) {
             for (int i = 0; i < random.nextInt(20); i++) {
                 everybody();
             }
@@ -110,7 +110,7 @@ class MigrationSimulationTest {
     }
 
     private void everybody() {
-        h.pass(500);
+        h.advance(500);
         check();
         for (Consumer consumer : List.copyOf(consumers)) {
             consumer.act();
@@ -176,7 +176,7 @@ class MigrationSimulationTest {
                 return;
             }
             epoch = response.memberEpoch();
-            PartitionSet given = Requests.given(response);
+            PartitionSet given = Requests.assignment(response);
             if (given != null) {
                 Set<Integer> now = new TreeSet<>();
                 given.get(topic).forEach(now::add);
@@ -277,7 +277,7 @@ class MigrationSimulationTest {
                             .setName("p")
                             .setMetadata(bytes(subscription)));
             joinSent = true;
-            h.<JoinGroupResponseData>ask(
+            h.<JoinGroupResponseData>submit(
                     (context, reply) -> new JoinGroup(request, from(9), h.config, reply).decide(context), joining::add);
         }
 
@@ -309,7 +309,7 @@ class MigrationSimulationTest {
             }
             joined = null;
             syncSent = true;
-            h.<SyncGroupResponseData>ask(
+            h.<SyncGroupResponseData>submit(
                     (context, reply) -> new SyncGroup(request, from(5), reply).decide(context), syncing::add);
         }
 

@@ -1,7 +1,7 @@
 package io.braid.broker.group;
 
+import static io.braid.broker.group.consumer.Requests.assignment;
 import static io.braid.broker.group.consumer.Requests.beat;
-import static io.braid.broker.group.consumer.Requests.given;
 import static io.braid.broker.group.consumer.Requests.join;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -41,7 +41,7 @@ class MigrationTest {
     private static final String COOPERATIVE = "cooperative-sticky";
     private static final short VERSION = 9;
 
-    private GroupHarness h = GroupHarness.thatAssignsAtOnce();
+    private GroupHarness h = GroupHarness.withoutAssignmentInterval();
     private Uuid orders;
 
     @BeforeEach
@@ -58,19 +58,19 @@ class MigrationTest {
 
         assertEquals(Errors.NONE.code(), b.errorCode());
         assertEquals(GroupType.CONSUMER, group().type());
-        assertTrue(given(b).isEmpty(), "a still owns all partitions");
+        assertTrue(assignment(b).isEmpty(), "a still owns all partitions");
         assertEquals(Errors.REBALANCE_IN_PROGRESS, a.heartbeat());
         a.join();
         assertEquals(1, a.generation, "a must revoke in its current generation");
         assertEquals(List.of(0, 1), a.sync());
-        assertNull(given(h.heartbeat(beat("b", b.memberEpoch()))), "a has not acknowledged the revocation yet");
+        assertNull(assignment(h.heartbeat(beat("b", b.memberEpoch()))), "a has not acknowledged the revocation yet");
         a.join();
         assertEquals(b.memberEpoch(), a.generation);
         assertEquals(List.of(0, 1), a.sync());
         assertEquals(Errors.NONE, a.heartbeat());
         assertEquals(
                 "2-3",
-                given(h.heartbeat(beat("b", b.memberEpoch()))).get(orders).toString());
+                assignment(h.heartbeat(beat("b", b.memberEpoch()))).get(orders).toString());
         assertEquals("Stable", group().stateName());
         assertEquals(Errors.NONE, group().checkCommit(a.id, null, a.generation, VERSION, h.nowMs));
         assertEquals(Errors.ILLEGAL_GENERATION, group().checkCommit(a.id, null, 1, VERSION, h.nowMs));
@@ -92,7 +92,7 @@ class MigrationTest {
         assertEquals(List.of(0, 1), a.sync());
         assertEquals(
                 "2-3",
-                given(h.heartbeat(beat("b", b.memberEpoch()))).get(orders).toString());
+                assignment(h.heartbeat(beat("b", b.memberEpoch()))).get(orders).toString());
     }
 
     @Test
@@ -129,7 +129,7 @@ class MigrationTest {
                 a.join();
                 a.sync(0, 1, 2, 3);
             }
-            h.pass(3_000);
+            h.advance(3_000);
         }
 
         assertEquals(GroupType.CLASSIC, group().type());
@@ -158,7 +158,7 @@ class MigrationTest {
         assertEquals(List.of(), a.sync());
         assertEquals(Errors.NONE, a.heartbeat(), "nothing is free yet");
 
-        var revoke = given(h.heartbeat(beat("b", 2)));
+        var revoke = assignment(h.heartbeat(beat("b", 2)));
         h.heartbeat(io.braid.broker.group.consumer.Requests.owns("b", 2, revoke));
 
         assertEquals(Errors.REBALANCE_IN_PROGRESS, a.heartbeat());
@@ -175,7 +175,7 @@ class MigrationTest {
         for (int i = 0; i < 11; i++) {
             a.heartbeat();
             h.heartbeat(beat("b", b.memberEpoch()));
-            h.pass(3_000);
+            h.advance(3_000);
         }
 
         assertEquals(Errors.UNKNOWN_MEMBER_ID, a.heartbeat());
@@ -188,7 +188,7 @@ class MigrationTest {
         a.instance = "i";
         assertEquals(Errors.NONE, a.join());
         a.sync();
-        var revoke = given(h.heartbeat(beat("b", 2)));
+        var revoke = assignment(h.heartbeat(beat("b", 2)));
         h.heartbeat(io.braid.broker.group.consumer.Requests.owns("b", 2, revoke));
         a.join();
         List<Integer> had = a.sync();
@@ -204,7 +204,7 @@ class MigrationTest {
         assertEquals(Errors.FENCED_INSTANCE_ID, a.heartbeat());
         ConsumerGroupHeartbeatResponseData upgraded =
                 h.heartbeat(join("new", "orders").setInstanceId("i"));
-        assertEquals(2, given(upgraded).get(orders).size(), "the same instance, now using the consumer protocol");
+        assertEquals(2, assignment(upgraded).get(orders).size(), "the same instance, now using the consumer protocol");
     }
 
     @Test
@@ -255,7 +255,7 @@ class MigrationTest {
         a.startGroup(0, 1, 2, 3);
         leave(a.id);
 
-        assertEquals(4, given(h.heartbeat(join("b", "orders"))).size());
+        assertEquals(4, assignment(h.heartbeat(join("b", "orders"))).size());
         assertEquals(GroupType.CONSUMER, group().type());
         h.restart();
     }
@@ -299,7 +299,7 @@ class MigrationTest {
             return join(new ArrayList<>());
         }
 
-        private Errors join(List<JoinGroupResponseData> answers) {
+        private Errors join(List<JoinGroupResponseData> responses) {
             ByteBuffer subscription =
                     org.apache.kafka.clients.consumer.internals.ConsumerProtocol.serializeSubscription(
                             new Subscription(List.of("orders"), null, partitions(owned), generation, Optional.empty()));
@@ -316,7 +316,7 @@ class MigrationTest {
                             .setMetadata(bytes(subscription)));
             JoinGroupResponseData joined = h.callLater(
                     (context, reply) -> new JoinGroup(request, from(VERSION), h.config, reply).decide(context));
-            answers.add(joined);
+            responses.add(joined);
             id = joined.memberId();
             if (joined.errorCode() == Errors.NONE.code()) {
                 generation = joined.generationId();

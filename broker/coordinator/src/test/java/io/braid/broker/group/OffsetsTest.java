@@ -67,13 +67,13 @@ class OffsetsTest {
     /** The limit is 10 here. Kafka also counts characters, and validates the member first. */
     @Test
     void offsetMetadataIsMeasuredInCharacters() {
-        assertThat(driver.commit(withText("é".repeat(10)), 9)).isEqualTo(Errors.NONE);
-        assertThat(driver.commit(withText("e".repeat(11)), 9)).isEqualTo(Errors.OFFSET_METADATA_TOO_LARGE);
+        assertThat(driver.commit(withMetadata("é".repeat(10)), 9)).isEqualTo(Errors.NONE);
+        assertThat(driver.commit(withMetadata("e".repeat(11)), 9)).isEqualTo(Errors.OFFSET_METADATA_TOO_LARGE);
         stable("g");
-        assertThat(driver.commit(withText("e".repeat(11)), 9)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        assertThat(driver.commit(withMetadata("e".repeat(11)), 9)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
     }
 
-    private static OffsetCommitRequestData withText(String text) {
+    private static OffsetCommitRequestData withMetadata(String text) {
         OffsetCommitRequestData request = request("g", "t", 0, 1);
         request.topics().get(0).partitions().get(0).setCommittedMetadata(text);
         return request;
@@ -83,7 +83,7 @@ class OffsetsTest {
     void groupsAreListedWithTheirTypeInLowerCase() {
         driver.commit("g", "", -1, "t", 1, 42);
         List<ListedGroup> listed =
-                GroupListing.of(List.of(" Empty "), List.of("Classic")).of(driver.core.state());
+                GroupFilter.of(List.of(" Empty "), List.of("Classic")).of(driver.core.state());
         assertThat(listed).extracting(ListedGroup::groupType).containsExactly("classic");
     }
 
@@ -97,9 +97,9 @@ class OffsetsTest {
     }
 
     private ConsumerGroupDescribeResponseData.DescribedGroup describeAsConsumerGroup(String group) {
-        return driver.ask((Reply<ConsumerGroupDescribeResponseData.DescribedGroup> reply) ->
+        return driver.submit((Reply<ConsumerGroupDescribeResponseData.DescribedGroup> reply) ->
                         new DescribeConsumerGroup(group, driver.consumerProtocol, reply))
-                .answer;
+                .response;
     }
 
     @Test
@@ -121,9 +121,9 @@ class OffsetsTest {
     @Test
     void commitCountsAsHeartbeat() {
         String member = stable("g");
-        driver.pass(CoreDriver.SESSION_MS - 1);
+        driver.advance(CoreDriver.SESSION_MS - 1);
         driver.commit("g", member, 1, "t", 0, 1);
-        driver.pass(CoreDriver.SESSION_MS - 1);
+        driver.advance(CoreDriver.SESSION_MS - 1);
         assertThat(driver.heartbeat("g", 1, member)).isEqualTo(Errors.NONE);
     }
 
@@ -180,11 +180,11 @@ class OffsetsTest {
     void offsetRetentionStartsWhenGroupBecomesEmpty_KIP211() {
         String member = stable("g");
         driver.commit("g", member, 1, "t", 0, 1);
-        driver.pass(CoreDriver.SESSION_MS / 2);
+        driver.advance(CoreDriver.SESSION_MS / 2);
         driver.leave("g", new MemberIdentity().setMemberId(member));
-        driver.pass(RETENTION_MS - 1000);
+        driver.advance(RETENTION_MS - 1000);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(1);
-        driver.pass(CHECK_MS + 1000);
+        driver.advance(CHECK_MS + 1000);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
         assertThat(driver.core.groups()).isEmpty();
         assertThat(CoreDriver.stateOf(driver.replayed())).isEmpty();
@@ -197,7 +197,7 @@ class OffsetsTest {
         driver.commit("g", member, 1, "u", 0, 2);
         for (long passed = 0; passed < RETENTION_MS + 2 * CHECK_MS; passed += CoreDriver.SESSION_MS / 2) {
             driver.heartbeat("g", 1, member);
-            driver.pass(CoreDriver.SESSION_MS / 2);
+            driver.advance(CoreDriver.SESSION_MS / 2);
         }
         assertThat(driver.committed("g", "t", 0)).isEqualTo(1);
         assertThat(driver.committed("g", "u", 0)).isEqualTo(-1);
@@ -206,16 +206,16 @@ class OffsetsTest {
     @Test
     void oldClientSetsItsOwnRetentionTime() {
         driver.commit(request("g", "t", 0, 1).setRetentionTimeMs(100_000), 4);
-        driver.pass(99_000);
+        driver.advance(99_000);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(1);
-        driver.pass(1000 + CHECK_MS);
+        driver.advance(1000 + CHECK_MS);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
     }
 
     @Test
     void recreatedTopicHasNoOffsets() {
         driver.commit("g", "", -1, "t", 0, 5);
-        TopicImage before = makeAnew("t");
+        TopicImage before = recreate("t");
         assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
         var decision = driver.core.onTopicsDeleted(List.of(before), driver.image(), driver.nowMs);
         assertThat(decision.records()).containsExactly(new OffsetRemoved("g", "t", topicId, 0));
@@ -226,7 +226,7 @@ class OffsetsTest {
     void offsetsOfRecreatedTopicSurviveCleanupOfOldTopic() {
         driver.commit("g", "", -1, "t", 0, 5);
         driver.commit("g", "", -1, "t", 1, 6);
-        TopicImage before = makeAnew("t");
+        TopicImage before = recreate("t");
         driver.commit("g", "", -1, "t", 0, 1);
         var decision = driver.core.onTopicsDeleted(List.of(before), driver.image(), driver.nowMs);
         assertThat(decision.records()).isEmpty();
@@ -237,7 +237,7 @@ class OffsetsTest {
     }
 
     /** Deletes and recreates a topic, and returns the deleted one. */
-    private TopicImage makeAnew(String name) {
+    private TopicImage recreate(String name) {
         TopicImage before = driver.image().topic(name).orElseThrow();
         var unused = driver.controller.submit(new Command.DeleteTopics(List.of(Command.TopicRef.named(name))));
         driver.createTopic(name, 3);
@@ -249,10 +249,10 @@ class OffsetsTest {
         String member = stable("g");
         driver.commit("g", member, 1, "t", 0, 1);
         driver.commit("g", member, 1, "u", 0, 2);
-        OffsetDeleteResponseData answer = delete("g", "t", "u");
-        assertThat(answer.topics().find("t").partitions().find(0).errorCode())
+        OffsetDeleteResponseData response = delete("g", "t", "u");
+        assertThat(response.topics().find("t").partitions().find(0).errorCode())
                 .isEqualTo(Errors.GROUP_SUBSCRIBED_TO_TOPIC.code());
-        assertThat(answer.topics().find("u").partitions().find(0).errorCode()).isEqualTo(Errors.NONE.code());
+        assertThat(response.topics().find("u").partitions().find(0).errorCode()).isEqualTo(Errors.NONE.code());
         assertThat(driver.committed("g", "u", 0)).isEqualTo(-1);
         assertThat(delete("gone", "t").errorCode()).isEqualTo(Errors.GROUP_ID_NOT_FOUND.code());
     }
@@ -318,7 +318,7 @@ class OffsetsTest {
 
     private String stable(String group) {
         Sent<JoinGroupResponseData> joined = driver.join(group, "");
-        String id = joined.answer.memberId();
+        String id = joined.response.memberId();
         driver.sync(group, 1, id, id);
         return id;
     }
@@ -334,9 +334,9 @@ class OffsetsTest {
     }
 
     private OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, int version) {
-        return driver.ask((Reply<OffsetFetchResponseGroup> reply) ->
+        return driver.submit((Reply<OffsetFetchResponseGroup> reply) ->
                         new FetchOffsets(request, CoreDriver.from(version), name -> true, reply))
-                .answer;
+                .response;
     }
 
     private OffsetDeleteResponseData delete(String group, String... topics) {
@@ -348,22 +348,23 @@ class OffsetsTest {
         }
         OffsetDeleteRequestData request =
                 new OffsetDeleteRequestData().setGroupId(group).setTopics(requested);
-        return driver.ask((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, t -> true, reply))
-                .answer;
+        return driver.submit((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, t -> true, reply))
+                .response;
     }
 
     private Errors deleteGroup(String group) {
-        return Errors.forCode(driver.ask((Reply<DeletableGroupResult> reply) -> new DeleteGroup(group, reply))
-                .answer
+        return Errors.forCode(driver.submit((Reply<DeletableGroupResult> reply) -> new DeleteGroup(group, reply))
+                .response
                 .errorCode());
     }
 
     private DescribedGroup describe(String group, int version) {
-        return driver.ask((Reply<DescribedGroup> reply) -> new DescribeGroup(group, (short) version, reply)).answer;
+        return driver.submit((Reply<DescribedGroup> reply) -> new DescribeGroup(group, (short) version, reply))
+                .response;
     }
 
     private List<String> list(List<String> states, List<String> types) {
-        return GroupListing.of(states, types).of(driver.core.state()).stream()
+        return GroupFilter.of(states, types).of(driver.core.state()).stream()
                 .map(group -> group.groupId())
                 .toList();
     }

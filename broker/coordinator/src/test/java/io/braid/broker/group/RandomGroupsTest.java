@@ -37,9 +37,9 @@ class RandomGroupsTest {
     private final Map<String, Long> offsets = new HashMap<>();
     private final Map<String, ClassicGroupChanged> written = new HashMap<>();
     /** The time of each member's last request, by group and member id. A coordinator restart renews all sessions. */
-    private final Map<String, Long> heard = new HashMap<>();
+    private final Map<String, Long> lastRequestMs = new HashMap<>();
     /** All clients that ever existed, for sending stale requests. */
-    private final List<Client> everybody = new ArrayList<>();
+    private final List<Client> allClients = new ArrayList<>();
 
     private int checked;
 
@@ -92,34 +92,34 @@ class RandomGroupsTest {
             }
         }
         assertThat(generations.values()).as("rebalances").anyMatch(generation -> generation > 20);
-        everyoneIsAnsweredInTheEnd();
+        checkAllRequestsComplete();
     }
 
     // ---- steps
 
     private void step(Random random) {
-        int what = random.nextInt(100);
-        if (what < 5 && clients.size() < 8) {
+        int description = random.nextInt(100);
+        if (description < 5 && clients.size() < 8) {
             String group = GROUPS.get(random.nextInt(GROUPS.size()));
             boolean isStatic = random.nextInt(3) == 0;
             clients.add(new Client(group, isStatic ? "i" + random.nextInt(3) : null, random.nextBoolean() ? 9 : 5));
-            everybody.add(clients.get(clients.size() - 1));
-        } else if (what < 12) {
-            driver.pass(random.nextInt(4000));
-        } else if (what < 13) {
-            driver.pass(CoreDriver.SESSION_MS + 1);
-        } else if (what < 14) {
+            allClients.add(clients.get(clients.size() - 1));
+        } else if (description < 12) {
+            driver.advance(random.nextInt(4000));
+        } else if (description < 13) {
+            driver.advance(CoreDriver.SESSION_MS + 1);
+        } else if (description < 14) {
             driver.restart();
-            heard.clear();
+            lastRequestMs.clear();
             driver.core.groups().forEach(group -> ((ClassicGroup) group)
                     .members()
-                    .forEach(member -> heard.put(group.groupId() + member.memberId(), driver.nowMs)));
+                    .forEach(member -> lastRequestMs.put(group.groupId() + member.memberId(), driver.nowMs)));
             clients.forEach(client -> {
                 client.joining = null;
                 client.syncing = null;
             });
-        } else if (what < 20 && !everybody.isEmpty()) {
-            outOfDate(everybody.get(random.nextInt(everybody.size())), random);
+        } else if (description < 20 && !allClients.isEmpty()) {
+            outOfDate(allClients.get(random.nextInt(allClients.size())), random);
         } else if (!clients.isEmpty()) {
             act(clients.get(random.nextInt(clients.size())), random);
         }
@@ -139,10 +139,10 @@ class RandomGroupsTest {
             client.syncing = sync(client);
             return;
         }
-        int what = random.nextInt(20);
-        if (what == 0) {
+        int description = random.nextInt(20);
+        if (description == 0) {
             clients.remove(client); // crashes without leaving
-        } else if (what == 1 && !client.memberId.isEmpty()) {
+        } else if (description == 1 && !client.memberId.isEmpty()) {
             driver.leave(
                     client.group,
                     new MemberIdentity().setMemberId(client.memberId).setGroupInstanceId(client.instanceId));
@@ -154,7 +154,7 @@ class RandomGroupsTest {
                     CoreDriver.joinRequest(client.group, client.memberId, "range")
                             .setGroupInstanceId(client.instanceId),
                     client.version);
-        } else if (what < 5) {
+        } else if (description < 5) {
             commit(client, random);
         } else {
             Errors error = beat(client, client.generation);
@@ -182,7 +182,7 @@ class RandomGroupsTest {
             assertThat(member)
                     .as("a commit of %s in %s", client.memberId, generation)
                     .isTrue();
-            heard(client);
+            lastRequestMs(client);
             offsets.put(key, before + 1000);
         } else {
             assertThat(driver.committed(client.group, "t", partition)).isEqualTo(before);
@@ -197,13 +197,13 @@ class RandomGroupsTest {
                     .isTrue();
         }
         if (error == Errors.NONE || error == Errors.REBALANCE_IN_PROGRESS) {
-            heard(client);
+            lastRequestMs(client);
         }
         return error;
     }
 
-    private void heard(Client client) {
-        heard.put(client.group + client.memberId, driver.nowMs);
+    private void lastRequestMs(Client client) {
+        lastRequestMs.put(client.group + client.memberId, driver.nowMs);
     }
 
     private Optional<ClassicGroup> group(String groupId) {
@@ -232,7 +232,7 @@ class RandomGroupsTest {
                     client.group, client.memberId, client.instanceId, client.generation, "t", partition, next);
             if (error == Errors.NONE) {
                 assertThat(isMember(client, client.generation)).isTrue();
-                heard(client);
+                lastRequestMs(client);
                 offsets.put(key, next);
                 assertThat(driver.committed(client.group, "t", partition)).isEqualTo(next);
             }
@@ -254,19 +254,19 @@ class RandomGroupsTest {
         if (client.joining == null || !client.joining.isDone()) {
             return false;
         }
-        JoinGroupResponseData answer = client.joining.answer;
+        JoinGroupResponseData response = client.joining.response;
         client.joining = null;
-        Errors error = Errors.forCode(answer.errorCode());
+        Errors error = Errors.forCode(response.errorCode());
         if (error == Errors.MEMBER_ID_REQUIRED) {
-            client.memberId = answer.memberId();
+            client.memberId = response.memberId();
         } else if (error != Errors.NONE) {
             onError(client, error);
         } else {
-            client.memberId = answer.memberId();
-            client.generation = answer.generationId();
-            client.joinedGeneration = answer.generationId();
-            boolean leads = answer.leader().equals(answer.memberId()) && !answer.skipAssignment();
-            client.led = leads ? answer.members() : List.of();
+            client.memberId = response.memberId();
+            client.generation = response.generationId();
+            client.joinedGeneration = response.generationId();
+            boolean leads = response.leader().equals(response.memberId()) && !response.skipAssignment();
+            client.led = leads ? response.members() : List.of();
             client.mustSync = true;
         }
         return true;
@@ -289,21 +289,21 @@ class RandomGroupsTest {
                             .setAssignment(partitions));
         }
         client.syncChecked = false;
-        return driver.ask(reply -> new SyncGroup(request, CoreDriver.from(5), reply));
+        return driver.submit(reply -> new SyncGroup(request, CoreDriver.from(5), reply));
     }
 
     private boolean takeSync(Client client) {
         if (client.syncing == null || !client.syncing.isDone()) {
             return false;
         }
-        SyncGroupResponseData answer = client.syncing.answer;
+        SyncGroupResponseData response = client.syncing.response;
         client.syncing = null;
-        Errors error = Errors.forCode(answer.errorCode());
+        Errors error = Errors.forCode(response.errorCode());
         onError(client, error);
         if (error == Errors.NONE) {
             client.owned = new HashSet<>();
-            for (int p = 0; p < answer.assignment().length; p++) {
-                if (answer.assignment()[p] == 1) {
+            for (int p = 0; p < response.assignment().length; p++) {
+                if (response.assignment()[p] == 1) {
                     client.owned.add(p);
                 }
             }
@@ -317,34 +317,34 @@ class RandomGroupsTest {
     private void checkJoins() {
         List<JoinGroupResponseData> fresh = new ArrayList<>();
         List<String> groups = new ArrayList<>();
-        for (Client client : everybody) {
-            if (client.joining == null || client.joining.answer == null) {
+        for (Client client : allClients) {
+            if (client.joining == null || client.joining.response == null) {
                 continue;
             }
-            JoinGroupResponseData answer = client.joining.answer;
-            if (answer.errorCode() != Errors.NONE.code() || client.joinedGeneration == answer.generationId()) {
+            JoinGroupResponseData response = client.joining.response;
+            if (response.errorCode() != Errors.NONE.code() || client.joinedGeneration == response.generationId()) {
                 continue;
             }
-            heard.put(client.group + answer.memberId(), driver.nowMs);
-            client.memberId = answer.memberId();
-            client.joinedGeneration = answer.generationId();
-            if (!answer.skipAssignment()) {
-                fresh.add(answer);
+            lastRequestMs.put(client.group + response.memberId(), driver.nowMs);
+            client.memberId = response.memberId();
+            client.joinedGeneration = response.generationId();
+            if (!response.skipAssignment()) {
+                fresh.add(response);
                 groups.add(client.group);
             }
         }
         for (int i = 0; i < fresh.size(); i++) {
-            JoinGroupResponseData answer = fresh.get(i);
-            for (JoinGroupResponseMember row : answer.members()) {
-                assertThat(row.groupInstanceId() != null || hasJoined(groups.get(i), row, answer.generationId()))
-                        .as("%s is in generation %s", row.memberId(), answer.generationId())
+            JoinGroupResponseData response = fresh.get(i);
+            for (JoinGroupResponseMember row : response.members()) {
+                assertThat(row.groupInstanceId() != null || hasJoined(groups.get(i), row, response.generationId()))
+                        .as("%s is in generation %s", row.memberId(), response.generationId())
                         .isTrue();
             }
         }
     }
 
     private boolean hasJoined(String group, JoinGroupResponseMember row, int generation) {
-        return everybody.stream()
+        return allClients.stream()
                 .anyMatch(client -> client.group.equals(group)
                         && client.memberId.equals(row.memberId())
                         && client.joinedGeneration >= generation);
@@ -352,12 +352,12 @@ class RandomGroupsTest {
 
     /** Checks that each member received its own assignment, as written for the generation. */
     private void checkSyncs() {
-        for (Client client : everybody) {
-            if (client.syncing == null || client.syncing.answer == null || client.syncChecked) {
+        for (Client client : allClients) {
+            if (client.syncing == null || client.syncing.response == null || client.syncChecked) {
                 continue;
             }
             client.syncChecked = true;
-            if (client.syncing.answer.errorCode() == Errors.NONE.code()) {
+            if (client.syncing.response.errorCode() == Errors.NONE.code()) {
                 ClassicGroupChanged last = written.get(client.group);
                 assertThat(last.generation())
                         .as("generation of the sync response")
@@ -366,8 +366,8 @@ class RandomGroupsTest {
                         .filteredOn(member -> member.memberId().equals(client.memberId))
                         .singleElement()
                         .satisfies(member ->
-                                assertThat(client.syncing.answer.assignment()).isEqualTo(member.assignment()));
-                heard(client);
+                                assertThat(client.syncing.response.assignment()).isEqualTo(member.assignment()));
+                lastRequestMs(client);
             }
         }
     }
@@ -378,8 +378,8 @@ class RandomGroupsTest {
             ClassicGroup group = (ClassicGroup) of;
             if (group.state() == ClassicState.STABLE) {
                 for (ClassicMember member : group.members()) {
-                    long silentMs =
-                            driver.nowMs - heard.getOrDefault(group.groupId() + member.memberId(), driver.nowMs);
+                    long silentMs = driver.nowMs
+                            - lastRequestMs.getOrDefault(group.groupId() + member.memberId(), driver.nowMs);
                     assertThat(silentMs)
                             .as("time since the last request of %s", member.memberId())
                             .isLessThanOrEqualTo(CoreDriver.SESSION_MS);
@@ -423,11 +423,11 @@ class RandomGroupsTest {
         }
     }
 
-    private void everyoneIsAnsweredInTheEnd() {
+    private void checkAllRequestsComplete() {
         List<Client> waiting = clients.stream()
                 .filter(client -> client.joining != null || client.syncing != null)
                 .toList();
-        driver.pass(10 * CoreDriver.REBALANCE_MS);
+        driver.advance(10 * CoreDriver.REBALANCE_MS);
         assertThat(waiting)
                 .allMatch(client -> client.joining == null || client.joining.isDone())
                 .allMatch(client -> client.syncing == null || client.syncing.isDone());

@@ -190,7 +190,7 @@ class RecordCodecTest {
         }
 
         @Override
-        public boolean removes() {
+        public boolean isTombstone() {
             return false;
         }
 

@@ -92,7 +92,7 @@ class TransactionalOffsetsTest {
 
     @Test
     void fencedMembersCannotCommit() {
-        String member = driver.join("g", "").answer.memberId();
+        String member = driver.join("g", "").response.memberId();
         driver.sync("g", 1, member, member);
         assertThat(commit("g", member, 1, 0, 7, 1)).isEqualTo(Errors.NONE);
         assertThat(commit("g", member, 2, 0, 7, 1)).isEqualTo(Errors.ILLEGAL_GENERATION);
@@ -105,7 +105,7 @@ class TransactionalOffsetsTest {
     @Test
     void laterNonTransactionalCommitWins() {
         commit("g", "", -1, 0, 7, 1);
-        driver.pass(10);
+        driver.advance(10);
         driver.commit("g", "", -1, "t", 0, 20);
         end(true, 1);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(20);
@@ -193,11 +193,11 @@ class TransactionalOffsetsTest {
                         .setPartitions(List.of(new TxnOffsetCommitRequestPartition()
                                 .setPartitionIndex(partition)
                                 .setCommittedOffset(offset)))));
-        TxnOffsetCommitResponseData answer = driver.ask(
+        TxnOffsetCommitResponseData response = driver.submit(
                         (Reply<TxnOffsetCommitResponseData> reply) -> new CommitOffsetsInTransaction(
                                 request, CoreDriver.from(4), driver.config, topic -> true, stamp, driver.nowMs, reply))
-                .answer;
-        return Errors.forCode(answer.topics().get(0).partitions().get(0).errorCode());
+                .response;
+        return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
     }
 
     private void end(boolean commit, long stamp) {
@@ -205,9 +205,9 @@ class TransactionalOffsetsTest {
     }
 
     private void end(long producer, boolean commit, long stamp) {
-        Errors error = driver.ask((Reply<Errors> reply) ->
-                        new EndOffsets(new TransactionEnd(producer, (short) 0, commit, stamp), reply))
-                .answer;
+        Errors error = driver.submit((Reply<Errors> reply) ->
+                        new CompletePendingOffsets(new TransactionEnd(producer, (short) 0, commit, stamp), reply))
+                .response;
         assertThat(error).isEqualTo(Errors.NONE);
     }
 
@@ -216,9 +216,9 @@ class TransactionalOffsetsTest {
                 .setGroupId("g")
                 .setTopics(
                         List.of(new OffsetFetchRequestTopics().setName("t").setPartitionIndexes(List.of(partition))));
-        return driver.ask((Reply<OffsetFetchResponseGroup> reply) ->
+        return driver.submit((Reply<OffsetFetchResponseGroup> reply) ->
                         new FetchOffsets(request, CoreDriver.from(8), topic -> true, true, reply))
-                .answer
+                .response
                 .topics()
                 .get(0)
                 .partitions()

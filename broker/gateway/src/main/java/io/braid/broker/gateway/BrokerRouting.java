@@ -10,13 +10,13 @@ import org.apache.kafka.common.protocol.Errors;
 /** Forwards a request about one broker to that broker, unchanged. Stateless. */
 final class BrokerRouting implements Routing {
     private final ToIntBiFunction<ClusterMap, ApiMessage> broker;
-    private final KeyRouting.Failure failure;
+    private final CoordinatorRouting.Failure failure;
 
     /**
      * @param broker returns the target broker; if it is not alive, this broker handles the request and reports the
      *     error
      */
-    BrokerRouting(ToIntBiFunction<ClusterMap, ApiMessage> broker, KeyRouting.Failure failure) {
+    BrokerRouting(ToIntBiFunction<ClusterMap, ApiMessage> broker, CoordinatorRouting.Failure failure) {
         this.broker = broker;
         this.failure = failure;
     }
@@ -24,7 +24,7 @@ final class BrokerRouting implements Routing {
     @Override
     public Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request) {
         int alive = map.alive(broker.applyAsInt(map, request));
-        return Map.of(alive == NOBODY ? map.self() : alive, request);
+        return Map.of(alive == NO_BROKER ? map.self() : alive, request);
     }
 
     @Override
@@ -33,17 +33,18 @@ final class BrokerRouting implements Routing {
     }
 
     @Override
-    public Sorted sort(ClusterMap map, short version, ApiMessage part, ApiMessage answer, BooleanSupplier early) {
-        return Sorted.settled(answer);
+    public Classification classify(
+            ClusterMap map, short version, ApiMessage part, ApiMessage response, BooleanSupplier early) {
+        return Classification.settled(response);
     }
 
     @Override
-    public Sorted lost(ClusterMap map, short version, ApiMessage part) {
-        return Sorted.settled(failure.of(version, part, Errors.REQUEST_TIMED_OUT));
+    public Classification lost(ClusterMap map, short version, ApiMessage part) {
+        return Classification.settled(failure.of(version, part, Errors.REQUEST_TIMED_OUT));
     }
 
     @Override
-    public ApiMessage join(short version, List<ApiMessage> answers) {
-        return answers.get(0);
+    public ApiMessage join(short version, List<ApiMessage> responses) {
+        return responses.get(0);
     }
 }

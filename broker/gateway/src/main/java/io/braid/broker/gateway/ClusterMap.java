@@ -30,7 +30,7 @@ record ClusterMap(ClusterImage image, int self) {
                         .isPresent();
     }
 
-    /** Returns the leader of a partition, or {@link Routing#NOBODY} if it has none. */
+    /** Returns the leader of a partition, or {@link Routing#NO_BROKER} if it has none. */
     int leader(String name, Uuid id, int partition) {
         Optional<TopicImage> topic = topic(name, id);
         return topic.isEmpty() || partition < 0 || partition >= topic.get().partitionCount()
@@ -72,8 +72,8 @@ record ClusterMap(ClusterImage image, int self) {
                 .toList();
     }
 
-    /** Returns the broker, or {@link Routing#NOBODY} if it is fenced or unknown. */
+    /** Returns the broker, or {@link Routing#NO_BROKER} if it is fenced or unknown. */
     int alive(int broker) {
-        return image.broker(broker).filter(known -> !known.fenced()).isPresent() ? broker : Routing.NOBODY;
+        return image.broker(broker).filter(known -> !known.fenced()).isPresent() ? broker : Routing.NO_BROKER;
     }
 }

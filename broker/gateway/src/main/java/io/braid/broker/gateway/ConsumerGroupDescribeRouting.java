@@ -12,37 +12,41 @@ final class ConsumerGroupDescribeRouting
                 ConsumerGroupDescribeRequestData, String, ConsumerGroupDescribeResponseData, DescribedGroup> {
 
     ConsumerGroupDescribeRouting() {
-        super(Place.GROUP);
+        super(RouteKind.GROUP);
     }
 
     @Override
-    List<Row<String>> asked(ConsumerGroupDescribeRequestData request) {
-        return request.groupIds().stream().map(group -> Row.of(group, group)).toList();
+    List<RoutedItem<String>> requestItems(ConsumerGroupDescribeRequestData request) {
+        return request.groupIds().stream()
+                .map(group -> RoutedItem.of(group, group))
+                .toList();
     }
 
     @Override
     ConsumerGroupDescribeRequestData request(
-            ClusterMap map, ConsumerGroupDescribeRequestData original, List<Row<String>> rows) {
+            ClusterMap map, ConsumerGroupDescribeRequestData original, List<RoutedItem<String>> rows) {
         return new ConsumerGroupDescribeRequestData()
                 .setIncludeAuthorizedOperations(original.includeAuthorizedOperations())
-                .setGroupIds(rows.stream().map(Row::data).toList());
+                .setGroupIds(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
-    List<Row<DescribedGroup>> answered(ConsumerGroupDescribeResponseData response) {
-        return response.groups().stream().map(one -> Row.of(one.groupId(), one)).toList();
+    List<RoutedItem<DescribedGroup>> responseItems(ConsumerGroupDescribeResponseData response) {
+        return response.groups().stream()
+                .map(one -> RoutedItem.of(one.groupId(), one))
+                .toList();
     }
 
     @Override
-    Errors error(DescribedGroup answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(DescribedGroup responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    ConsumerGroupDescribeResponseData response(int throttleMs, List<Row<DescribedGroup>> rows) {
+    ConsumerGroupDescribeResponseData response(int throttleMs, List<RoutedItem<DescribedGroup>> rows) {
         return new ConsumerGroupDescribeResponseData()
                 .setThrottleTimeMs(throttleMs)
-                .setGroups(rows.stream().map(Row::data).toList());
+                .setGroups(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
@@ -51,7 +55,7 @@ final class ConsumerGroupDescribeRouting
     }
 
     @Override
-    DescribedGroup failed(Row<String> requested, Errors error) {
+    DescribedGroup failed(RoutedItem<String> requested, Errors error) {
         return new DescribedGroup().setGroupId(requested.name()).setErrorCode(error.code());
     }
 }

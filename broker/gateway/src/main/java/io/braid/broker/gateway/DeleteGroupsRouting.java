@@ -11,7 +11,7 @@ final class DeleteGroupsRouting
         extends SplitRouting<DeleteGroupsRequestData, String, DeleteGroupsResponseData, DeletableGroupResult> {
 
     DeleteGroupsRouting() {
-        super(Place.GROUP);
+        super(RouteKind.GROUP);
     }
 
     @Override
@@ -20,30 +20,32 @@ final class DeleteGroupsRouting
     }
 
     @Override
-    List<Row<String>> asked(DeleteGroupsRequestData request) {
-        return request.groupsNames().stream().map(group -> Row.of(group, group)).toList();
-    }
-
-    @Override
-    DeleteGroupsRequestData request(ClusterMap map, DeleteGroupsRequestData original, List<Row<String>> rows) {
-        return new DeleteGroupsRequestData()
-                .setGroupsNames(rows.stream().map(Row::data).toList());
-    }
-
-    @Override
-    List<Row<DeletableGroupResult>> answered(DeleteGroupsResponseData response) {
-        return response.results().stream()
-                .map(one -> Row.of(one.groupId(), one.duplicate()))
+    List<RoutedItem<String>> requestItems(DeleteGroupsRequestData request) {
+        return request.groupsNames().stream()
+                .map(group -> RoutedItem.of(group, group))
                 .toList();
     }
 
     @Override
-    Errors error(DeletableGroupResult answered) {
-        return Errors.forCode(answered.errorCode());
+    DeleteGroupsRequestData request(ClusterMap map, DeleteGroupsRequestData original, List<RoutedItem<String>> rows) {
+        return new DeleteGroupsRequestData()
+                .setGroupsNames(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
-    DeleteGroupsResponseData response(int throttleMs, List<Row<DeletableGroupResult>> rows) {
+    List<RoutedItem<DeletableGroupResult>> responseItems(DeleteGroupsResponseData response) {
+        return response.results().stream()
+                .map(one -> RoutedItem.of(one.groupId(), one.duplicate()))
+                .toList();
+    }
+
+    @Override
+    Errors error(DeletableGroupResult responded) {
+        return Errors.forCode(responded.errorCode());
+    }
+
+    @Override
+    DeleteGroupsResponseData response(int throttleMs, List<RoutedItem<DeletableGroupResult>> rows) {
         DeleteGroupsResponseData response = new DeleteGroupsResponseData().setThrottleTimeMs(throttleMs);
         rows.forEach(row -> response.results().add(row.data()));
         return response;
@@ -55,7 +57,7 @@ final class DeleteGroupsRouting
     }
 
     @Override
-    DeletableGroupResult failed(Row<String> requested, Errors error) {
+    DeletableGroupResult failed(RoutedItem<String> requested, Errors error) {
         return new DeletableGroupResult().setGroupId(requested.name()).setErrorCode(error.code());
     }
 }

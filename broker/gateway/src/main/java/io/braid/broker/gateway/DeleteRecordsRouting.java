@@ -21,7 +21,7 @@ final class DeleteRecordsRouting
                 DeleteRecordsPartitionResult> {
 
     DeleteRecordsRouting() {
-        super(Place.LEADER);
+        super(RouteKind.LEADER);
     }
 
     @Override
@@ -30,18 +30,18 @@ final class DeleteRecordsRouting
     }
 
     @Override
-    List<Row<DeleteRecordsPartition>> asked(DeleteRecordsRequestData request) {
-        List<Row<DeleteRecordsPartition>> rows = new ArrayList<>();
+    List<RoutedItem<DeleteRecordsPartition>> requestItems(DeleteRecordsRequestData request) {
+        List<RoutedItem<DeleteRecordsPartition>> rows = new ArrayList<>();
         request.topics().forEach(topic -> topic.partitions()
-                .forEach(p -> rows.add(Row.of(topic.name(), p.partitionIndex(), p))));
+                .forEach(p -> rows.add(RoutedItem.of(topic.name(), p.partitionIndex(), p))));
         return rows;
     }
 
     @Override
     DeleteRecordsRequestData request(
-            ClusterMap map, DeleteRecordsRequestData original, List<Row<DeleteRecordsPartition>> rows) {
+            ClusterMap map, DeleteRecordsRequestData original, List<RoutedItem<DeleteRecordsPartition>> rows) {
         Map<String, DeleteRecordsTopic> topics = new LinkedHashMap<>();
-        for (Row<DeleteRecordsPartition> row : rows) {
+        for (RoutedItem<DeleteRecordsPartition> row : rows) {
             topics.computeIfAbsent(row.name(), name -> new DeleteRecordsTopic().setName(name))
                     .partitions()
                     .add(row.data());
@@ -52,22 +52,22 @@ final class DeleteRecordsRouting
     }
 
     @Override
-    List<Row<DeleteRecordsPartitionResult>> answered(DeleteRecordsResponseData response) {
-        List<Row<DeleteRecordsPartitionResult>> rows = new ArrayList<>();
+    List<RoutedItem<DeleteRecordsPartitionResult>> responseItems(DeleteRecordsResponseData response) {
+        List<RoutedItem<DeleteRecordsPartitionResult>> rows = new ArrayList<>();
         response.topics().forEach(topic -> topic.partitions()
-                .forEach(p -> rows.add(Row.of(topic.name(), p.partitionIndex(), p.duplicate()))));
+                .forEach(p -> rows.add(RoutedItem.of(topic.name(), p.partitionIndex(), p.duplicate()))));
         return rows;
     }
 
     @Override
-    Errors error(DeleteRecordsPartitionResult answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(DeleteRecordsPartitionResult responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    DeleteRecordsResponseData response(int throttleMs, List<Row<DeleteRecordsPartitionResult>> rows) {
+    DeleteRecordsResponseData response(int throttleMs, List<RoutedItem<DeleteRecordsPartitionResult>> rows) {
         DeleteRecordsResponseData response = new DeleteRecordsResponseData().setThrottleTimeMs(throttleMs);
-        for (Row<DeleteRecordsPartitionResult> row : rows) {
+        for (RoutedItem<DeleteRecordsPartitionResult> row : rows) {
             DeleteRecordsTopicResult topic = response.topics().find(row.name());
             if (topic == null) {
                 topic = new DeleteRecordsTopicResult().setName(row.name());
@@ -84,7 +84,7 @@ final class DeleteRecordsRouting
     }
 
     @Override
-    DeleteRecordsPartitionResult failed(Row<DeleteRecordsPartition> requested, Errors error) {
+    DeleteRecordsPartitionResult failed(RoutedItem<DeleteRecordsPartition> requested, Errors error) {
         return new DeleteRecordsPartitionResult()
                 .setPartitionIndex(requested.partition())
                 .setLowWatermark(-1)

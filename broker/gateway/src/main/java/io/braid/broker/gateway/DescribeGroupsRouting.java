@@ -11,36 +11,41 @@ final class DescribeGroupsRouting
         extends SplitRouting<DescribeGroupsRequestData, String, DescribeGroupsResponseData, DescribedGroup> {
 
     DescribeGroupsRouting() {
-        super(Place.GROUP);
+        super(RouteKind.GROUP);
     }
 
     @Override
-    List<Row<String>> asked(DescribeGroupsRequestData request) {
-        return request.groups().stream().map(group -> Row.of(group, group)).toList();
+    List<RoutedItem<String>> requestItems(DescribeGroupsRequestData request) {
+        return request.groups().stream()
+                .map(group -> RoutedItem.of(group, group))
+                .toList();
     }
 
     @Override
-    DescribeGroupsRequestData request(ClusterMap map, DescribeGroupsRequestData original, List<Row<String>> rows) {
+    DescribeGroupsRequestData request(
+            ClusterMap map, DescribeGroupsRequestData original, List<RoutedItem<String>> rows) {
         return new DescribeGroupsRequestData()
                 .setIncludeAuthorizedOperations(original.includeAuthorizedOperations())
-                .setGroups(rows.stream().map(Row::data).toList());
+                .setGroups(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
-    List<Row<DescribedGroup>> answered(DescribeGroupsResponseData response) {
-        return response.groups().stream().map(one -> Row.of(one.groupId(), one)).toList();
+    List<RoutedItem<DescribedGroup>> responseItems(DescribeGroupsResponseData response) {
+        return response.groups().stream()
+                .map(one -> RoutedItem.of(one.groupId(), one))
+                .toList();
     }
 
     @Override
-    Errors error(DescribedGroup answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(DescribedGroup responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    DescribeGroupsResponseData response(int throttleMs, List<Row<DescribedGroup>> rows) {
+    DescribeGroupsResponseData response(int throttleMs, List<RoutedItem<DescribedGroup>> rows) {
         return new DescribeGroupsResponseData()
                 .setThrottleTimeMs(throttleMs)
-                .setGroups(rows.stream().map(Row::data).toList());
+                .setGroups(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
@@ -49,7 +54,7 @@ final class DescribeGroupsRouting
     }
 
     @Override
-    DescribedGroup failed(Row<String> requested, Errors error) {
+    DescribedGroup failed(RoutedItem<String> requested, Errors error) {
         return new DescribedGroup().setGroupId(requested.name()).setErrorCode(error.code());
     }
 }

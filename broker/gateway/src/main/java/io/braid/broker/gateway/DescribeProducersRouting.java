@@ -16,21 +16,22 @@ final class DescribeProducersRouting
         extends SplitRouting<DescribeProducersRequestData, Integer, DescribeProducersResponseData, PartitionResponse> {
 
     DescribeProducersRouting() {
-        super(Place.LEADER);
+        super(RouteKind.LEADER);
     }
 
     @Override
-    List<Row<Integer>> asked(DescribeProducersRequestData request) {
-        List<Row<Integer>> rows = new ArrayList<>();
-        request.topics().forEach(topic -> topic.partitionIndexes().forEach(p -> rows.add(Row.of(topic.name(), p, p))));
+    List<RoutedItem<Integer>> requestItems(DescribeProducersRequestData request) {
+        List<RoutedItem<Integer>> rows = new ArrayList<>();
+        request.topics()
+                .forEach(topic -> topic.partitionIndexes().forEach(p -> rows.add(RoutedItem.of(topic.name(), p, p))));
         return rows;
     }
 
     @Override
     DescribeProducersRequestData request(
-            ClusterMap map, DescribeProducersRequestData original, List<Row<Integer>> rows) {
+            ClusterMap map, DescribeProducersRequestData original, List<RoutedItem<Integer>> rows) {
         DescribeProducersRequestData request = new DescribeProducersRequestData();
-        for (Row<Integer> row : rows) {
+        for (RoutedItem<Integer> row : rows) {
             TopicRequest topic = request.topics().find(row.name());
             if (topic == null) {
                 topic = new TopicRequest().setName(row.name());
@@ -42,20 +43,20 @@ final class DescribeProducersRouting
     }
 
     @Override
-    List<Row<PartitionResponse>> answered(DescribeProducersResponseData response) {
-        List<Row<PartitionResponse>> rows = new ArrayList<>();
+    List<RoutedItem<PartitionResponse>> responseItems(DescribeProducersResponseData response) {
+        List<RoutedItem<PartitionResponse>> rows = new ArrayList<>();
         response.topics().forEach(topic -> topic.partitions()
-                .forEach(p -> rows.add(Row.of(topic.name(), p.partitionIndex(), p))));
+                .forEach(p -> rows.add(RoutedItem.of(topic.name(), p.partitionIndex(), p))));
         return rows;
     }
 
     @Override
-    Errors error(PartitionResponse answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(PartitionResponse responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    DescribeProducersResponseData response(int throttleMs, List<Row<PartitionResponse>> rows) {
+    DescribeProducersResponseData response(int throttleMs, List<RoutedItem<PartitionResponse>> rows) {
         Map<String, TopicResponse> topics = new LinkedHashMap<>();
         rows.forEach(row -> topics.computeIfAbsent(row.name(), name -> new TopicResponse().setName(name))
                 .partitions()
@@ -71,7 +72,7 @@ final class DescribeProducersRouting
     }
 
     @Override
-    PartitionResponse failed(Row<Integer> requested, Errors error) {
+    PartitionResponse failed(RoutedItem<Integer> requested, Errors error) {
         return new PartitionResponse().setPartitionIndex(requested.partition()).setErrorCode(error.code());
     }
 }

@@ -12,38 +12,40 @@ final class DescribeTransactionsRouting
                 DescribeTransactionsRequestData, String, DescribeTransactionsResponseData, TransactionState> {
 
     DescribeTransactionsRouting() {
-        super(Place.TRANSACTION);
+        super(RouteKind.TRANSACTION);
     }
 
     @Override
-    List<Row<String>> asked(DescribeTransactionsRequestData request) {
-        return request.transactionalIds().stream().map(id -> Row.of(id, id)).toList();
-    }
-
-    @Override
-    DescribeTransactionsRequestData request(
-            ClusterMap map, DescribeTransactionsRequestData original, List<Row<String>> rows) {
-        return new DescribeTransactionsRequestData()
-                .setTransactionalIds(rows.stream().map(Row::data).toList());
-    }
-
-    @Override
-    List<Row<TransactionState>> answered(DescribeTransactionsResponseData response) {
-        return response.transactionStates().stream()
-                .map(one -> Row.of(one.transactionalId(), one))
+    List<RoutedItem<String>> requestItems(DescribeTransactionsRequestData request) {
+        return request.transactionalIds().stream()
+                .map(id -> RoutedItem.of(id, id))
                 .toList();
     }
 
     @Override
-    Errors error(TransactionState answered) {
-        return Errors.forCode(answered.errorCode());
+    DescribeTransactionsRequestData request(
+            ClusterMap map, DescribeTransactionsRequestData original, List<RoutedItem<String>> rows) {
+        return new DescribeTransactionsRequestData()
+                .setTransactionalIds(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
-    DescribeTransactionsResponseData response(int throttleMs, List<Row<TransactionState>> rows) {
+    List<RoutedItem<TransactionState>> responseItems(DescribeTransactionsResponseData response) {
+        return response.transactionStates().stream()
+                .map(one -> RoutedItem.of(one.transactionalId(), one))
+                .toList();
+    }
+
+    @Override
+    Errors error(TransactionState responded) {
+        return Errors.forCode(responded.errorCode());
+    }
+
+    @Override
+    DescribeTransactionsResponseData response(int throttleMs, List<RoutedItem<TransactionState>> rows) {
         return new DescribeTransactionsResponseData()
                 .setThrottleTimeMs(throttleMs)
-                .setTransactionStates(rows.stream().map(Row::data).toList());
+                .setTransactionStates(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
@@ -52,7 +54,7 @@ final class DescribeTransactionsRouting
     }
 
     @Override
-    TransactionState failed(Row<String> requested, Errors error) {
+    TransactionState failed(RoutedItem<String> requested, Errors error) {
         return new TransactionState().setTransactionalId(requested.name()).setErrorCode(error.code());
     }
 }

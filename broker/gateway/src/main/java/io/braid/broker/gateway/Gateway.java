@@ -116,7 +116,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         } else {
             routes.of(request.apiKey(), request.apiVersion())
                     .ifPresentOrElse(
-                            routing -> client(request.connection()).pass(request, routing),
+                            routing -> client(request.connection()).forward(request, routing),
                             () -> localHandler.handle(request));
         }
     }
@@ -124,12 +124,12 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     /**
      * Forwards a request unchanged to one broker, regardless of leadership. Must be called on the client's event loop.
      */
-    public void pass(RequestContext request, int broker) {
-        client(request.connection()).ask(broker, request, request.body(), () -> true, served -> {
+    public void forward(RequestContext request, int broker) {
+        client(request.connection()).sendTo(broker, request, request.body(), () -> true, served -> {
             if (served.muteMs() > request.muteMs()) {
-                request.muteAfterAnswer(served.muteMs());
+                request.muteAfterResponse(served.muteMs());
             }
-            served.answer()
+            served.response()
                     .ifPresentOrElse(
                             request::reply,
                             () -> request.close(
@@ -161,7 +161,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         return metadata;
     }
 
-    RequestHandler entrance() {
+    RequestHandler localHandler() {
         return localHandler;
     }
 
@@ -183,7 +183,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     }
 
     /** Returns whether the other brokers support forwarded requests. */
-    boolean mayPassOn() {
+    boolean canForward() {
         short level = metadata.image().metadataVersion();
         if (level >= MetadataVersion.GATEWAYS) {
             return true;

@@ -1,8 +1,8 @@
 package io.braid.broker.gateway;
 
-import io.braid.broker.gateway.Served.Result;
+import io.braid.broker.gateway.ForwardResult.Result;
 import io.braid.broker.peer.ClientNotice;
-import io.braid.broker.peer.ClientNotice.News;
+import io.braid.broker.peer.ClientNotice.Type;
 import io.braid.broker.peer.ClientRequest;
 import io.braid.broker.peer.RemoteClient;
 import io.braid.protocol.network.ConnectionState;
@@ -25,21 +25,21 @@ import org.apache.kafka.common.protocol.Errors;
  * One client of a gateway. Dispatches its requests to this broker or forwards them to others. Owned by its connection's
  * event loop.
  */
-final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
+final class GatewayClient implements RequestPipeline.Shell<GatewayClient.PendingRequest> {
     /** The backoff before retrying a broker whose metadata lags, if the map does not change first. */
     static final long RETRY_MS = 50;
 
     private final Gateway gateway;
     private final ConnectionState connection;
     private final PeerLinks links;
-    private final Lane<Asked> lane;
+    private final RequestPipeline<PendingRequest> pipeline;
     private final GatewayFetches fetches;
     private final QuotaBackpressure backpressure;
     private final ReturnedBatches returned = new ReturnedBatches();
     /** The other brokers that hold state for this client. */
     private final Set<Integer> known = new HashSet<>();
     /** The brokers that reject all requests until the gateway acknowledges their last rejection, with its number. */
-    private final Map<Integer, Long> refusals = new HashMap<>();
+    private final Map<Integer, Long> rejections = new HashMap<>();
 
     private boolean awaitsChange;
 
@@ -47,18 +47,18 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         this.gateway = gateway;
         this.connection = connection;
         this.links = links;
-        this.lane = new Lane<>(this, gateway.settings().holdMs());
+        this.pipeline = new RequestPipeline<>(this, gateway.settings().holdMs());
         this.backpressure = new QuotaBackpressure(connection);
         this.fetches = new GatewayFetches(this, gateway.settings().sessionHeap(), connection.principal());
         connection.onClose(() -> {
-            lane.onClosed();
+            pipeline.onClosed();
             fetches.onClosed();
-            known.forEach(broker -> links.tell(broker, new ClientNotice(connection.id(), News.GONE)));
+            known.forEach(broker -> links.sendNotice(broker, new ClientNotice(connection.id(), Type.DISCONNECTED)));
         });
     }
 
     /** A client request and whether it has been completed. */
-    static final class Asked {
+    static final class PendingRequest {
         final RequestContext context;
         /**
          * True for Produce with acks=0. It is forwarded with acks=1, because the response shows whether a retry is
@@ -68,7 +68,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
 
         boolean ended;
 
-        Asked(RequestContext context) {
+        PendingRequest(RequestContext context) {
             this.context = context;
             this.silent = context.body() instanceof ProduceRequestData produce && produce.acks() == 0;
             if (silent) {
@@ -81,12 +81,17 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         fetches.onRequest(context);
     }
 
-    void pass(RequestContext context, Routing routing) {
+    void forward(RequestContext context, Routing routing) {
         if (context.body() instanceof ProduceRequestData produce) {
             returned.onRequest(produce);
         }
-        lane.onRequest(new Passage<>(
-                new Asked(context), routing, context.apiVersion(), context.body(), context.sizeBytes(), nowMs()));
+        pipeline.onRequest(new ForwardedRequest<>(
+                new PendingRequest(context),
+                routing,
+                context.apiVersion(),
+                context.body(),
+                context.sizeBytes(),
+                nowMs()));
     }
 
     // ---- forwarding
@@ -98,9 +103,14 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
      * @param part must stay valid until the callback runs
      * @param wanted checked once the broker is connected; the part is not sent if it returns false
      */
-    void ask(int broker, RequestContext original, ApiMessage part, BooleanSupplier wanted, Consumer<Served> served) {
+    void sendTo(
+            int broker,
+            RequestContext original,
+            ApiMessage part,
+            BooleanSupplier wanted,
+            Consumer<ForwardResult> served) {
         if (broker == gateway.brokerId()) {
-            gateway.entrance()
+            gateway.localHandler()
                     .handle(RequestContext.within(
                             original,
                             connection,
@@ -109,17 +119,17 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
                             original.clientId(),
                             part,
                             part == original.body() ? original.sizeBytes() : recordBytes(part),
-                            new Here(served)));
+                            new LocalReplySink(served)));
             return;
         }
-        if (!gateway.mayPassOn()) {
-            served.accept(Served.without(Result.UNSENT));
+        if (!gateway.canForward()) {
+            served.accept(ForwardResult.without(Result.UNSENT));
             return;
         }
         known.add(broker);
-        Long refusal = refusals.remove(broker);
-        if (refusal != null) { // the sender has seen the rejection, so requests from now on are in order
-            links.tell(broker, new ClientNotice(connection.id(), News.GOES_ON, refusal));
+        Long rejection = rejections.remove(broker);
+        if (rejection != null) { // the sender has seen the rejection, so requests from now on are in order
+            links.sendNotice(broker, new ClientNotice(connection.id(), Type.RESUME, rejection));
         }
         RemoteClient client = new RemoteClient(
                 connection.id(),
@@ -131,14 +141,14 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         ClientRequest request = new ClientRequest(client, mapVersion, original.apiVersion(), part);
         links.send(broker, request, wanted, (response, failure) -> {
             if (failure == null) {
-                Served answer = Served.of(response);
-                if (answer.refusal() > 0) {
-                    refusals.merge(broker, answer.refusal(), Math::max);
+                ForwardResult reply = ForwardResult.of(response);
+                if (reply.rejectionId() > 0) {
+                    rejections.merge(broker, reply.rejectionId(), Math::max);
                 }
-                served.accept(answer);
+                served.accept(reply);
             } else {
-                served.accept(
-                        Served.without(failure instanceof PeerLinks.NotSentException ? Result.UNSENT : Result.LOST));
+                served.accept(ForwardResult.without(
+                        failure instanceof PeerLinks.NotSentException ? Result.UNSENT : Result.LOST));
             }
         });
     }
@@ -163,34 +173,34 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
         if (broker == gateway.brokerId()) {
             gateway.endFetchWait(connection);
         } else {
-            links.tell(broker, new ClientNotice(connection.id(), News.WAITS_NO_LONGER));
+            links.sendNotice(broker, new ClientNotice(connection.id(), Type.COMPLETE_FETCH));
         }
     }
 
     /** Moves a local response from any thread to the event loop. */
-    private final class Here implements ReplySink {
-        private final Consumer<Served> served;
+    private final class LocalReplySink implements ReplySink {
+        private final Consumer<ForwardResult> served;
 
-        Here(Consumer<Served> served) {
+        LocalReplySink(Consumer<ForwardResult> served) {
             this.served = served;
         }
 
         @Override
         public void reply(RequestContext request, ApiMessage response) {
-            finish(Served.answered(response, request.muteMs()));
+            finish(ForwardResult.responded(response, request.muteMs()));
         }
 
         @Override
         public void replyNothing(RequestContext request) {
-            finish(Served.without(Result.SILENT));
+            finish(ForwardResult.without(Result.SILENT));
         }
 
         @Override
         public void close(RequestContext request, String reason) {
-            finish(Served.closed(reason));
+            finish(ForwardResult.closed(reason));
         }
 
-        private void finish(Served result) {
+        private void finish(ForwardResult result) {
             if (connection.eventLoop().inEventLoop()) {
                 served.accept(result);
             } else {
@@ -207,30 +217,30 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
     }
 
     @Override
-    public void send(Passage<Asked> forwarded, int broker, ApiMessage part) {
-        if (forwarded.stage == Passage.Stage.REPEATED
+    public void send(ForwardedRequest<PendingRequest> forwarded, int broker, ApiMessage part) {
+        if (forwarded.stage == ForwardedRequest.Stage.RETRYING
                 && forwarded.routing() instanceof ProduceRouting routing
                 && returned.precede((ProduceRequestData) part)) {
-            lane.onAnswer(forwarded, part, Optional.of(routing.allFailed(part, routing.lost())), nowMs());
+            pipeline.onResponse(forwarded, part, Optional.of(routing.allFailed(part, routing.lost())), nowMs());
             return;
         }
-        Asked pending = forwarded.request();
+        PendingRequest pending = forwarded.request();
         if (part instanceof ProduceRequestData) {
             backpressure.onSent(pending.context);
         }
-        ask(broker, pending.context, part, () -> lane.mayLeave(forwarded), served -> {
+        sendTo(broker, pending.context, part, () -> pipeline.maySend(forwarded), served -> {
             if (part instanceof ProduceRequestData) {
                 backpressure.onServed(served.muteMs());
             }
             if (served.muteMs() > pending.context.muteMs()) {
-                pending.context.muteAfterAnswer(served.muteMs());
+                pending.context.muteAfterResponse(served.muteMs());
             }
             switch (served.result()) {
-                case UNSENT -> lane.onUnsent(forwarded, part, nowMs());
-                case LOST -> lane.onLost(forwarded, part, nowMs());
+                case UNSENT -> pipeline.onUnsent(forwarded, part, nowMs());
+                case LOST -> pipeline.onLost(forwarded, part, nowMs());
                 case CLOSED -> {
                     if (part instanceof ProduceRequestData && broker != gateway.brokerId()) {
-                        lane.onLost(
+                        pipeline.onLost(
                                 forwarded, part,
                                 nowMs()); // that broker is cut off from the cluster, but this one is not
                         return;
@@ -239,34 +249,34 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
                         pending.ended = true;
                         pending.context.close(served.reason());
                     }
-                    lane.onAnswer(forwarded, part, Optional.empty(), nowMs());
+                    pipeline.onResponse(forwarded, part, Optional.empty(), nowMs());
                 }
-                default -> lane.onAnswer(forwarded, part, served.answer(), nowMs());
+                default -> pipeline.onResponse(forwarded, part, served.response(), nowMs());
             }
         });
     }
 
     @Override
-    public void answer(Asked request, Optional<ApiMessage> answer) {
+    public void respond(PendingRequest request, Optional<ApiMessage> reply) {
         if (request.ended) {
             return;
         }
         request.ended = true;
-        if (answer.isEmpty()) {
+        if (reply.isEmpty()) {
             request.context.replyNothing();
         } else if (request.silent) {
-            endSilently(request.context, (ProduceResponseData) answer.get());
+            endSilently(request.context, (ProduceResponseData) reply.get());
         } else {
-            if (answer.get() instanceof ProduceResponseData response) {
+            if (reply.get() instanceof ProduceResponseData response) {
                 returned.onResponse((ProduceRequestData) request.context.body(), response);
             }
-            request.context.reply(answer.get());
+            request.context.reply(reply.get());
         }
     }
 
     /** As without a gateway, an error closes the connection so that the producer notices. */
-    private static void endSilently(RequestContext context, ProduceResponseData answer) {
-        Optional<Errors> error = answer.responses().stream()
+    private static void endSilently(RequestContext context, ProduceResponseData response) {
+        Optional<Errors> error = response.responses().stream()
                 .flatMap(topic -> topic.partitionResponses().stream())
                 .map(partition -> Errors.forCode(partition.errorCode()))
                 .filter(found -> found != Errors.NONE)
@@ -284,7 +294,7 @@ final class GatewayClient implements Lane.Shell<GatewayClient.Asked> {
             awaitsChange = true;
             onChange(RETRY_MS, () -> {
                 awaitsChange = false;
-                lane.onChange(nowMs());
+                pipeline.onChange(nowMs());
             });
         }
     }

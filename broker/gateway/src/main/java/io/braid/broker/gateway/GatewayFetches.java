@@ -1,6 +1,6 @@
 package io.braid.broker.gateway;
 
-import io.braid.broker.gateway.Served.Result;
+import io.braid.broker.gateway.ForwardResult.Result;
 import io.braid.protocol.HeapMeter;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.RequestContext;
@@ -82,7 +82,7 @@ final class GatewayFetches {
                 evictSession();
             }
             started.update(request);
-            new Round(context, request, started, true).ask();
+            new Round(context, request, started, true).sendFetches();
         } else if (request.sessionId() != session.id() || session.id() == SplitSession.NONE) {
             done(context, new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
         } else if (epoch != session.nextEpoch()) {
@@ -93,7 +93,7 @@ final class GatewayFetches {
             session.advanceEpoch();
             session.update(request);
             if (tryChargeSession(session.heapBytes())) {
-                new Round(context, request, session, false).ask();
+                new Round(context, request, session, false).sendFetches();
             } else { // like an eviction in Kafka: the client continues with a full fetch
                 evictSession();
                 done(context, failed(Errors.FETCH_SESSION_ID_NOT_FOUND));
@@ -110,10 +110,10 @@ final class GatewayFetches {
         return new FetchResponseData().setErrorCode(error.code()).setSessionId(session.id());
     }
 
-    private void done(RequestContext context, FetchResponseData answer) {
+    private void done(RequestContext context, FetchResponseData response) {
         waiting.poll();
         RequestContext next = waiting.peek(); // onRequest serves a fetch that arrives during the reply
-        context.reply(answer);
+        context.reply(response);
         if (next != null) {
             serve(next);
         }
@@ -123,17 +123,17 @@ final class GatewayFetches {
     private final class Round {
         private final RequestContext context;
         private final FetchRequestData request;
-        private final SplitSession of;
+        private final SplitSession fetchSession;
         private final boolean all;
         private final long deadlineMs;
-        private final Set<Integer> asked = new HashSet<>();
-        private boolean hurried;
-        private boolean asking;
+        private final Set<Integer> inFlight = new HashSet<>();
+        private boolean waitsEnded;
+        private boolean sending;
 
-        Round(RequestContext context, FetchRequestData request, SplitSession of, boolean all) {
+        Round(RequestContext context, FetchRequestData request, SplitSession fetchSession, boolean all) {
             this.context = context;
             this.request = request;
-            this.of = of;
+            this.fetchSession = fetchSession;
             this.all = all;
             this.deadlineMs = GatewayClient.nowMs() + Math.max(0, request.maxWaitMs());
         }
@@ -142,60 +142,63 @@ final class GatewayFetches {
             return (int) Math.max(0, deadlineMs - GatewayClient.nowMs());
         }
 
-        private void ask() {
-            Map<Integer, FetchRequestData> parts = of.parts(client.map(), request, leftMs());
-            hurried = false;
-            asked.addAll(parts.keySet());
-            asking = true; // responses may arrive synchronously
+        private void sendFetches() {
+            Map<Integer, FetchRequestData> parts = fetchSession.parts(client.map(), request, leftMs());
+            waitsEnded = false;
+            inFlight.addAll(parts.keySet());
+            sending = true; // responses may arrive synchronously
             parts.forEach((broker, part) ->
-                    client.ask(broker, context, part, () -> !closed, served -> onServed(broker, served)));
-            asking = false;
-            if (of.lacksLeaders() && !asked.isEmpty()) {
-                client.onChange(leftMs(), this::hurry);
+                    client.sendTo(broker, context, part, () -> !closed, served -> onServed(broker, served)));
+            sending = false;
+            if (fetchSession.lacksLeaders() && !inFlight.isEmpty()) {
+                client.onChange(leftMs(), this::endWaits);
             }
-            conclude();
+            completeOrRetry();
         }
 
-        private void onServed(int broker, Served served) {
-            asked.remove(broker);
+        private void onServed(int broker, ForwardResult served) {
+            inFlight.remove(broker);
             if (served.muteMs() > context.muteMs()) {
-                context.muteAfterAnswer(served.muteMs());
+                context.muteAfterResponse(served.muteMs());
             }
-            if (served.result() == Result.ANSWERED) {
-                of.onAnswer(client.map(), broker, (FetchResponseData)
-                        served.answer().orElseThrow());
+            if (served.result() == Result.RESPONDED) {
+                fetchSession.onResponse(client.map(), broker, (FetchResponseData)
+                        served.response().orElseThrow());
             } else {
-                of.onLost(broker);
+                fetchSession.onLost(broker);
             }
-            if (!asking) {
-                if (!of.hasNews() && of.hasRefusals() && !asked.isEmpty()) {
+            if (!sending) {
+                if (!fetchSession.hasUpdates() && fetchSession.needsRetry() && !inFlight.isEmpty()) {
                     client.onChange(
                             GatewayClient.RETRY_MS,
-                            this::hurry); // otherwise a moved partition would wait for the other leaders
+                            this::endWaits); // otherwise a moved partition would wait for the other leaders
                 }
-                conclude();
+                completeOrRetry();
             }
         }
 
         /** Tells the leaders that still wait for data to respond now. */
-        private void hurry() {
-            if (!hurried) {
-                hurried = true;
-                List.copyOf(asked).forEach(client::endFetchWait);
+        private void endWaits() {
+            if (!waitsEnded) {
+                waitsEnded = true;
+                List.copyOf(inFlight).forEach(client::endFetchWait);
             }
         }
 
-        private void conclude() {
-            if (!asked.isEmpty()) {
-                if (of.hasNews()) {
-                    hurry();
+        private void completeOrRetry() {
+            if (!inFlight.isEmpty()) {
+                if (fetchSession.hasUpdates()) {
+                    endWaits();
                 }
                 return;
             }
-            if (of.hasNews() || closed || leftMs() == 0 || !(of.hasRefusals() || of.lacksLeaders())) {
-                done(context, of.answer(all));
+            if (fetchSession.hasUpdates()
+                    || closed
+                    || leftMs() == 0
+                    || !(fetchSession.needsRetry() || fetchSession.lacksLeaders())) {
+                done(context, fetchSession.response(all));
             } else {
-                client.onChange(of.hasRefusals() ? GatewayClient.RETRY_MS : leftMs(), this::ask);
+                client.onChange(fetchSession.needsRetry() ? GatewayClient.RETRY_MS : leftMs(), this::sendFetches);
             }
         }
     }

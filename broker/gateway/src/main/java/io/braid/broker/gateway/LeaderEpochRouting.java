@@ -19,14 +19,14 @@ final class LeaderEpochRouting
                 EpochEndOffset> {
 
     LeaderEpochRouting() {
-        super(Place.LEADER);
+        super(RouteKind.LEADER);
     }
 
     @Override
-    List<Row<OffsetForLeaderPartition>> asked(OffsetForLeaderEpochRequestData request) {
-        List<Row<OffsetForLeaderPartition>> rows = new ArrayList<>();
-        request.topics()
-                .forEach(topic -> topic.partitions().forEach(p -> rows.add(Row.of(topic.topic(), p.partition(), p))));
+    List<RoutedItem<OffsetForLeaderPartition>> requestItems(OffsetForLeaderEpochRequestData request) {
+        List<RoutedItem<OffsetForLeaderPartition>> rows = new ArrayList<>();
+        request.topics().forEach(topic -> topic.partitions()
+                .forEach(p -> rows.add(RoutedItem.of(topic.topic(), p.partition(), p))));
         return rows;
     }
 
@@ -37,10 +37,10 @@ final class LeaderEpochRouting
 
     @Override
     OffsetForLeaderEpochRequestData request(
-            ClusterMap map, OffsetForLeaderEpochRequestData original, List<Row<OffsetForLeaderPartition>> rows) {
+            ClusterMap map, OffsetForLeaderEpochRequestData original, List<RoutedItem<OffsetForLeaderPartition>> rows) {
         OffsetForLeaderEpochRequestData request =
                 new OffsetForLeaderEpochRequestData().setReplicaId(original.replicaId());
-        for (Row<OffsetForLeaderPartition> row : rows) {
+        for (RoutedItem<OffsetForLeaderPartition> row : rows) {
             OffsetForLeaderTopic topic = request.topics().find(row.name());
             if (topic == null) {
                 topic = new OffsetForLeaderTopic().setTopic(row.name());
@@ -55,23 +55,23 @@ final class LeaderEpochRouting
     }
 
     @Override
-    List<Row<EpochEndOffset>> answered(OffsetForLeaderEpochResponseData response) {
-        List<Row<EpochEndOffset>> rows = new ArrayList<>();
-        response.topics()
-                .forEach(topic -> topic.partitions().forEach(p -> rows.add(Row.of(topic.topic(), p.partition(), p))));
+    List<RoutedItem<EpochEndOffset>> responseItems(OffsetForLeaderEpochResponseData response) {
+        List<RoutedItem<EpochEndOffset>> rows = new ArrayList<>();
+        response.topics().forEach(topic -> topic.partitions()
+                .forEach(p -> rows.add(RoutedItem.of(topic.topic(), p.partition(), p))));
         return rows;
     }
 
     @Override
-    Errors error(EpochEndOffset answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(EpochEndOffset responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    OffsetForLeaderEpochResponseData response(int throttleMs, List<Row<EpochEndOffset>> rows) {
+    OffsetForLeaderEpochResponseData response(int throttleMs, List<RoutedItem<EpochEndOffset>> rows) {
         OffsetForLeaderEpochResponseData response =
                 new OffsetForLeaderEpochResponseData().setThrottleTimeMs(throttleMs);
-        for (Row<EpochEndOffset> row : rows) {
+        for (RoutedItem<EpochEndOffset> row : rows) {
             OffsetForLeaderTopicResult topic = response.topics().find(row.name());
             if (topic == null) {
                 topic = new OffsetForLeaderTopicResult().setTopic(row.name());
@@ -88,7 +88,7 @@ final class LeaderEpochRouting
     }
 
     @Override
-    EpochEndOffset failed(Row<OffsetForLeaderPartition> requested, Errors error) {
+    EpochEndOffset failed(RoutedItem<OffsetForLeaderPartition> requested, Errors error) {
         return new EpochEndOffset().setPartition(requested.partition()).setErrorCode(error.code());
     }
 }

@@ -18,14 +18,14 @@ final class ListOffsetsRouting
                 ListOffsetsRequestData, ListOffsetsPartition, ListOffsetsResponseData, ListOffsetsPartitionResponse> {
 
     ListOffsetsRouting() {
-        super(Place.LEADER);
+        super(RouteKind.LEADER);
     }
 
     @Override
-    List<Row<ListOffsetsPartition>> asked(ListOffsetsRequestData request) {
-        List<Row<ListOffsetsPartition>> rows = new ArrayList<>();
+    List<RoutedItem<ListOffsetsPartition>> requestItems(ListOffsetsRequestData request) {
+        List<RoutedItem<ListOffsetsPartition>> rows = new ArrayList<>();
         request.topics().forEach(topic -> topic.partitions()
-                .forEach(p -> rows.add(Row.of(topic.name(), p.partitionIndex(), p))));
+                .forEach(p -> rows.add(RoutedItem.of(topic.name(), p.partitionIndex(), p))));
         return rows;
     }
 
@@ -36,9 +36,9 @@ final class ListOffsetsRouting
 
     @Override
     ListOffsetsRequestData request(
-            ClusterMap map, ListOffsetsRequestData original, List<Row<ListOffsetsPartition>> rows) {
+            ClusterMap map, ListOffsetsRequestData original, List<RoutedItem<ListOffsetsPartition>> rows) {
         Map<String, ListOffsetsTopic> topics = new LinkedHashMap<>();
-        for (Row<ListOffsetsPartition> row : rows) {
+        for (RoutedItem<ListOffsetsPartition> row : rows) {
             int known = row.data().currentLeaderEpoch();
             topics.computeIfAbsent(row.name(), name -> new ListOffsetsTopic().setName(name))
                     .partitions()
@@ -53,22 +53,22 @@ final class ListOffsetsRouting
     }
 
     @Override
-    List<Row<ListOffsetsPartitionResponse>> answered(ListOffsetsResponseData response) {
-        List<Row<ListOffsetsPartitionResponse>> rows = new ArrayList<>();
+    List<RoutedItem<ListOffsetsPartitionResponse>> responseItems(ListOffsetsResponseData response) {
+        List<RoutedItem<ListOffsetsPartitionResponse>> rows = new ArrayList<>();
         response.topics().forEach(topic -> topic.partitions()
-                .forEach(p -> rows.add(Row.of(topic.name(), p.partitionIndex(), p))));
+                .forEach(p -> rows.add(RoutedItem.of(topic.name(), p.partitionIndex(), p))));
         return rows;
     }
 
     @Override
-    Errors error(ListOffsetsPartitionResponse answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(ListOffsetsPartitionResponse responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    ListOffsetsResponseData response(int throttleMs, List<Row<ListOffsetsPartitionResponse>> rows) {
+    ListOffsetsResponseData response(int throttleMs, List<RoutedItem<ListOffsetsPartitionResponse>> rows) {
         Map<String, ListOffsetsTopicResponse> topics = new LinkedHashMap<>();
-        for (Row<ListOffsetsPartitionResponse> row : rows) {
+        for (RoutedItem<ListOffsetsPartitionResponse> row : rows) {
             topics.computeIfAbsent(row.name(), name -> new ListOffsetsTopicResponse().setName(name))
                     .partitions()
                     .add(row.data());
@@ -82,7 +82,7 @@ final class ListOffsetsRouting
     }
 
     @Override
-    ListOffsetsPartitionResponse failed(Row<ListOffsetsPartition> requested, Errors error) {
+    ListOffsetsPartitionResponse failed(RoutedItem<ListOffsetsPartition> requested, Errors error) {
         return new ListOffsetsPartitionResponse()
                 .setPartitionIndex(requested.partition())
                 .setErrorCode(error.code())

@@ -13,41 +13,41 @@ final class OffsetFetchRouting
                 OffsetFetchRequestData, OffsetFetchRequestGroup, OffsetFetchResponseData, OffsetFetchResponseGroup> {
 
     OffsetFetchRouting() {
-        super(Place.GROUP);
+        super(RouteKind.GROUP);
     }
 
     @Override
-    List<Row<OffsetFetchRequestGroup>> asked(OffsetFetchRequestData request) {
+    List<RoutedItem<OffsetFetchRequestGroup>> requestItems(OffsetFetchRequestData request) {
         return request.groups().stream()
-                .map(group -> Row.of(group.groupId(), group))
+                .map(group -> RoutedItem.of(group.groupId(), group))
                 .toList();
     }
 
     @Override
     OffsetFetchRequestData request(
-            ClusterMap map, OffsetFetchRequestData original, List<Row<OffsetFetchRequestGroup>> rows) {
+            ClusterMap map, OffsetFetchRequestData original, List<RoutedItem<OffsetFetchRequestGroup>> rows) {
         return new OffsetFetchRequestData()
                 .setRequireStable(original.requireStable())
-                .setGroups(rows.stream().map(Row::data).toList());
+                .setGroups(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
-    List<Row<OffsetFetchResponseGroup>> answered(OffsetFetchResponseData response) {
+    List<RoutedItem<OffsetFetchResponseGroup>> responseItems(OffsetFetchResponseData response) {
         return response.groups().stream()
-                .map(group -> Row.of(group.groupId(), group))
+                .map(group -> RoutedItem.of(group.groupId(), group))
                 .toList();
     }
 
     @Override
-    Errors error(OffsetFetchResponseGroup answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(OffsetFetchResponseGroup responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    OffsetFetchResponseData response(int throttleMs, List<Row<OffsetFetchResponseGroup>> rows) {
+    OffsetFetchResponseData response(int throttleMs, List<RoutedItem<OffsetFetchResponseGroup>> rows) {
         return new OffsetFetchResponseData()
                 .setThrottleTimeMs(throttleMs)
-                .setGroups(rows.stream().map(Row::data).toList());
+                .setGroups(rows.stream().map(RoutedItem::data).toList());
     }
 
     @Override
@@ -56,7 +56,7 @@ final class OffsetFetchRouting
     }
 
     @Override
-    OffsetFetchResponseGroup failed(Row<OffsetFetchRequestGroup> requested, Errors error) {
+    OffsetFetchResponseGroup failed(RoutedItem<OffsetFetchRequestGroup> requested, Errors error) {
         return new OffsetFetchResponseGroup().setGroupId(requested.name()).setErrorCode(error.code());
     }
 }

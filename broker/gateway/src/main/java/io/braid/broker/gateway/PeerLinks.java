@@ -30,12 +30,12 @@ import java.util.function.Supplier;
 final class PeerLinks {
     private static final short VERSION = 0;
     /** Longer than any client request waits. A broker that fails silently is detected through the metadata instead. */
-    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofHours(1);
 
-    private static final Duration NOTICE = Duration.ofSeconds(30);
+    private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(30);
 
     /** The grace period in which a broker that shuts down cleanly can complete its requests. */
-    private static final long FAREWELL_MS = 1000;
+    private static final long CLOSE_GRACE_MS = 1000;
 
     private final int self;
     private final int thread;
@@ -43,7 +43,7 @@ final class PeerLinks {
     private final ConnectOptions options;
     private final Map<Integer, Link> links = new HashMap<>();
     private final Supplier<ClusterImage> metadata;
-    private long made;
+    private long linkCount;
 
     /**
      * @param self this broker's id
@@ -60,25 +60,25 @@ final class PeerLinks {
     /** A connection to one incarnation of a broker. Requests queue in order until it is established. */
     private final class Link {
         final long brokerEpoch;
-        final ArrayDeque<Runnable> early = new ArrayDeque<>();
+        final ArrayDeque<Runnable> queued = new ArrayDeque<>();
         ProtocolClient client;
         boolean ended;
 
         Link(BrokerImage broker, Endpoint at) {
             brokerEpoch = broker.epoch();
             var unused = ProtocolClient.connect(at.host(), at.port(), ReplicationApis.CATALOG, loop, options)
-                    .whenComplete((made, failure) -> loop.execute(() -> connected(made)));
+                    .whenComplete((created, failure) -> loop.execute(() -> connected(created)));
         }
 
-        private void connected(ProtocolClient made) {
-            client = made;
-            ended |= made == null;
+        private void connected(ProtocolClient created) {
+            client = created;
+            ended |= created == null;
             if (ended) {
                 close();
             } else {
-                introduce();
+                sendLinkId();
             }
-            for (Runnable next = early.poll(); next != null; next = early.poll()) {
+            for (Runnable next = queued.poll(); next != null; next = queued.poll()) {
                 next.run();
             }
         }
@@ -86,16 +86,16 @@ final class PeerLinks {
         /**
          * Sends the first message, which stops the broker from serving requests left over from an earlier connection.
          */
-        private void introduce() {
+        private void sendLinkId() {
             long run = metadata.get().broker(self).map(BrokerImage::epoch).orElse(0L);
-            ClientLink link = new ClientLink(self, thread, run, ++made);
-            var unused = client.sendUnanswered(ReplicationApis.CLIENT_LINK, VERSION, link, NOTICE);
+            ClientLink link = new ClientLink(self, thread, run, ++linkCount);
+            var unused = client.sendWithoutResponse(ReplicationApis.CLIENT_LINK, VERSION, link, NOTICE_TIMEOUT);
         }
 
         /** Runs an action once connected. It queues after earlier actions even while these are being drained. */
         void whenConnected(Runnable action) {
-            if ((client == null && !ended) || !early.isEmpty()) {
-                early.add(action);
+            if ((client == null && !ended) || !queued.isEmpty()) {
+                queued.add(action);
             } else {
                 action.run();
             }
@@ -121,37 +121,41 @@ final class PeerLinks {
      * @param wanted checked once connected; the request is not sent if it returns false
      */
     void send(
-            int broker, ClientRequest request, BooleanSupplier wanted, BiConsumer<LeasedResponse, Throwable> answered) {
+            int broker,
+            ClientRequest request,
+            BooleanSupplier wanted,
+            BiConsumer<LeasedResponse, Throwable> responded) {
         Optional<Link> link = link(broker);
         if (link.isEmpty()) {
-            answered.accept(null, new NotSentException("broker " + broker + " is unavailable"));
+            responded.accept(null, new NotSentException("broker " + broker + " is unavailable"));
             return;
         }
         Link to = link.get();
         to.whenConnected(() -> {
             if (!to.usable() || !wanted.getAsBoolean()) {
-                answered.accept(null, new NotSentException("not sent to broker " + broker));
+                responded.accept(null, new NotSentException("not sent to broker " + broker));
                 return;
             }
             var unused = to.client
-                    .sendLeased(ReplicationApis.CLIENT_REQUEST, VERSION, request, LONGEST)
+                    .sendLeased(ReplicationApis.CLIENT_REQUEST, VERSION, request, REQUEST_TIMEOUT)
                     .whenComplete((response, failure) -> {
                         if (failure != null && !(failure instanceof IllegalArgumentException)) {
                             to.close(); // close before the client's frame is released, because parts of it may
                             // still be queued
                         }
-                        answered.accept(response, failure);
+                        responded.accept(response, failure);
                     });
         });
     }
 
     /** Sends a notice about a client to a broker, if it is still connected. */
-    void tell(int broker, ClientNotice notice) {
+    void sendNotice(int broker, ClientNotice notice) {
         Link link = links.get(broker);
         if (link != null) {
             link.whenConnected(() -> {
                 if (link.usable()) {
-                    var unused = link.client.sendUnanswered(ReplicationApis.CLIENT_NOTICE, VERSION, notice, NOTICE);
+                    var unused = link.client.sendWithoutResponse(
+                            ReplicationApis.CLIENT_NOTICE, VERSION, notice, NOTICE_TIMEOUT);
                 }
             });
         }
@@ -178,7 +182,7 @@ final class PeerLinks {
                     .isPresent();
             if (!serves) {
                 all.remove();
-                var unused = loop.schedule(next.getValue()::close, FAREWELL_MS, TimeUnit.MILLISECONDS);
+                var unused = loop.schedule(next.getValue()::close, CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);
             }
         }
     }

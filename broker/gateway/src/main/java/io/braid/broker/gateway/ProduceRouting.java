@@ -24,7 +24,7 @@ final class ProduceRouting
     private static final short ACKS_ALL = -1;
 
     ProduceRouting() {
-        super(Place.LEADER);
+        super(RouteKind.LEADER);
     }
 
     @Override
@@ -37,34 +37,35 @@ final class ProduceRouting
      * response.
      */
     @Override
-    public boolean followsAtOnce() {
+    public boolean canPipeline() {
         return true;
     }
 
     @Override
-    boolean recognisedWhenLate(PartitionProduceData requested) {
+    boolean isDetectedWhenLate(PartitionProduceData requested) {
         return hasProducerId(requested);
     }
 
     @Override
-    List<Row<PartitionProduceData>> asked(ProduceRequestData request) {
-        List<Row<PartitionProduceData>> rows =
+    List<RoutedItem<PartitionProduceData>> requestItems(ProduceRequestData request) {
+        List<RoutedItem<PartitionProduceData>> rows =
                 new ArrayList<>(request.topicData().size());
         for (TopicProduceData topic : request.topicData()) {
             for (PartitionProduceData partition : topic.partitionData()) {
-                rows.add(new Row<>(topic.name(), topic.topicId(), partition.index(), partition));
+                rows.add(new RoutedItem<>(topic.name(), topic.topicId(), partition.index(), partition));
             }
         }
         return rows;
     }
 
     @Override
-    ProduceRequestData request(ClusterMap map, ProduceRequestData original, List<Row<PartitionProduceData>> rows) {
+    ProduceRequestData request(
+            ClusterMap map, ProduceRequestData original, List<RoutedItem<PartitionProduceData>> rows) {
         ProduceRequestData request = new ProduceRequestData()
                 .setAcks(original.acks())
                 .setTimeoutMs(original.timeoutMs())
                 .setTransactionalId(original.transactionalId());
-        for (Row<PartitionProduceData> row : rows) {
+        for (RoutedItem<PartitionProduceData> row : rows) {
             TopicProduceData topic = request.topicData().find(row.name(), row.topicId());
             if (topic == null) {
                 topic = new TopicProduceData().setName(row.name()).setTopicId(row.topicId());
@@ -76,26 +77,26 @@ final class ProduceRouting
     }
 
     @Override
-    List<Row<PartitionProduceResponse>> answered(ProduceResponseData response) {
-        List<Row<PartitionProduceResponse>> rows =
+    List<RoutedItem<PartitionProduceResponse>> responseItems(ProduceResponseData response) {
+        List<RoutedItem<PartitionProduceResponse>> rows =
                 new ArrayList<>(response.responses().size());
         for (TopicProduceResponse topic : response.responses()) {
             for (PartitionProduceResponse partition : topic.partitionResponses()) {
-                rows.add(new Row<>(topic.name(), topic.topicId(), partition.index(), partition));
+                rows.add(new RoutedItem<>(topic.name(), topic.topicId(), partition.index(), partition));
             }
         }
         return rows;
     }
 
     @Override
-    Errors error(PartitionProduceResponse answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(PartitionProduceResponse responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    ProduceResponseData response(int throttleMs, List<Row<PartitionProduceResponse>> rows) {
+    ProduceResponseData response(int throttleMs, List<RoutedItem<PartitionProduceResponse>> rows) {
         ProduceResponseData response = new ProduceResponseData().setThrottleTimeMs(throttleMs);
-        for (Row<PartitionProduceResponse> row : rows) {
+        for (RoutedItem<PartitionProduceResponse> row : rows) {
             TopicProduceResponse topic = response.responses().find(row.name(), row.topicId());
             if (topic == null) {
                 topic = new TopicProduceResponse().setName(row.name()).setTopicId(row.topicId());
@@ -112,7 +113,7 @@ final class ProduceRouting
     }
 
     @Override
-    PartitionProduceResponse failed(Row<PartitionProduceData> requested, Errors error) {
+    PartitionProduceResponse failed(RoutedItem<PartitionProduceData> requested, Errors error) {
         return new PartitionProduceResponse()
                 .setIndex(requested.partition())
                 .setErrorCode(error.code())
@@ -122,9 +123,9 @@ final class ProduceRouting
     }
 
     @Override
-    boolean repeatable(ProduceRequestData request, PartitionProduceData requested, Errors error) {
-        boolean refused = error != Errors.NETWORK_EXCEPTION && error != Errors.NOT_LEADER_OR_FOLLOWER;
-        return refused
+    boolean canRetry(ProduceRequestData request, PartitionProduceData requested, Errors error) {
+        boolean rejected = error != Errors.NETWORK_EXCEPTION && error != Errors.NOT_LEADER_OR_FOLLOWER;
+        return rejected
                 || (error == Errors.NOT_LEADER_OR_FOLLOWER && request.acks() != ACKS_ALL)
                 || hasProducerId(requested);
     }
@@ -149,7 +150,7 @@ final class ProduceRouting
      * as NOT_ENOUGH_REPLICAS.
      */
     @Override
-    boolean followsFromEarlier(Errors error) {
+    boolean isOutOfOrderError(Errors error) {
         return error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER || error == Errors.NOT_ENOUGH_REPLICAS;
     }
 

@@ -4,7 +4,7 @@ import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.ClientLink;
 import io.braid.broker.peer.ClientNotice;
-import io.braid.broker.peer.ClientNotice.News;
+import io.braid.broker.peer.ClientNotice.Type;
 import io.braid.broker.peer.ClientRequest;
 import io.braid.broker.peer.ClientResponse;
 import io.braid.broker.peer.ClientResponse.Outcome;
@@ -32,7 +32,7 @@ public final class RemoteClients implements RequestHandler {
      * The maximum wait for newer metadata, which normally reaches all brokers within milliseconds. After it, this
      * broker responds from its current image.
      */
-    private static final long BEHIND_MS = 500;
+    private static final long METADATA_WAIT_MS = 500;
 
     private final int brokerId;
     private final MetadataSource metadata;
@@ -40,7 +40,7 @@ public final class RemoteClients implements RequestHandler {
     private final RequestHandler localHandler;
     private final InFlightBytes inFlight;
     private final Consumer<ConnectionState> endFetchWait;
-    private final Map<ClientLink.Origin, ClientsLink> newest = new ConcurrentHashMap<>();
+    private final Map<ClientLink.Origin, InboundLink> newest = new ConcurrentHashMap<>();
 
     /**
      * @param handlers the handlers of client requests
@@ -71,26 +71,26 @@ public final class RemoteClients implements RequestHandler {
 
     @Override
     public void handle(RequestContext context) {
-        ClientsLink link = context.connection().get(ClientsLink.class).orElseGet(() -> open(context.connection()));
+        InboundLink link = context.connection().get(InboundLink.class).orElseGet(() -> open(context.connection()));
         if (context.body() instanceof ClientRequest request) {
-            take(link, context, request);
+            accept(link, context, request);
         } else if (context.body() instanceof ClientLink id) {
             context.replyNothing();
             begin(link, id);
         } else {
             ClientNotice notice = (ClientNotice) context.body();
             context.replyNothing();
-            if (notice.news() == News.GOES_ON) {
-                link.tell(notice, endFetchWait); // not queued, because requests are rejected on arrival
+            if (notice.type() == Type.RESUME) {
+                link.onNotice(notice, endFetchWait); // not queued, because requests are rejected on arrival
             } else {
-                link.inOrder(() -> true, 0, () -> link.tell(notice, endFetchWait));
+                link.inOrder(() -> true, 0, () -> link.onNotice(notice, endFetchWait));
             }
         }
     }
 
-    private ClientsLink open(ConnectionState connection) {
-        ClientsLink link = new ClientsLink(connection.eventLoop(), (version, action) -> {
-            var unused = metadata.awaitImage(image -> image.version() >= version, BEHIND_MS)
+    private InboundLink open(ConnectionState connection) {
+        InboundLink link = new InboundLink(connection.eventLoop(), (version, action) -> {
+            var unused = metadata.awaitImage(image -> image.version() >= version, METADATA_WAIT_MS)
                     .thenRun(action);
         });
         connection.put(link);
@@ -99,10 +99,10 @@ public final class RemoteClients implements RequestHandler {
     }
 
     /** Serves only the newest connection of a gateway thread, and only after the earlier one has been drained. */
-    private void begin(ClientsLink link, ClientLink id) {
-        link.introduce(id);
-        ClientsLink[] earlier = new ClientsLink[1];
-        ClientsLink last = newest.compute(id.origin(), (origin, known) -> {
+    private void begin(InboundLink link, ClientLink id) {
+        link.setId(id);
+        InboundLink[] earlier = new InboundLink[1];
+        InboundLink last = newest.compute(id.origin(), (origin, known) -> {
             if (known != null && known.id().filter(other -> other.isAfter(id)).isPresent()) {
                 return known;
             }
@@ -116,11 +116,11 @@ public final class RemoteClients implements RequestHandler {
         }
     }
 
-    private void take(ClientsLink link, RequestContext context, ClientRequest request) {
+    private void accept(InboundLink link, RequestContext context, ClientRequest request) {
         int bytes = context.sizeBytes();
         boolean reads = request.key() == ApiKeys.FETCH.id; // fetches are not ordered relative to other requests
-        if ((!reads && link.refuses(request)) || !inFlight.tryHold(bytes)) {
-            context.reply(reads ? ClientResponse.without(Outcome.BUSY, "") : link.refuse(request));
+        if ((!reads && link.mustReject(request)) || !inFlight.tryHold(bytes)) {
+            context.reply(reads ? ClientResponse.without(Outcome.BUSY, "") : link.reject(request));
         } else {
             link.inOrder(
                     () -> isUpToDate(request), request.metadataVersion(), () -> serve(link, context, request, bytes));
@@ -136,9 +136,9 @@ public final class RemoteClients implements RequestHandler {
                         .orElse(true);
     }
 
-    private void serve(ClientsLink link, RequestContext context, ClientRequest request, int bytes) {
+    private void serve(InboundLink link, RequestContext context, ClientRequest request, int bytes) {
         if (link.isReplaced()) {
-            inFlight.letGo(bytes);
+            inFlight.releaseHold(bytes);
             context.reply(ClientResponse.without(Outcome.BUSY, ""));
             return;
         }
@@ -150,11 +150,11 @@ public final class RemoteClients implements RequestHandler {
                 request.client().clientId(),
                 request.request(),
                 bytes,
-                new Answer(context, () -> inFlight.letGo(bytes))));
+                new GatewayReplySink(context, () -> inFlight.releaseHold(bytes))));
     }
 
     /** Sends the result back to the gateway. */
-    private record Answer(RequestContext outer, Runnable done) implements ReplySink {
+    private record GatewayReplySink(RequestContext outer, Runnable done) implements ReplySink {
         @Override
         public void reply(RequestContext request, ApiMessage response) {
             finish(ClientResponse.of(request.apiVersion(), response, request.muteMs()));

@@ -31,7 +31,7 @@ final class ReturnedBatches {
         if (earliest.isEmpty()) {
             return;
         }
-        for (Row<PartitionProduceData> row : ROUTING.asked(request)) {
+        for (RoutedItem<PartitionProduceData> row : ROUTING.requestItems(request)) {
             if (!followsReturned(row)) {
                 earliest.remove(key(row));
             }
@@ -41,7 +41,7 @@ final class ReturnedBatches {
     /** Records a response that the client is about to receive. */
     void onResponse(ProduceRequestData request, ProduceResponseData response) {
         Map<Integer, PartitionProduceData> sent = null;
-        for (Row<PartitionProduceResponse> row : ROUTING.answered(response)) {
+        for (RoutedItem<PartitionProduceResponse> row : ROUTING.responseItems(response)) {
             Errors error = ROUTING.error(row.data());
             if (error.exception() instanceof RetriableException) {
                 sent = sent == null ? byKey(request) : sent;
@@ -54,10 +54,10 @@ final class ReturnedBatches {
 
     /** Returns whether the client still has to retry a batch that precedes one in this part. */
     boolean precede(ProduceRequestData part) {
-        return !earliest.isEmpty() && ROUTING.asked(part).stream().anyMatch(this::followsReturned);
+        return !earliest.isEmpty() && ROUTING.requestItems(part).stream().anyMatch(this::followsReturned);
     }
 
-    private void add(Row<PartitionProduceData> row) {
+    private void add(RoutedItem<PartitionProduceData> row) {
         int sequence = row.data() == null ? -1 : ProduceRouting.sequence(row.data());
         if (sequence >= 0 && !followsReturned(row)) {
             earliest.put(key(row), sequence);
@@ -67,7 +67,7 @@ final class ReturnedBatches {
         }
     }
 
-    private boolean followsReturned(Row<PartitionProduceData> row) {
+    private boolean followsReturned(RoutedItem<PartitionProduceData> row) {
         Integer returned = earliest.get(key(row));
         int sequence = ProduceRouting.sequence(row.data());
         // Sequences wrap from Integer.MAX_VALUE to 0.
@@ -79,11 +79,11 @@ final class ReturnedBatches {
 
     private static Map<Integer, PartitionProduceData> byKey(ProduceRequestData request) {
         Map<Integer, PartitionProduceData> batches = new HashMap<>();
-        ROUTING.asked(request).forEach(row -> batches.put(key(row), row.data()));
+        ROUTING.requestItems(request).forEach(row -> batches.put(key(row), row.data()));
         return batches;
     }
 
-    private static int key(Row<?> row) {
+    private static int key(RoutedItem<?> row) {
         // The multiplier keeps the partitions of topics with similar names apart.
         return (row.name().hashCode() ^ row.topicId().hashCode()) * 0x9E3779B1 + row.partition();
     }

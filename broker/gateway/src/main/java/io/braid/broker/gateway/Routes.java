@@ -91,19 +91,19 @@ final class Routes {
             ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS);
 
-    private final KeyRouting.Failure failure;
+    private final CoordinatorRouting.Failure failure;
     private final Map<Short, Routing> routings = new HashMap<>();
     private final Routing offsetsOfGroup;
 
     /** @param failure builds this broker's response for a request that fails entirely */
-    Routes(KeyRouting.Failure failure) {
+    Routes(CoordinatorRouting.Failure failure) {
         this.failure = failure;
         put(ApiKeys.PRODUCE, new ProduceRouting());
         put(ApiKeys.LIST_OFFSETS, new ListOffsetsRouting());
         put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new LeaderEpochRouting());
         put(ApiKeys.DELETE_RECORDS, new DeleteRecordsRouting());
-        ofGroups();
-        ofTransactions();
+        addGroupRoutes();
+        addTransactionRoutes();
         this.offsetsOfGroup = group(OffsetFetchRequestData::groupId, OffsetFetchResponseData::errorCode);
         put(ApiKeys.OFFSET_FETCH, new OffsetFetchRouting());
         put(ApiKeys.DESCRIBE_CONFIGS, new BrokerRouting(Routes::configured, failure));
@@ -111,11 +111,11 @@ final class Routes {
         put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, new BrokerRouting(Routes::configured, failure));
         put(
                 ApiKeys.DESCRIBE_LOG_DIRS,
-                new EveryBrokerRouting<>(
-                        DescribeLogDirsResponseData::errorCode, Routes::joinLogDirs, failure, Routes::signLogDirs));
+                new BroadcastRouting<>(
+                        DescribeLogDirsResponseData::errorCode, Routes::joinLogDirs, failure, Routes::tagLogDirs));
         put(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersRouting());
         put(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersRouting());
-        ofPages();
+        addPageRoutes();
         routings.put(
                 OperatorApis.SHARD_STATS,
                 new BrokerRouting(
@@ -144,21 +144,21 @@ final class Routes {
 
     private <Q extends ApiMessage, R extends ApiMessage> Routing group(
             Function<Q, String> id, Function<R, Short> error) {
-        return new KeyRouting<>(Place.GROUP, id, error, failure, false);
+        return new CoordinatorRouting<>(RouteKind.GROUP, id, error, failure, false);
     }
 
     /** Returns an ordered routing, because the later of two commits must win. */
     private <Q extends ApiMessage, R extends ApiMessage> Routing offsets(
             Function<Q, String> group, Function<R, Short> error) {
-        return new KeyRouting<>(Place.GROUP, group, error, failure, true);
+        return new CoordinatorRouting<>(RouteKind.GROUP, group, error, failure, true);
     }
 
     private <Q extends ApiMessage, R extends ApiMessage> Routing transaction(
             Function<Q, String> id, Function<R, Short> error) {
-        return new KeyRouting<>(Place.TRANSACTION, id, error, failure, true);
+        return new CoordinatorRouting<>(RouteKind.TRANSACTION, id, error, failure, true);
     }
 
-    private void ofGroups() {
+    private void addGroupRoutes() {
         put(ApiKeys.JOIN_GROUP, group(JoinGroupRequestData::groupId, JoinGroupResponseData::errorCode));
         put(ApiKeys.SYNC_GROUP, group(SyncGroupRequestData::groupId, SyncGroupResponseData::errorCode));
         put(ApiKeys.HEARTBEAT, group(HeartbeatRequestData::groupId, HeartbeatResponseData::errorCode));
@@ -173,13 +173,13 @@ final class Routes {
         put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeRouting());
         put(
                 ApiKeys.LIST_GROUPS,
-                new EveryBrokerRouting<>(ListGroupsResponseData::errorCode, Routes::joinGroups, failure));
+                new BroadcastRouting<>(ListGroupsResponseData::errorCode, Routes::joinGroups, failure));
         put(
                 ApiKeys.TXN_OFFSET_COMMIT,
                 offsets(TxnOffsetCommitRequestData::groupId, Routes::errorOfCommitInTransaction));
     }
 
-    private void ofTransactions() {
+    private void addTransactionRoutes() {
         put(
                 ApiKeys.INIT_PRODUCER_ID,
                 transaction(InitProducerIdRequestData::transactionalId, InitProducerIdResponseData::errorCode));
@@ -190,21 +190,21 @@ final class Routes {
         put(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsRouting());
         put(
                 ApiKeys.LIST_TRANSACTIONS,
-                new EveryBrokerRouting<>(ListTransactionsResponseData::errorCode, Routes::joinTransactions, failure));
+                new BroadcastRouting<>(ListTransactionsResponseData::errorCode, Routes::joinTransactions, failure));
         put(ApiKeys.END_TXN, transaction(EndTxnRequestData::transactionalId, EndTxnResponseData::errorCode));
     }
 
     /** Pages that come from the metadata need no routing, because any broker can serve them. */
-    private void ofPages() {
+    private void addPageRoutes() {
         routings.put(PageApis.GROUP_MEMBERS, group(GroupMembersRequest::group, Routes::errorOf));
         routings.put(PageApis.GROUP_PARTITIONS, group(GroupPartitionsRequest::group, Routes::errorOf));
-        routings.put(PageApis.GROUPS, pages(JoinedPages::groups));
-        routings.put(PageApis.TRANSACTIONS, pages(JoinedPages::transactions));
-        routings.put(PageApis.TOPIC_SUMS, pages(JoinedPages::sums));
+        routings.put(PageApis.GROUPS, pages(PageMerger::groups));
+        routings.put(PageApis.TRANSACTIONS, pages(PageMerger::transactions));
+        routings.put(PageApis.TOPIC_SUMS, pages(PageMerger::sums));
     }
 
     private <R extends PageResponse> Routing pages(Function<List<R>, R> join) {
-        return new EveryBrokerRouting<R>(Routes::errorOf, join, failure);
+        return new BroadcastRouting<R>(Routes::errorOf, join, failure);
     }
 
     private static short errorOf(PageResponse page) {
@@ -214,30 +214,30 @@ final class Routes {
     // ---- merging the responses of all brokers
 
     /** Deduplicates, because two brokers may report a group that has just moved. */
-    private static ListGroupsResponseData joinGroups(List<ListGroupsResponseData> answers) {
+    private static ListGroupsResponseData joinGroups(List<ListGroupsResponseData> responses) {
         Map<String, ListGroupsResponseData.ListedGroup> groups = new LinkedHashMap<>();
-        answers.forEach(answer -> answer.groups().forEach(group -> groups.put(group.groupId(), group)));
+        responses.forEach(response -> response.groups().forEach(group -> groups.put(group.groupId(), group)));
         return new ListGroupsResponseData().setGroups(List.copyOf(groups.values()));
     }
 
-    private static ListTransactionsResponseData joinTransactions(List<ListTransactionsResponseData> answers) {
+    private static ListTransactionsResponseData joinTransactions(List<ListTransactionsResponseData> responses) {
         Map<String, ListTransactionsResponseData.TransactionState> transactions = new LinkedHashMap<>();
-        answers.forEach(
-                answer -> answer.transactionStates().forEach(one -> transactions.put(one.transactionalId(), one)));
+        responses.forEach(
+                response -> response.transactionStates().forEach(one -> transactions.put(one.transactionalId(), one)));
         return new ListTransactionsResponseData()
-                .setUnknownStateFilters(answers.get(0).unknownStateFilters())
+                .setUnknownStateFilters(responses.get(0).unknownStateFilters())
                 .setTransactionStates(List.copyOf(transactions.values()));
     }
 
     /** Prefixes each directory with its broker's id, because brokers may use the same paths. */
-    private static void signLogDirs(int broker, DescribeLogDirsResponseData answer) {
-        answer.results().forEach(directory -> directory.setLogDir(broker + ":" + directory.logDir()));
+    private static void tagLogDirs(int broker, DescribeLogDirsResponseData response) {
+        response.results().forEach(directory -> directory.setLogDir(broker + ":" + directory.logDir()));
     }
 
-    private static DescribeLogDirsResponseData joinLogDirs(List<DescribeLogDirsResponseData> answers) {
+    private static DescribeLogDirsResponseData joinLogDirs(List<DescribeLogDirsResponseData> responses) {
         return new DescribeLogDirsResponseData()
-                .setResults(answers.stream()
-                        .flatMap(answer -> answer.results().stream())
+                .setResults(responses.stream()
+                        .flatMap(response -> response.results().stream())
                         .toList());
     }
 

@@ -14,26 +14,27 @@ import org.apache.kafka.common.protocol.ApiMessage;
 interface Routing {
 
     /** The broker id for a part that no broker can currently serve. */
-    int NOBODY = -1;
+    int NO_BROKER = -1;
 
     /**
      * A response, split into a final and a retriable portion.
      *
      * @param settled the portion that the client may receive
-     * @param again the part to retry, because it had no effect or a retry cannot duplicate its effect
-     * @param refusal the response that the client receives for {@code again} if it is never retried
+     * @param retry the part to retry, because it had no effect or a retry cannot duplicate its effect
+     * @param errorResponse the response that the client receives for {@code retry} if it is never retried
      */
-    record Sorted(Optional<ApiMessage> settled, Optional<ApiMessage> again, Optional<ApiMessage> refusal) {
-        static Sorted settled(ApiMessage answer) {
-            return new Sorted(Optional.of(answer), Optional.empty(), Optional.empty());
+    record Classification(
+            Optional<ApiMessage> settled, Optional<ApiMessage> retry, Optional<ApiMessage> errorResponse) {
+        static Classification settled(ApiMessage response) {
+            return new Classification(Optional.of(response), Optional.empty(), Optional.empty());
         }
 
-        static Sorted refused(ApiMessage part, ApiMessage refusal) {
-            return new Sorted(Optional.empty(), Optional.of(part), Optional.of(refusal));
+        static Classification retriable(ApiMessage part, ApiMessage rejection) {
+            return new Classification(Optional.empty(), Optional.of(part), Optional.of(rejection));
         }
     }
 
-    /** Splits a request by serving broker, which may be {@link #NOBODY}. */
+    /** Splits a request by serving broker, which may be {@link #NO_BROKER}. */
     Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request);
 
     /** Returns whether a broker serves every item of a part, according to the map. */
@@ -45,7 +46,7 @@ interface Routing {
      * Returns the ordering keys of a part. Requests that share a key must take effect in order. Empty if brokers
      * enforce the order themselves or it does not matter.
      */
-    default Set<Subject> changed(ClusterMap map, ApiMessage part) {
+    default Set<OrderingKey> orderingKeys(ClusterMap map, ApiMessage part) {
         return Set.of();
     }
 
@@ -53,7 +54,7 @@ interface Routing {
      * Returns whether a request may be sent before an earlier one with the same key has completed. This requires that
      * brokers detect the retries if both responses are lost.
      */
-    default boolean followsAtOnce() {
+    default boolean canPipeline() {
         return true;
     }
 
@@ -61,24 +62,24 @@ interface Routing {
      * Classifies a part that needs a retry although later requests have changed {@code overtaken}. Items that would
      * undo these changes undetected are failed instead.
      */
-    default Sorted late(ClusterMap map, short version, ApiMessage part, Set<Subject> overtaken) {
-        return new Sorted(Optional.empty(), Optional.of(part), Optional.empty());
+    default Classification late(ClusterMap map, short version, ApiMessage part, Set<OrderingKey> overtaken) {
+        return new Classification(Optional.empty(), Optional.of(part), Optional.empty());
     }
 
     /** Returns the response for a part that no broker can serve. */
     ApiMessage unserved(short version, ApiMessage part);
 
     /** Classifies a part that no broker has processed. */
-    default Sorted unsent(short version, ApiMessage part) {
-        return Sorted.refused(part, unserved(version, part));
+    default Classification unsent(short version, ApiMessage part) {
+        return Classification.retriable(part, unserved(version, part));
     }
 
     /**
      * Adds the broker's id to a response that clients might otherwise attribute to another broker. May modify the
      * response.
      */
-    default ApiMessage from(int broker, ApiMessage answer) {
-        return answer;
+    default ApiMessage from(int broker, ApiMessage response) {
+        return response;
     }
 
     /**
@@ -86,11 +87,11 @@ interface Routing {
      *
      * @param early whether an earlier request with the same key is unfinished, which may have caused a rejection
      */
-    Sorted sort(ClusterMap map, short version, ApiMessage part, ApiMessage answer, BooleanSupplier early);
+    Classification classify(ClusterMap map, short version, ApiMessage part, ApiMessage response, BooleanSupplier early);
 
     /** Classifies a part whose response was lost, so that its effect is unknown. */
-    Sorted lost(ClusterMap map, short version, ApiMessage part);
+    Classification lost(ClusterMap map, short version, ApiMessage part);
 
     /** Merges responses, which it may modify. */
-    ApiMessage join(short version, List<ApiMessage> answers);
+    ApiMessage join(short version, List<ApiMessage> responses);
 }

@@ -22,42 +22,42 @@ import org.apache.kafka.common.protocol.Errors;
  * @param <S> the type of a response item
  */
 abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> implements Routing {
-    private final Place kind;
+    private final RouteKind kind;
 
-    SplitRouting(Place kind) {
+    SplitRouting(RouteKind kind) {
         this.kind = kind;
     }
 
-    abstract List<Row<P>> asked(Q request);
+    abstract List<RoutedItem<P>> requestItems(Q request);
 
     /** Builds a request for some items of {@code original}. */
-    abstract Q request(ClusterMap map, Q original, List<Row<P>> rows);
+    abstract Q request(ClusterMap map, Q original, List<RoutedItem<P>> rows);
 
-    abstract List<Row<S>> answered(R response);
+    abstract List<RoutedItem<S>> responseItems(R response);
 
-    abstract Errors error(S answered);
+    abstract Errors error(S responded);
 
     /**
      * Builds a response without leader hints.
      *
      * @param throttleMs the longest throttle time of the merged responses
      */
-    abstract R response(int throttleMs, List<Row<S>> rows);
+    abstract R response(int throttleMs, List<RoutedItem<S>> rows);
 
     abstract int throttleMs(R response);
 
-    abstract S failed(Row<P> requested, Errors error);
+    abstract S failed(RoutedItem<P> requested, Errors error);
 
     /**
      * Returns whether an item may be retried after {@code error}. {@link Errors#NETWORK_EXCEPTION} represents a lost
      * response.
      */
-    boolean repeatable(Q request, P requested, Errors error) {
+    boolean canRetry(Q request, P requested, Errors error) {
         return true;
     }
 
     /** Returns whether an unfinished earlier request may cause this error. */
-    boolean followsFromEarlier(Errors error) {
+    boolean isOutOfOrderError(Errors error) {
         return false;
     }
 
@@ -67,12 +67,12 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     }
 
     @Override
-    public boolean followsAtOnce() {
+    public boolean canPipeline() {
         return !writes();
     }
 
     /** Returns whether a broker can detect that an item arrives after a later request of the client. */
-    boolean recognisedWhenLate(P requested) {
+    boolean isDetectedWhenLate(P requested) {
         return false;
     }
 
@@ -85,9 +85,9 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     @SuppressWarnings("unchecked") // a routing receives only messages of its API
     public final Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request) {
         Q original = (Q) request;
-        Map<Integer, List<Row<P>>> byBroker = new LinkedHashMap<>();
-        for (Row<P> row : asked(original)) {
-            byBroker.computeIfAbsent(kind.of(map, row), broker -> new ArrayList<>())
+        Map<Integer, List<RoutedItem<P>>> byBroker = new LinkedHashMap<>();
+        for (RoutedItem<P> row : requestItems(original)) {
+            byBroker.computeIfAbsent(kind.brokerOf(map, row), broker -> new ArrayList<>())
                     .add(row);
         }
         Map<Integer, ApiMessage> parts = new LinkedHashMap<>();
@@ -107,31 +107,34 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     @Override
     @SuppressWarnings("unchecked")
     public final boolean servedBy(int broker, ClusterMap map, ApiMessage part) {
-        return asked((Q) part).stream().allMatch(row -> kind.known(map, row) && kind.of(map, row) == broker);
+        return requestItems((Q) part).stream()
+                .allMatch(row -> kind.known(map, row) && kind.brokerOf(map, row) == broker);
     }
 
     @Override
     @SuppressWarnings("unchecked")
-    public final Set<Subject> changed(ClusterMap map, ApiMessage part) {
+    public final Set<OrderingKey> orderingKeys(ClusterMap map, ApiMessage part) {
         return writes()
-                ? asked((Q) part).stream().map(row -> kind.subject(map, row)).collect(Collectors.toSet())
+                ? requestItems((Q) part).stream()
+                        .map(row -> kind.orderingKey(map, row))
+                        .collect(Collectors.toSet())
                 : Set.of();
     }
 
     @Override
     @SuppressWarnings("unchecked")
-    public final Sorted late(ClusterMap map, short version, ApiMessage part, Set<Subject> overtaken) {
+    public final Classification late(ClusterMap map, short version, ApiMessage part, Set<OrderingKey> overtaken) {
         return divide(
                 map,
                 (Q) part,
-                row -> !overtaken.contains(kind.subject(map, row)) || recognisedWhenLate(row.data()),
-                kind.nobody(),
-                kind.nobody());
+                row -> !overtaken.contains(kind.orderingKey(map, row)) || isDetectedWhenLate(row.data()),
+                kind.unavailable(),
+                kind.unavailable());
     }
 
     @Override
     public final ApiMessage unserved(short version, ApiMessage part) {
-        return allFailed(part, kind.nobody());
+        return allFailed(part, kind.unavailable());
     }
 
     /** Returns a response with the same error for every item. */
@@ -139,33 +142,34 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     final R allFailed(ApiMessage part, Errors error) {
         return response(
                 0,
-                asked((Q) part).stream()
+                requestItems((Q) part).stream()
                         .map(row -> row.with(failed(row, error)))
                         .toList());
     }
 
     @Override
     @SuppressWarnings("unchecked")
-    public final Sorted sort(ClusterMap map, short version, ApiMessage part, ApiMessage answer, BooleanSupplier early) {
-        R response = (R) answer;
-        List<Row<S>> rows = answered(response);
+    public final Classification classify(
+            ClusterMap map, short version, ApiMessage part, ApiMessage reply, BooleanSupplier early) {
+        R response = (R) reply;
+        List<RoutedItem<S>> rows = responseItems(response);
         if (rows.stream().allMatch(row -> error(row.data()) == Errors.NONE)) {
-            return Sorted.settled(answer);
+            return Classification.settled(reply);
         }
         // The supplier scans the entire request, so it is called once rather than per item.
-        boolean isEarly = rows.stream().anyMatch(row -> followsFromEarlier(error(row.data()))) && early.getAsBoolean();
-        Map<Row.Key, Row<P>> requested = null;
-        List<Row<P>> retry = new ArrayList<>();
-        List<Row<S>> refused = new ArrayList<>();
-        List<Row<S>> settled = new ArrayList<>(rows.size());
-        for (Row<S> row : rows) {
+        boolean isEarly = rows.stream().anyMatch(row -> isOutOfOrderError(error(row.data()))) && early.getAsBoolean();
+        Map<RoutedItem.Key, RoutedItem<P>> requested = null;
+        List<RoutedItem<P>> retry = new ArrayList<>();
+        List<RoutedItem<S>> rejected = new ArrayList<>();
+        List<RoutedItem<S>> settled = new ArrayList<>(rows.size());
+        for (RoutedItem<S> row : rows) {
             Errors error = error(row.data());
-            if (kind.moved(map, row, error) || (followsFromEarlier(error) && isEarly)) {
+            if (kind.moved(map, row, error) || (isOutOfOrderError(error) && isEarly)) {
                 requested = requested == null ? byKey((Q) part) : requested;
-                Row<P> of = requested.get(row.key());
-                if (of != null && repeatable((Q) part, of.data(), error)) {
+                RoutedItem<P> of = requested.get(row.key());
+                if (of != null && canRetry((Q) part, of.data(), error)) {
                     retry.add(of);
-                    refused.add(row);
+                    rejected.add(row);
                     continue;
                 }
             }
@@ -175,52 +179,53 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         Optional<ApiMessage> done =
                 settled.isEmpty() && !rows.isEmpty() ? Optional.empty() : Optional.of(response(throttleMs, settled));
         return retry.isEmpty()
-                ? new Sorted(done, Optional.empty(), Optional.empty())
-                : new Sorted(
-                        done, Optional.of(request(map, (Q) part, retry)), Optional.of(response(throttleMs, refused)));
+                ? new Classification(done, Optional.empty(), Optional.empty())
+                : new Classification(
+                        done, Optional.of(request(map, (Q) part, retry)), Optional.of(response(throttleMs, rejected)));
     }
 
-    private Map<Row.Key, Row<P>> byKey(Q request) {
-        Map<Row.Key, Row<P>> rows = new HashMap<>();
-        asked(request).forEach(row -> rows.put(row.key(), row));
+    private Map<RoutedItem.Key, RoutedItem<P>> byKey(Q request) {
+        Map<RoutedItem.Key, RoutedItem<P>> rows = new HashMap<>();
+        requestItems(request).forEach(row -> rows.put(row.key(), row));
         return rows;
     }
 
     @Override
     @SuppressWarnings("unchecked")
-    public final Sorted lost(ClusterMap map, short version, ApiMessage part) {
+    public final Classification lost(ClusterMap map, short version, ApiMessage part) {
         Q request = (Q) part;
         return divide(
-                map, request, row -> repeatable(request, row.data(), Errors.NETWORK_EXCEPTION), kind.lost(), lost());
+                map, request, row -> canRetry(request, row.data(), Errors.NETWORK_EXCEPTION), kind.lost(), lost());
     }
 
     /** Splits a part into the items to retry and the items to fail. */
-    private Sorted divide(ClusterMap map, Q part, Predicate<Row<P>> repeated, Errors refusal, Errors end) {
-        List<Row<P>> retry = new ArrayList<>();
-        List<Row<P>> given = new ArrayList<>();
-        for (Row<P> row : asked(part)) {
+    private Classification divide(
+            ClusterMap map, Q part, Predicate<RoutedItem<P>> repeated, Errors rejection, Errors end) {
+        List<RoutedItem<P>> retry = new ArrayList<>();
+        List<RoutedItem<P>> given = new ArrayList<>();
+        for (RoutedItem<P> row : requestItems(part)) {
             (repeated.test(row) ? retry : given).add(row);
         }
         Optional<ApiMessage> done =
                 given.isEmpty() ? Optional.empty() : Optional.of(allFailed(request(map, part, given), end));
         if (retry.isEmpty()) {
-            return new Sorted(done, Optional.empty(), Optional.empty());
+            return new Classification(done, Optional.empty(), Optional.empty());
         }
         Q rest = request(map, part, retry);
-        return new Sorted(done, Optional.of(rest), Optional.of(allFailed(rest, refusal)));
+        return new Classification(done, Optional.of(rest), Optional.of(allFailed(rest, rejection)));
     }
 
     @Override
     @SuppressWarnings("unchecked")
-    public final ApiMessage join(short version, List<ApiMessage> answers) {
-        if (answers.size() == 1) {
-            return answers.get(0);
+    public final ApiMessage join(short version, List<ApiMessage> responses) {
+        if (responses.size() == 1) {
+            return responses.get(0);
         }
-        List<Row<S>> rows = new ArrayList<>();
+        List<RoutedItem<S>> rows = new ArrayList<>();
         int throttleMs = 0;
-        for (ApiMessage answer : answers) {
-            rows.addAll(answered((R) answer));
-            throttleMs = Math.max(throttleMs, throttleMs((R) answer));
+        for (ApiMessage response : responses) {
+            rows.addAll(responseItems((R) response));
+            throttleMs = Math.max(throttleMs, throttleMs((R) response));
         }
         return response(throttleMs, rows);
     }

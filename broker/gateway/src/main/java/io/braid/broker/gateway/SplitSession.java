@@ -49,26 +49,26 @@ final class SplitSession {
     /** A partition, identified by either topic name or topic id. */
     private record Key(String topic, Uuid topicId, int partition) {}
 
-    private static final class Row {
-        FetchPartition asked;
-        int leader = Routing.NOBODY;
+    private static final class CachedPartition {
+        FetchPartition requested;
+        int leader = Routing.NO_BROKER;
         /** Whether the partition existed when the leaders were last queried. */
         boolean exists;
     }
 
     /** A session with one leader. */
-    private static final class Leg {
+    private static final class LeaderSession {
         int id; // in a session's first request, the id of the previous session, which the leader then closes
         int epoch = FIRST_EPOCH;
         final Set<Key> changed = new LinkedHashSet<>();
         final Set<Key> forgotten = new LinkedHashSet<>();
         int rows;
 
-        Leg(int id) {
+        LeaderSession(int id) {
             this.id = id;
         }
 
-        void begun(int sessionId) {
+        void onResponse(int sessionId) {
             id = sessionId;
             epoch = sessionId == NONE ? FIRST_EPOCH : epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         }
@@ -77,16 +77,16 @@ final class SplitSession {
     private final int id;
     private final boolean byTopicId;
     private int nextEpoch = FIRST_EPOCH + 1;
-    private final Map<Key, Row> rows = new LinkedHashMap<>();
-    private final Map<Integer, Leg> legs = new HashMap<>();
+    private final Map<Key, CachedPartition> rows = new LinkedHashMap<>();
+    private final Map<Integer, LeaderSession> leaderSessions = new HashMap<>();
     private long mapVersion = -1;
     private long heapBytes;
 
     // State of the response being built.
     private final Map<Key, PartitionData> found = new LinkedHashMap<>();
-    private boolean refused;
+    private boolean needsRetry;
     private Errors error = Errors.NONE;
-    private boolean news;
+    private boolean hasUpdates;
     private int throttleMs;
 
     /**
@@ -104,7 +104,7 @@ final class SplitSession {
      */
     SplitSession(int id, boolean byTopicId, SplitSession before) {
         this(id, byTopicId);
-        before.legs.forEach((broker, leg) -> legs.put(broker, new Leg(leg.id)));
+        before.leaderSessions.forEach((broker, leg) -> leaderSessions.put(broker, new LeaderSession(leg.id)));
     }
 
     int id() {
@@ -137,29 +137,29 @@ final class SplitSession {
     /** Applies a request's added and forgotten partitions, and starts a new response. */
     void update(FetchRequestData request) {
         found.clear();
-        refused = false;
+        needsRetry = false;
         error = Errors.NONE;
-        news = false;
+        hasUpdates = false;
         throttleMs = 0;
         for (FetchTopic topic : request.topics()) {
             for (FetchPartition partition : topic.partitions()) {
                 Key key = key(topic.topic(), topic.topicId(), partition.partition());
-                Row row = rows.computeIfAbsent(key, k -> new Row());
-                if (row.asked == null) {
+                CachedPartition row = rows.computeIfAbsent(key, k -> new CachedPartition());
+                if (row.requested == null) {
                     heapBytes += HeapMeter.sessionBytes(key.topic());
                 }
-                row.asked = partition;
-                if (row.leader == Routing.NOBODY) {
+                row.requested = partition;
+                if (row.leader == Routing.NO_BROKER) {
                     mapVersion = -1; // forces a leader lookup
                 } else {
-                    legs.get(row.leader).changed.add(key);
+                    leaderSessions.get(row.leader).changed.add(key);
                 }
             }
         }
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
             for (int partition : topic.partitions()) {
                 Key key = key(topic.topic(), topic.topicId(), partition);
-                Row removed = rows.remove(key);
+                CachedPartition removed = rows.remove(key);
                 if (removed != null) {
                     heapBytes -= HeapMeter.sessionBytes(key.topic());
                     leave(key, removed);
@@ -172,14 +172,14 @@ final class SplitSession {
         return byTopicId ? new Key("", topicId, partition) : new Key(topic, Uuid.ZERO_UUID, partition);
     }
 
-    private void leave(Key key, Row row) {
-        Leg leg = legs.get(row.leader);
+    private void leave(Key key, CachedPartition row) {
+        LeaderSession leg = leaderSessions.get(row.leader);
         if (leg != null) {
             leg.rows--;
             leg.changed.remove(key);
             leg.forgotten.add(key);
         }
-        row.leader = Routing.NOBODY;
+        row.leader = Routing.NO_BROKER;
     }
 
     // ---- requests
@@ -190,29 +190,30 @@ final class SplitSession {
             mapVersion = map.image().version();
             rows.forEach((key, row) -> locate(map, key, row));
         }
-        refused = false;
-        long asked = legs.values().stream().filter(leg -> leg.rows > 0).count();
+        needsRetry = false;
+        long requested =
+                leaderSessions.values().stream().filter(leg -> leg.rows > 0).count();
         Map<Integer, FetchRequestData> parts = new LinkedHashMap<>();
-        legs.forEach((broker, leg) -> {
+        leaderSessions.forEach((broker, leg) -> {
             if (leg.rows > 0) {
                 parts.put(broker, part(map, broker, leg, request, maxWaitMs).setMaxBytes((int)
-                        Math.max(1, request.maxBytes() / asked)));
+                        Math.max(1, request.maxBytes() / requested)));
             }
         });
         if (rows.isEmpty()) {
-            parts.put(map.self(), part(map, map.self(), new Leg(NONE), request, maxWaitMs));
+            parts.put(map.self(), part(map, map.self(), new LeaderSession(NONE), request, maxWaitMs));
         }
         return parts;
     }
 
-    private void locate(ClusterMap map, Key key, Row row) {
+    private void locate(ClusterMap map, Key key, CachedPartition row) {
         int leader = map.leader(key.topic(), key.topicId(), key.partition());
         row.exists = map.has(key.topic(), key.topicId(), key.partition());
         if (leader != row.leader) {
             leave(key, row);
             row.leader = leader;
-            if (leader != Routing.NOBODY) {
-                Leg leg = legs.computeIfAbsent(leader, broker -> new Leg(NONE));
+            if (leader != Routing.NO_BROKER) {
+                LeaderSession leg = leaderSessions.computeIfAbsent(leader, broker -> new LeaderSession(NONE));
                 leg.rows++;
                 leg.forgotten.remove(key);
                 leg.changed.add(key);
@@ -220,7 +221,8 @@ final class SplitSession {
         }
     }
 
-    private FetchRequestData part(ClusterMap map, int broker, Leg leg, FetchRequestData request, int maxWaitMs) {
+    private FetchRequestData part(
+            ClusterMap map, int broker, LeaderSession leg, FetchRequestData request, int maxWaitMs) {
         boolean whole = id == NONE || leg.epoch == FIRST_EPOCH;
         FetchRequestData part = new FetchRequestData()
                 .setReplicaId(request.replicaId())
@@ -247,14 +249,14 @@ final class SplitSession {
         return part.setTopics(new ArrayList<>(topics.values()));
     }
 
-    private static void add(ClusterMap map, Map<Key, FetchTopic> topics, Key key, Row row) {
-        FetchPartition asked = row.asked;
+    private static void add(ClusterMap map, Map<Key, FetchTopic> topics, Key key, CachedPartition row) {
+        FetchPartition requested = row.requested;
         topics.computeIfAbsent(
                         new Key(key.topic(), key.topicId(), 0),
                         k -> new FetchTopic().setTopic(k.topic()).setTopicId(k.topicId()))
                 .partitions()
-                .add(asked.setCurrentLeaderEpoch(
-                        map.epoch(key.topic(), key.topicId(), key.partition(), asked.currentLeaderEpoch())));
+                .add(requested.setCurrentLeaderEpoch(
+                        map.epoch(key.topic(), key.topicId(), key.partition(), requested.currentLeaderEpoch())));
     }
 
     private static List<ForgottenTopic> forgotten(Set<Key> keys) {
@@ -272,46 +274,46 @@ final class SplitSession {
     // ---- responses
 
     /** Processes a leader's response and takes ownership of its records. */
-    void onAnswer(ClusterMap map, int broker, FetchResponseData answer) {
-        Errors whole = Errors.forCode(answer.errorCode());
-        throttleMs = Math.max(throttleMs, answer.throttleTimeMs());
+    void onResponse(ClusterMap map, int broker, FetchResponseData response) {
+        Errors whole = Errors.forCode(response.errorCode());
+        throttleMs = Math.max(throttleMs, response.throttleTimeMs());
         if (SESSION_LOST.contains(whole) && id != NONE) {
             onLost(broker);
             return;
         }
         if (whole != Errors.NONE) {
             error = whole;
-            news = true;
+            hasUpdates = true;
             return;
         }
-        Leg leg = legs.get(broker);
+        LeaderSession leg = leaderSessions.get(broker);
         if (leg != null && id != NONE) {
-            leg.begun(answer.sessionId());
+            leg.onResponse(response.sessionId());
         }
-        for (FetchableTopicResponse topic : answer.responses()) {
+        for (FetchableTopicResponse topic : response.responses()) {
             for (PartitionData partition : topic.partitions()) {
-                take(map, key(topic.topic(), topic.topicId(), partition.partitionIndex()), partition);
+                onPartition(map, key(topic.topic(), topic.topicId(), partition.partitionIndex()), partition);
             }
         }
     }
 
-    private void take(ClusterMap map, Key key, PartitionData partition) {
+    private void onPartition(ClusterMap map, Key key, PartitionData partition) {
         Errors partitionError = Errors.forCode(partition.errorCode());
         boolean unknown =
                 partitionError == Errors.UNKNOWN_TOPIC_OR_PARTITION || partitionError == Errors.UNKNOWN_TOPIC_ID;
         boolean lagging = unknown && map.has(key.topic(), key.topicId(), key.partition());
-        Row row = rows.get(key);
+        CachedPartition row = rows.get(key);
         if (row == null) {
             release(partition);
         } else if (lagging || MOVED.contains(partitionError)) {
-            refused = true;
-            ask(key, row);
+            needsRetry = true;
+            markChanged(key, row);
         } else {
             partition.setPreferredReadReplica(-1).setCurrentLeader(new LeaderIdAndEpoch());
             // As on a leader, a partition that was unknown or denied from the start does not end the wait for the
             // others.
             boolean rejected = (unknown && !row.exists) || partitionError == Errors.TOPIC_AUTHORIZATION_FAILED;
-            news |= (partitionError != Errors.NONE && !rejected)
+            hasUpdates |= (partitionError != Errors.NONE && !rejected)
                     || partition.records().sizeInBytes() > 0
                     || partition.divergingEpoch().epoch() >= 0;
             PartitionData before = found.put(key, partition);
@@ -321,8 +323,8 @@ final class SplitSession {
         }
     }
 
-    private void ask(Key key, Row row) {
-        Leg leg = legs.get(row.leader);
+    private void markChanged(Key key, CachedPartition row) {
+        LeaderSession leg = leaderSessions.get(row.leader);
         if (leg != null) {
             leg.changed.add(key);
         }
@@ -330,26 +332,26 @@ final class SplitSession {
 
     /** Resets the session with a leader after the leader or the session was lost. */
     void onLost(int broker) {
-        Leg leg = legs.get(broker);
+        LeaderSession leg = leaderSessions.get(broker);
         if (leg != null) {
             leg.epoch = FIRST_EPOCH;
-            refused = true;
+            needsRetry = true;
         }
     }
 
     /** Returns whether there is data or an error that should end the client's wait. */
-    boolean hasNews() {
-        return news;
+    boolean hasUpdates() {
+        return hasUpdates;
     }
 
     /** Returns whether a partition needs a retry even if the map is current. */
-    boolean hasRefusals() {
-        return refused;
+    boolean needsRetry() {
+        return needsRetry;
     }
 
     /** Returns whether any partition has no leader. */
     boolean lacksLeaders() {
-        return legs.values().stream().mapToInt(leg -> leg.rows).sum() < rows.size();
+        return leaderSessions.values().stream().mapToInt(leg -> leg.rows).sum() < rows.size();
     }
 
     /**
@@ -357,15 +359,15 @@ final class SplitSession {
      *
      * @param all whether to list every partition
      */
-    FetchResponseData answer(boolean all) {
-        FetchResponseData answer = new FetchResponseData()
+    FetchResponseData response(boolean all) {
+        FetchResponseData response = new FetchResponseData()
                 .setThrottleTimeMs(throttleMs)
                 .setErrorCode(error.code())
                 .setSessionId(error == Errors.NONE ? id : NONE);
         if (error != Errors.NONE) {
             found.values().forEach(SplitSession::release);
             found.clear();
-            return answer;
+            return response;
         }
         if (all) {
             rows.keySet().forEach(key -> found.computeIfAbsent(key, SplitSession::nothing));
@@ -377,7 +379,7 @@ final class SplitSession {
                 .partitions()
                 .add(partition));
         found.clear();
-        return answer.setResponses(new ArrayList<>(topics.values()));
+        return response.setResponses(new ArrayList<>(topics.values()));
     }
 
     private static PartitionData nothing(Key key) {

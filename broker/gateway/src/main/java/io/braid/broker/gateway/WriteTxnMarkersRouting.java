@@ -26,16 +26,16 @@ final class WriteTxnMarkersRouting
                 WritableTxnMarkerPartitionResult> {
 
     WriteTxnMarkersRouting() {
-        super(Place.LEADER);
+        super(RouteKind.LEADER);
     }
 
-    private static <T> Row<T> row(long producerId, String topic, int partition, T data) {
-        return new Row<>(topic, new Uuid(0, producerId), partition, data);
+    private static <T> RoutedItem<T> row(long producerId, String topic, int partition, T data) {
+        return new RoutedItem<>(topic, new Uuid(0, producerId), partition, data);
     }
 
     @Override
-    List<Row<WritableTxnMarker>> asked(WriteTxnMarkersRequestData request) {
-        List<Row<WritableTxnMarker>> rows = new ArrayList<>();
+    List<RoutedItem<WritableTxnMarker>> requestItems(WriteTxnMarkersRequestData request) {
+        List<RoutedItem<WritableTxnMarker>> rows = new ArrayList<>();
         request.markers().forEach(marker -> marker.topics().forEach(topic -> topic.partitionIndexes()
                 .forEach(p -> rows.add(row(marker.producerId(), topic.name(), p, marker)))));
         return rows;
@@ -43,9 +43,9 @@ final class WriteTxnMarkersRouting
 
     @Override
     WriteTxnMarkersRequestData request(
-            ClusterMap map, WriteTxnMarkersRequestData original, List<Row<WritableTxnMarker>> rows) {
+            ClusterMap map, WriteTxnMarkersRequestData original, List<RoutedItem<WritableTxnMarker>> rows) {
         Map<Long, WritableTxnMarker> markers = new LinkedHashMap<>();
-        for (Row<WritableTxnMarker> row : rows) {
+        for (RoutedItem<WritableTxnMarker> row : rows) {
             List<WritableTxnMarkerTopic> topics = markers.computeIfAbsent(
                             row.data().producerId(),
                             id -> row.data().duplicate().setTopics(new ArrayList<>()))
@@ -61,20 +61,20 @@ final class WriteTxnMarkersRouting
     }
 
     @Override
-    List<Row<WritableTxnMarkerPartitionResult>> answered(WriteTxnMarkersResponseData response) {
-        List<Row<WritableTxnMarkerPartitionResult>> rows = new ArrayList<>();
+    List<RoutedItem<WritableTxnMarkerPartitionResult>> responseItems(WriteTxnMarkersResponseData response) {
+        List<RoutedItem<WritableTxnMarkerPartitionResult>> rows = new ArrayList<>();
         response.markers().forEach(marker -> marker.topics().forEach(topic -> topic.partitions()
                 .forEach(p -> rows.add(row(marker.producerId(), topic.name(), p.partitionIndex(), p)))));
         return rows;
     }
 
     @Override
-    Errors error(WritableTxnMarkerPartitionResult answered) {
-        return Errors.forCode(answered.errorCode());
+    Errors error(WritableTxnMarkerPartitionResult responded) {
+        return Errors.forCode(responded.errorCode());
     }
 
     @Override
-    WriteTxnMarkersResponseData response(int throttleMs, List<Row<WritableTxnMarkerPartitionResult>> rows) {
+    WriteTxnMarkersResponseData response(int throttleMs, List<RoutedItem<WritableTxnMarkerPartitionResult>> rows) {
         Map<Long, Map<String, WritableTxnMarkerTopicResult>> markers = new LinkedHashMap<>();
         rows.forEach(
                 row -> markers.computeIfAbsent(row.topicId().getLeastSignificantBits(), id -> new LinkedHashMap<>())
@@ -95,7 +95,7 @@ final class WriteTxnMarkersRouting
     }
 
     @Override
-    WritableTxnMarkerPartitionResult failed(Row<WritableTxnMarker> requested, Errors error) {
+    WritableTxnMarkerPartitionResult failed(RoutedItem<WritableTxnMarker> requested, Errors error) {
         return new WritableTxnMarkerPartitionResult()
                 .setPartitionIndex(requested.partition())
                 .setErrorCode(error.code());
@@ -103,7 +103,7 @@ final class WriteTxnMarkersRouting
 
     /** A lost response is not retried; the operator must first check whether the transaction has ended. */
     @Override
-    boolean repeatable(WriteTxnMarkersRequestData request, WritableTxnMarker requested, Errors error) {
+    boolean canRetry(WriteTxnMarkersRequestData request, WritableTxnMarker requested, Errors error) {
         return error != Errors.NETWORK_EXCEPTION;
     }
 }

@@ -93,18 +93,18 @@ class LaneModelTest {
     }
 
     /** One connection. */
-    private static final class Run implements Lane.Shell<Integer> {
+    private static final class Run implements RequestPipeline.Shell<Integer> {
         private final Client client;
         private final String name;
         private final boolean neverTimesOut;
         private final Random random;
         private final ModelBrokers brokers;
-        private final Lane<Integer> lane;
+        private final RequestPipeline<Integer> lane;
         private final Routes routes = new Routes((version, request, error) -> failed(request, error));
         private final IdentityHashMap<Object, Integer> stamps = new IdentityHashMap<>();
         private final int[] sequences = new int[3];
-        private final Map<Integer, Map<Integer, Errors>> answers = new TreeMap<>(); // by partition
-        private final Map<Integer, Integer> refusals = new HashMap<>();
+        private final Map<Integer, Map<Integer, Errors>> responses = new TreeMap<>(); // by partition
+        private final Map<Integer, Integer> rejections = new HashMap<>();
         private int sent;
         private long held;
         private long nowMs;
@@ -118,7 +118,7 @@ class LaneModelTest {
             this.neverTimesOut = holdMs > STEPS;
             this.random = new Random(seed);
             this.brokers = new ModelBrokers(random);
-            this.lane = new Lane<>(this, holdMs);
+            this.lane = new RequestPipeline<>(this, holdMs);
         }
 
         void check() {
@@ -128,37 +128,37 @@ class LaneModelTest {
             for (int shard = 0; shard < 3; shard++) {
                 brokers.lead(shard, shard + 1);
             }
-            for (int i = 0; i < 1000 && answers.size() < sent; i++) {
-                brokers.ids().forEach(brokers::hear);
+            for (int i = 0; i < 1000 && responses.size() < sent; i++) {
+                brokers.ids().forEach(brokers::catchUp);
                 brokers.ids().forEach(brokers::read);
                 brokers.commit();
                 brokers.ids().forEach(brokers::deliver);
                 tick();
             }
-            assertThat(answers).as(name + ": answers").hasSize(sent);
+            assertThat(responses).as(name + ": answers").hasSize(sent);
             assertThat(held).as(name + ": bytes held").isZero();
             brokers.contents().forEach(this::checkOrder);
             if (neverTimesOut && client.idempotent) {
-                answers.forEach((request, errors) -> assertThat(errors.values())
+                responses.forEach((request, errors) -> assertThat(errors.values())
                         .as(name + ": response to " + request)
                         .containsOnly(Errors.NONE));
             }
         }
 
-        private void checkOrder(Subject subject, List<Integer> changes) {
+        private void checkOrder(OrderingKey subject, List<Integer> changes) {
             List<Integer> order = new ArrayList<>();
             for (int stamp : changes) {
                 boolean repeated = !order.isEmpty() && order.get(order.size() - 1) == stamp;
-                if (!repeated || subject.place() == Place.LEADER) { // an immediately repeated commit is idempotent
+                if (!repeated || subject.kind() == RouteKind.LEADER) { // an immediately repeated commit is idempotent
                     order.add(stamp);
                 }
             }
             assertThat(order).as(name + ": changes of " + subject).isSorted().doesNotHaveDuplicates();
-            if (!client.idempotent && subject.place() == Place.LEADER) {
+            if (!client.idempotent && subject.kind() == RouteKind.LEADER) {
                 int partition = subject.key().partition();
                 assertThat(changes)
                         .as(name + ": rejected but written to " + subject)
-                        .noneMatch(stamp -> answers.get(stamp).get(partition) == Errors.LEADER_NOT_AVAILABLE);
+                        .noneMatch(stamp -> responses.get(stamp).get(partition) == Errors.LEADER_NOT_AVAILABLE);
             }
         }
 
@@ -176,7 +176,7 @@ class LaneModelTest {
                     }
                 }
                 case 12 -> {
-                    brokers.hear(broker);
+                    brokers.catchUp(broker);
                     if (broker == MovingCluster.SELF) {
                         tick();
                     }
@@ -205,7 +205,7 @@ class LaneModelTest {
         // ---- the client
 
         private void request() {
-            if (sent - answers.size() >= IN_FLIGHT) {
+            if (sent - responses.size() >= IN_FLIGHT) {
                 return;
             }
             int stamp = sent++;
@@ -217,7 +217,7 @@ class LaneModelTest {
                         default -> produce(stamp);
                     };
             stamps.put(request, stamp);
-            lane.onRequest(new Passage<>(
+            lane.onRequest(new ForwardedRequest<>(
                     stamp, routes.of(request.apiKey(), VERSION).orElseThrow(), VERSION, request, 10, nowMs));
         }
 
@@ -243,21 +243,21 @@ class LaneModelTest {
         }
 
         @Override
-        public void answer(Integer request, Optional<ApiMessage> answer) {
-            assertThat(answers.put(request, errors(answer.orElseThrow())))
+        public void respond(Integer request, Optional<ApiMessage> response) {
+            assertThat(responses.put(request, errors(response.orElseThrow())))
                     .as(name + ": second response to " + request)
                     .isNull();
         }
 
-        private static Map<Integer, Errors> errors(ApiMessage answer) {
+        private static Map<Integer, Errors> errors(ApiMessage response) {
             Map<Integer, Errors> errors = new TreeMap<>();
-            if (answer instanceof ProduceResponseData produced) {
+            if (response instanceof ProduceResponseData produced) {
                 produced.responses().forEach(topic -> topic.partitionResponses()
                         .forEach(partition -> errors.put(partition.index(), Errors.forCode(partition.errorCode()))));
-            } else if (answer instanceof EndTxnResponseData ended) {
+            } else if (response instanceof EndTxnResponseData ended) {
                 errors.put(0, Errors.forCode(ended.errorCode()));
             } else {
-                ((OffsetCommitResponseData) answer).topics().forEach(topic -> topic.partitions()
+                ((OffsetCommitResponseData) response).topics().forEach(topic -> topic.partitions()
                         .forEach(partition -> errors.put(0, Errors.forCode(partition.errorCode()))));
             }
             return errors;
@@ -271,11 +271,12 @@ class LaneModelTest {
         }
 
         @Override
-        public void send(Passage<Integer> forwarded, int broker, ApiMessage part) {
+        public void send(ForwardedRequest<Integer> forwarded, int broker, ApiMessage part) {
             List<Change> changes = new ArrayList<>();
             if (part instanceof ProduceRequestData produce) {
                 produce.topicData().forEach(topic -> topic.partitionData().forEach(p -> {
-                    Subject subject = Place.LEADER.subject(map(), Row.of(topic.name(), p.index(), p));
+                    OrderingKey subject =
+                            RouteKind.LEADER.orderingKey(map(), RoutedItem.of(topic.name(), p.index(), p));
                     int sequence = client.idempotent
                             ? ((MemoryRecords) p.records())
                                     .batchIterator()
@@ -285,42 +286,43 @@ class LaneModelTest {
                     changes.add(new Change(subject, p.index(), stamps.get(p), sequence, client.acks < 0));
                 }));
             } else {
-                Subject subject =
-                        forwarded.routing().changed(map(), part).iterator().next();
+                OrderingKey subject =
+                        forwarded.routing().orderingKeys(map(), part).iterator().next();
                 int shard = Math.floorMod(subject.key().name().hashCode(), 3);
                 changes.add(new Change(subject, shard, stamps.get(part), -1, true));
             }
             Integer before = lastBroker.put(forwarded.request(), broker);
-            if (planted && before != null && forwarded.stage == Passage.Stage.REPEATED) {
-                brokers.send(before, new Call(changes, 0, 0, refusal -> {}, () -> {}, errors -> {}));
+            if (planted && before != null && forwarded.stage == ForwardedRequest.Stage.RETRYING) {
+                brokers.send(before, new Call(changes, 0, 0, rejection -> {}, () -> {}, errors -> {}));
             }
             brokers.send(
                     broker,
                     new Call(
                             changes,
-                            refusals.getOrDefault(broker, 0),
+                            rejections.getOrDefault(broker, 0),
                             map().image().version(),
-                            refusal -> {
-                                refusals.put(broker, refusal);
+                            rejection -> {
+                                rejections.put(broker, rejection);
                                 lane.onUnsent(forwarded, part, nowMs);
                             },
                             () -> lane.onLost(forwarded, part, nowMs),
-                            errors -> lane.onAnswer(forwarded, part, Optional.of(answer(part, errors)), nowMs)));
+                            errors -> lane.onResponse(forwarded, part, Optional.of(respond(part, errors)), nowMs)));
         }
 
-        private static ApiMessage answer(ApiMessage part, List<Errors> errors) {
+        private static ApiMessage respond(ApiMessage part, List<Errors> errors) {
             if (part instanceof ProduceRequestData produce) {
                 ProduceResponseData response = new ProduceResponseData();
                 int next = 0;
                 for (TopicProduceData topic : produce.topicData()) {
-                    TopicProduceResponse answered = new TopicProduceResponse().setName(topic.name());
+                    TopicProduceResponse responded = new TopicProduceResponse().setName(topic.name());
                     for (PartitionProduceData partition : topic.partitionData()) {
-                        answered.partitionResponses()
+                        responded
+                                .partitionResponses()
                                 .add(new PartitionProduceResponse()
                                         .setIndex(partition.index())
                                         .setErrorCode(errors.get(next++).code()));
                     }
-                    response.responses().add(answered);
+                    response.responses().add(responded);
                 }
                 return response;
             }

@@ -20,39 +20,39 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class ModelBrokers {
     /** A requested change; {@code sequence} is -1 if it has no sequence number. */
-    record Change(Subject subject, int shard, int stamp, int sequence, boolean acksAll) {}
+    record Change(OrderingKey key, int shard, int stamp, int sequence, boolean acksAll) {}
 
     /** One request from the gateway to a broker. */
     static final class Call {
         final List<Change> changes;
-        final int knownRefusal;
+        final int knownRejection;
         final long mapVersion;
         final IntConsumer unseen;
         final Runnable lost;
-        final Consumer<List<Errors>> answered;
+        final Consumer<List<Errors>> responded;
         private final Errors[] errors;
         private int left;
 
         /**
-         * @param knownRefusal the last unprocessed rejection from this broker that the gateway has seen since the
+         * @param knownRejection the last unprocessed rejection from this broker that the gateway has seen since the
          *     previous call
          * @param unseen called with the rejection's number if the request is rejected unprocessed
          * @param lost called if the response is lost
-         * @param answered receives an error code for each change
+         * @param responded receives an error code for each change
          */
         Call(
                 List<Change> changes,
-                int knownRefusal,
+                int knownRejection,
                 long mapVersion,
                 IntConsumer unseen,
                 Runnable lost,
-                Consumer<List<Errors>> answered) {
+                Consumer<List<Errors>> responded) {
             this.changes = changes;
-            this.knownRefusal = knownRefusal;
+            this.knownRejection = knownRejection;
             this.mapVersion = mapVersion;
             this.unseen = unseen;
             this.lost = lost;
-            this.answered = answered;
+            this.responded = responded;
             this.errors = new Errors[changes.size()];
             this.left = errors.length;
         }
@@ -60,9 +60,9 @@ final class ModelBrokers {
 
     private static final class Link {
         final Queue<Call> unread = new ArrayDeque<>();
-        final Queue<Runnable> answers = new ArrayDeque<>();
+        final Queue<Runnable> responses = new ArrayDeque<>();
         final List<Call> calls = new ArrayList<>();
-        int refusal; // 0 while requests are accepted
+        int rejection; // 0 while requests are accepted
     }
 
     private static final class Broker {
@@ -90,10 +90,10 @@ final class ModelBrokers {
 
     private static final int BROKERS = 3;
     private final Random random;
-    private int refusals;
+    private int rejections;
     private final MovingCluster cluster = new MovingCluster();
     private final Map<Integer, Broker> brokers = new HashMap<>();
-    private final Map<Subject, Log> logs = new LinkedHashMap<>();
+    private final Map<OrderingKey, Log> logs = new LinkedHashMap<>();
 
     ModelBrokers(Random random) {
         this.random = random;
@@ -109,14 +109,14 @@ final class ModelBrokers {
     }
 
     /** Returns the contents of the logs, in order. */
-    Map<Subject, List<Integer>> contents() {
-        Map<Subject, List<Integer>> stamps = new LinkedHashMap<>();
+    Map<OrderingKey, List<Integer>> contents() {
+        Map<OrderingKey, List<Integer>> stamps = new LinkedHashMap<>();
         logs.forEach((subject, log) -> stamps.put(
                 subject, log.entries.stream().map(entry -> entry.change.stamp()).toList()));
         return stamps;
     }
 
-    private Log log(Subject subject) {
+    private Log log(OrderingKey subject) {
         return logs.computeIfAbsent(subject, s -> new Log());
     }
 
@@ -134,8 +134,8 @@ final class ModelBrokers {
             while (!broker.link.unread.isEmpty()) {
                 read(to);
             }
-            while (!broker.link.answers.isEmpty()) {
-                broker.link.answers.remove().run();
+            while (!broker.link.responses.isEmpty()) {
+                broker.link.responses.remove().run();
             }
         }
     }
@@ -152,23 +152,23 @@ final class ModelBrokers {
             return;
         }
         broker.left.clear();
-        broker.link.refusal = broker.link.refusal == call.knownRefusal ? 0 : broker.link.refusal;
-        if (broker.link.refusal > 0 || broker.busy) {
+        broker.link.rejection = broker.link.rejection == call.knownRejection ? 0 : broker.link.rejection;
+        if (broker.link.rejection > 0 || broker.busy) {
             broker.busy = false;
-            int refusal = ++refusals;
-            broker.link.refusal = refusal;
-            answer(broker.link, call, () -> call.unseen.accept(refusal));
+            int rejection = ++rejections;
+            broker.link.rejection = rejection;
+            respond(broker.link, call, () -> call.unseen.accept(rejection));
             return;
         }
         if (call.mapVersion > broker.map.image().version()
                 && call.changes.stream().anyMatch(change -> leader(broker.map, change) != id)) {
-            hear(id);
+            catchUp(id);
         }
         serve(id, call, true);
     }
 
-    private static void answer(Link link, Call call, Runnable action) {
-        link.answers.add(() -> {
+    private static void respond(Link link, Call call, Runnable action) {
+        link.responses.add(() -> {
             link.calls.remove(call);
             action.run();
         });
@@ -181,7 +181,7 @@ final class ModelBrokers {
             change(id, call.changes.get(i), error -> {
                 call.errors[index] = error;
                 if (--call.left == 0 && heard) {
-                    answer(link, call, () -> call.answered.accept(List.of(call.errors)));
+                    respond(link, call, () -> call.responded.accept(List.of(call.errors)));
                 }
             });
         }
@@ -189,7 +189,7 @@ final class ModelBrokers {
 
     private void change(int id, Change change, Consumer<Errors> done) {
         Broker broker = brokers.get(id);
-        Log log = log(change.subject());
+        Log log = log(change.key());
         if (leader(broker.map, change) != id) {
             done.accept(Errors.NOT_LEADER_OR_FOLLOWER);
         } else if (leader(cluster.map(), change) != id) {
@@ -213,7 +213,7 @@ final class ModelBrokers {
             last = entry.change.sequence();
         }
         if (change.sequence() >= 0 && last < 0 && change.sequence() > 0 && log.hasMoved) {
-            done.accept(Errors.NOT_ENOUGH_REPLICAS); // as in RefusedBatches
+            done.accept(Errors.NOT_ENOUGH_REPLICAS); // as in RejectedBatches
         } else if (change.sequence() >= 0 && last >= 0 && change.sequence() != last + 1) {
             done.accept(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         } else {
@@ -243,9 +243,9 @@ final class ModelBrokers {
 
     /** Delivers a broker's next response. */
     void deliver(int id) {
-        Runnable answer = brokers.get(id).link.answers.poll();
-        if (answer != null) {
-            answer.run();
+        Runnable response = brokers.get(id).link.responses.poll();
+        if (response != null) {
+            response.run();
         }
     }
 
@@ -262,7 +262,7 @@ final class ModelBrokers {
             }
             int kept = log.committed + random.nextInt(log.entries.size() - log.committed + 1);
             for (Entry entry : log.entries.subList(log.committed, log.entries.size())) {
-                if (before != Routing.NOBODY) {
+                if (before != Routing.NO_BROKER) {
                     brokers.get(before).deposed.addAll(entry.waiting);
                 }
                 entry.waiting.clear();
@@ -274,7 +274,7 @@ final class ModelBrokers {
     }
 
     /** Brings a broker's metadata up to date. */
-    void hear(int id) {
+    void catchUp(int id) {
         Broker broker = brokers.get(id);
         broker.map = cluster.map();
         broker.left.clear();
@@ -292,10 +292,10 @@ final class ModelBrokers {
         Link ended = broker.link;
         broker.link = new Link();
         broker.left.clear();
-        if (ended.refusal == 0) { // otherwise the leftover requests are rejected too
+        if (ended.rejection == 0) { // otherwise the leftover requests are rejected too
             broker.left.addAll(ended.unread);
         }
-        ended.answers.clear();
+        ended.responses.clear();
         List.copyOf(ended.calls).forEach(call -> call.lost.run());
     }
 

@@ -23,7 +23,7 @@ class ProduceRoutingTest {
         AtomicInteger checks = new AtomicInteger();
 
         new ProduceRouting()
-                .sort(
+                .classify(
                         new MovingCluster().map(),
                         (short) 12,
                         new ProduceRequestData(),

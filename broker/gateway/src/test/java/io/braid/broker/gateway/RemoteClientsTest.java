@@ -6,7 +6,7 @@ import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.ClientLink;
 import io.braid.broker.peer.ClientNotice;
-import io.braid.broker.peer.ClientNotice.News;
+import io.braid.broker.peer.ClientNotice.Type;
 import io.braid.broker.peer.ClientRequest;
 import io.braid.broker.peer.ClientResponse;
 import io.braid.broker.peer.ClientResponse.Outcome;
@@ -35,10 +35,10 @@ class RemoteClientsTest {
     private static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
     private final MovingCluster cluster = new MovingCluster();
-    private final CompletableFuture<Boolean> news = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> updates = new CompletableFuture<>();
     private final InFlightBytes memory = new InFlightBytes(1000);
     private final List<String> served = new ArrayList<>();
-    private final List<ClientResponse> answers = new ArrayList<>();
+    private final List<ClientResponse> responses = new ArrayList<>();
     private final RemoteClients clients = new RemoteClients(
             HERE,
             new Metadata(),
@@ -55,7 +55,7 @@ class RemoteClientsTest {
 
         @Override
         public CompletableFuture<Boolean> awaitImage(Predicate<ClusterImage> condition, long maxMs) {
-            return news;
+            return updates;
         }
 
         @Override
@@ -64,10 +64,10 @@ class RemoteClientsTest {
         }
     }
 
-    private final class Answers implements ReplySink {
+    private final class Responses implements ReplySink {
         @Override
         public void reply(RequestContext request, ApiMessage response) {
-            answers.add((ClientResponse) response);
+            responses.add((ClientResponse) response);
         }
 
         @Override
@@ -84,7 +84,8 @@ class RemoteClientsTest {
     }
 
     private void receive(ConnectionState connection, VendorMessage message) {
-        clients.handle(new RequestContext(connection, message.apiKey(), (short) 0, "gateway", message, new Answers()));
+        clients.handle(
+                new RequestContext(connection, message.apiKey(), (short) 0, "gateway", message, new Responses()));
     }
 
     private void heartbeat(ConnectionState connection, String member, int coordinator, long metadataVersion) {
@@ -104,7 +105,7 @@ class RemoteClientsTest {
         heartbeat(gateway, "c", HERE, newer);
         assertThat(served).containsExactly("a");
 
-        news.complete(true);
+        updates.complete(true);
         assertThat(served).containsExactly("a", "b", "c");
     }
 
@@ -122,7 +123,7 @@ class RemoteClientsTest {
         heartbeat(older, "later", HERE, 0);
 
         assertThat(served).containsExactly("a", "b");
-        assertThat(answers).extracting(ClientResponse::outcome).containsExactly(Outcome.BUSY, Outcome.BUSY);
+        assertThat(responses).extracting(ClientResponse::outcome).containsExactly(Outcome.BUSY, Outcome.BUSY);
     }
 
     @Test
@@ -130,13 +131,13 @@ class RemoteClientsTest {
         ConnectionState gateway = connection(1);
         assertThat(memory.tryHold(1000)).isTrue();
         heartbeat(gateway, "a", HERE, 0);
-        memory.letGo(1000);
+        memory.releaseHold(1000);
         heartbeat(gateway, "b", HERE, 0);
-        receive(gateway, new ClientNotice(7, News.GOES_ON, answers.get(0).refusal()));
+        receive(gateway, new ClientNotice(7, Type.RESUME, responses.get(0).rejection()));
         heartbeat(gateway, "c", HERE, 0); // sent before the gateway saw the second rejection
         assertThat(served).isEmpty();
 
-        receive(gateway, new ClientNotice(7, News.GOES_ON, answers.get(2).refusal()));
+        receive(gateway, new ClientNotice(7, Type.RESUME, responses.get(2).rejection()));
         heartbeat(gateway, "a", HERE, 0);
         heartbeat(gateway, "b", HERE, 0);
         assertThat(served).containsExactly("a", "b");

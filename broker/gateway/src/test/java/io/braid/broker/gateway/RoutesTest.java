@@ -110,25 +110,26 @@ class RoutesTest {
             })
     void requestIsRetriedWhileCoordinatorChanges(Errors error) {
         HeartbeatRequestData request = new HeartbeatRequestData().setGroupId(AT_2);
-        HeartbeatResponseData answer = new HeartbeatResponseData().setErrorCode(error.code());
-        Routing.Sorted sorted = of(request, 4).sort(cluster.map(), (short) 4, request, answer, () -> false);
+        HeartbeatResponseData response = new HeartbeatResponseData().setErrorCode(error.code());
+        Routing.Classification sorted =
+                of(request, 4).classify(cluster.map(), (short) 4, request, response, () -> false);
         if (error == Errors.ILLEGAL_GENERATION) {
-            assertThat(sorted).isEqualTo(Routing.Sorted.settled(answer));
+            assertThat(sorted).isEqualTo(Routing.Classification.settled(response));
         } else {
-            assertThat(sorted).isEqualTo(Routing.Sorted.refused(request, answer));
+            assertThat(sorted).isEqualTo(Routing.Classification.retriable(request, response));
         }
     }
 
     @Test
     void onlyMovedGroupsAreRetried() {
         DescribeGroupsRequestData request = new DescribeGroupsRequestData().setGroups(List.of("a", "b"));
-        DescribeGroupsResponseData answer = new DescribeGroupsResponseData()
+        DescribeGroupsResponseData response = new DescribeGroupsResponseData()
                 .setGroups(List.of(
                         new DescribedGroup().setGroupId("a").setErrorCode(Errors.NOT_COORDINATOR.code()),
                         new DescribedGroup().setGroupId("b")));
         Routing routing = of(request, 5);
-        Routing.Sorted sorted = routing.sort(cluster.map(), (short) 5, request, answer, () -> false);
-        assertThat(((DescribeGroupsRequestData) sorted.again().orElseThrow()).groups())
+        Routing.Classification sorted = routing.classify(cluster.map(), (short) 5, request, response, () -> false);
+        assertThat(((DescribeGroupsRequestData) sorted.retry().orElseThrow()).groups())
                 .containsExactly("a");
         ApiMessage joined = routing.join(
                 (short) 5,
@@ -158,8 +159,8 @@ class RoutesTest {
     @Test
     void broadcastIsNeverRetried() {
         ListGroupsRequestData request = new ListGroupsRequestData();
-        Routing.Sorted sorted = of(request, 4).unsent((short) 4, request);
-        assertThat(sorted.again()).as("a retry would go to all brokers").isEmpty();
+        Routing.Classification sorted = of(request, 4).unsent((short) 4, request);
+        assertThat(sorted.retry()).as("a retry would go to all brokers").isEmpty();
         assertThat(sorted.settled()).isPresent();
     }
 
@@ -172,10 +173,10 @@ class RoutesTest {
         assertThat(((WriteTxnMarkersRequestData) parts.get(1)).markers()).containsExactly(marker(7, 0));
         assertThat(((WriteTxnMarkersRequestData) parts.get(2)).markers()).containsExactly(marker(7, 1), marker(8, 1));
 
-        ApiMessage answer = routing.unserved((short) 1, parts.get(2));
-        Routing.Sorted sorted = routing.sort(cluster.map(), (short) 1, parts.get(2), answer, () -> false);
-        assertThat(sorted.again()).contains(parts.get(2));
-        assertThat(((WriteTxnMarkersResponseData) sorted.refusal().orElseThrow()).markers())
+        ApiMessage response = routing.unserved((short) 1, parts.get(2));
+        Routing.Classification sorted = routing.classify(cluster.map(), (short) 1, parts.get(2), response, () -> false);
+        assertThat(sorted.retry()).contains(parts.get(2));
+        assertThat(((WriteTxnMarkersResponseData) sorted.errorResponse().orElseThrow()).markers())
                 .extracting(WritableTxnMarkerResult::producerId)
                 .containsExactly(7L, 8L);
     }

@@ -38,7 +38,7 @@ class SplitSessionTest {
     }
 
     /** Builds the leader requests, and returns each broker's session id, epoch, and listed and forgotten partitions. */
-    private Map<Integer, String> ask(FetchRequestData request) {
+    private Map<Integer, String> leaderRequests(FetchRequestData request) {
         Map<Integer, String> shown = new TreeMap<>();
         session.parts(cluster.map(), request, 100).forEach((broker, part) -> {
             List<Integer> named = new ArrayList<>();
@@ -61,8 +61,8 @@ class SplitSessionTest {
                                         List.of(new FetchedRecords.Bytes(Unpooled.wrappedBuffer(new byte[bytes])))));
     }
 
-    private void answer(int broker, int sessionId, PartitionData... rows) {
-        session.onAnswer(
+    private void respond(int broker, int sessionId, PartitionData... rows) {
+        session.onResponse(
                 cluster.map(),
                 broker,
                 new FetchResponseData()
@@ -73,12 +73,13 @@ class SplitSessionTest {
     }
 
     /** Returns the size or error of each partition in the client's response. */
-    private Map<Integer, String> answered(boolean all) {
+    private Map<Integer, String> clientResponse(boolean all) {
         Map<Integer, String> shown = new TreeMap<>();
-        FetchResponseData answer = session.answer(all);
-        answer.responses().forEach(t -> t.partitions().forEach(p -> {
-            String what = p.errorCode() == 0 ? "" + p.records().sizeInBytes() : "" + Errors.forCode(p.errorCode());
-            shown.put(p.partitionIndex(), what);
+        FetchResponseData response = session.response(all);
+        response.responses().forEach(t -> t.partitions().forEach(p -> {
+            String description =
+                    p.errorCode() == 0 ? "" + p.records().sizeInBytes() : "" + Errors.forCode(p.errorCode());
+            shown.put(p.partitionIndex(), description);
         }));
         return shown;
     }
@@ -86,12 +87,12 @@ class SplitSessionTest {
     private void begin() {
         FetchRequestData all = request(0, 1, 2);
         session.update(all);
-        assertThat(ask(all)).isEqualTo(Map.of(1, "0/0 [0]-[]", 2, "0/0 [1]-[]", 3, "0/0 [2]-[]"));
-        answer(1, 11, row(0, Errors.NONE, 5));
-        answer(2, 12, row(1, Errors.NONE, 0));
-        answer(3, 13, row(2, Errors.NONE, 0));
-        assertThat(session.hasNews()).isTrue();
-        assertThat(answered(true)).isEqualTo(Map.of(0, "5", 1, "0", 2, "0"));
+        assertThat(leaderRequests(all)).isEqualTo(Map.of(1, "0/0 [0]-[]", 2, "0/0 [1]-[]", 3, "0/0 [2]-[]"));
+        respond(1, 11, row(0, Errors.NONE, 5));
+        respond(2, 12, row(1, Errors.NONE, 0));
+        respond(3, 13, row(2, Errors.NONE, 0));
+        assertThat(session.hasUpdates()).isTrue();
+        assertThat(clientResponse(true)).isEqualTo(Map.of(0, "5", 1, "0", 2, "0"));
     }
 
     @Test
@@ -99,8 +100,8 @@ class SplitSessionTest {
         begin();
         FetchRequestData next = request(0);
         session.update(next);
-        assertThat(session.hasNews()).isFalse();
-        assertThat(ask(next)).isEqualTo(Map.of(1, "11/1 [0]-[]", 2, "12/1 []-[]", 3, "13/1 []-[]"));
+        assertThat(session.hasUpdates()).isFalse();
+        assertThat(leaderRequests(next)).isEqualTo(Map.of(1, "11/1 [0]-[]", 2, "12/1 []-[]", 3, "13/1 []-[]"));
     }
 
     @Test
@@ -109,26 +110,26 @@ class SplitSessionTest {
         cluster.lead(0, 2);
         FetchRequestData next = request();
         session.update(next);
-        assertThat(ask(next)).isEqualTo(Map.of(2, "12/1 [0]-[]", 3, "13/1 []-[]"));
+        assertThat(leaderRequests(next)).isEqualTo(Map.of(2, "12/1 [0]-[]", 3, "13/1 []-[]"));
         cluster.lead(0, 1);
-        answer(2, 12, row(0, Errors.NOT_LEADER_OR_FOLLOWER, 0));
-        answer(3, 13);
-        assertThat(session.hasRefusals()).isTrue();
-        assertThat(session.hasNews()).isFalse();
-        assertThat(ask(next)).isEqualTo(Map.of(1, "11/1 [0]-[]", 2, "12/2 []-[0]", 3, "13/2 []-[]"));
+        respond(2, 12, row(0, Errors.NOT_LEADER_OR_FOLLOWER, 0));
+        respond(3, 13);
+        assertThat(session.needsRetry()).isTrue();
+        assertThat(session.hasUpdates()).isFalse();
+        assertThat(leaderRequests(next)).isEqualTo(Map.of(1, "11/1 [0]-[]", 2, "12/2 []-[0]", 3, "13/2 []-[]"));
     }
 
     @Test
     void lostLeaderReceivesFullFetch() {
         begin();
         session.update(request());
-        ask(request());
+        leaderRequests(request());
         session.onLost(3);
-        assertThat(session.hasRefusals()).isTrue();
-        assertThat(ask(request()).get(3)).isEqualTo("13/0 [2]-[]");
-        session.onAnswer(
+        assertThat(session.needsRetry()).isTrue();
+        assertThat(leaderRequests(request()).get(3)).isEqualTo("13/0 [2]-[]");
+        session.onResponse(
                 cluster.map(), 3, new FetchResponseData().setErrorCode(Errors.INVALID_FETCH_SESSION_EPOCH.code()));
-        assertThat(ask(request()).get(3)).isEqualTo("13/0 [2]-[]");
+        assertThat(leaderRequests(request()).get(3)).isEqualTo("13/0 [2]-[]");
     }
 
     @Test
@@ -136,32 +137,32 @@ class SplitSessionTest {
         cluster.lead(1, -1);
         FetchRequestData all = request(0, 1);
         session.update(all);
-        assertThat(ask(all)).containsOnlyKeys(1);
+        assertThat(leaderRequests(all)).containsOnlyKeys(1);
         assertThat(session.lacksLeaders()).isTrue();
-        answer(1, 11, row(0, Errors.NONE, 3));
-        assertThat(answered(true)).isEqualTo(Map.of(0, "3", 1, "0"));
+        respond(1, 11, row(0, Errors.NONE, 3));
+        assertThat(clientResponse(true)).isEqualTo(Map.of(0, "3", 1, "0"));
     }
 
     @Test
     void clientErrorsAreReturnedToClient() {
         begin();
         session.update(request(1));
-        ask(request());
-        answer(2, 12, row(1, Errors.OFFSET_OUT_OF_RANGE, 0));
-        assertThat(session.hasNews()).isTrue();
-        assertThat(answered(false)).isEqualTo(Map.of(1, "OFFSET_OUT_OF_RANGE"));
+        leaderRequests(request());
+        respond(2, 12, row(1, Errors.OFFSET_OUT_OF_RANGE, 0));
+        assertThat(session.hasUpdates()).isTrue();
+        assertThat(clientResponse(false)).isEqualTo(Map.of(1, "OFFSET_OUT_OF_RANGE"));
     }
 
     @Test
     void unknownOrDeniedPartitionIsReportedWithoutEndingTheWait() {
         FetchRequestData all = request(0, 1, 99);
         session.update(all);
-        ask(all);
-        answer(1, 11, row(99, Errors.UNKNOWN_TOPIC_OR_PARTITION, 0), row(0, Errors.TOPIC_AUTHORIZATION_FAILED, 0));
-        assertThat(session.hasNews()).isFalse();
-        assertThat(session.hasRefusals()).isFalse();
-        answer(2, 12, row(1, Errors.NONE, 4));
-        assertThat(answered(true))
+        leaderRequests(all);
+        respond(1, 11, row(99, Errors.UNKNOWN_TOPIC_OR_PARTITION, 0), row(0, Errors.TOPIC_AUTHORIZATION_FAILED, 0));
+        assertThat(session.hasUpdates()).isFalse();
+        assertThat(session.needsRetry()).isFalse();
+        respond(2, 12, row(1, Errors.NONE, 4));
+        assertThat(clientResponse(true))
                 .isEqualTo(Map.of(0, "TOPIC_AUTHORIZATION_FAILED", 1, "4", 99, "UNKNOWN_TOPIC_OR_PARTITION"));
     }
 
@@ -195,11 +196,11 @@ class SplitSessionTest {
     @Test
     void undeliveredRecordsAreReleased() {
         session.update(request(0));
-        ask(request(0));
+        leaderRequests(request(0));
         ByteBuf bytes = Unpooled.buffer().writeZero(9);
         PartitionData forgotten =
                 row(2, Errors.NONE, 0).setRecords(FetchedRecords.of(List.of(new FetchedRecords.Bytes(bytes))));
-        answer(1, 11, forgotten);
+        respond(1, 11, forgotten);
         assertThat(bytes.refCnt()).isZero();
     }
 }

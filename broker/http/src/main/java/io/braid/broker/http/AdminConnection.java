@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // a channel failure closes the channel
 final class AdminConnection extends ChannelInboundHandlerAdapter {
     /** The time allowed to build and send a response under {@code /v1}. The routes have their own, shorter timeout. */
-    private static final Duration INTERFACE_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration API_TIMEOUT = Duration.ofSeconds(90);
 
     private static final HttpDecoderConfig DECODING = new HttpDecoderConfig()
             .setMaxInitialLineLength(HttpLimits.MAX_LINE_BYTES)
@@ -100,10 +100,11 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             Duration timeout) {
         AdminConnection connection = new AdminConnection(channel, service, security, connections, timeout);
         ChannelPipeline pipeline = channel.pipeline();
-        BiConsumer<ChannelHandlerContext, String> refusal =
+        BiConsumer<ChannelHandlerContext, String> rejection =
                 (context, reason) -> connection.reject(HttpResponseStatus.BAD_REQUEST, reason);
-        security.tls().ifPresent(context -> pipeline.addLast(new TlsOrPlain(context.get(), handshakes, refusal)));
-        pipeline.addLast(new ForeignRequest(refusal), connection.gate, new HttpServerCodec(DECODING), connection);
+        security.tls().ifPresent(context -> pipeline.addLast(new TlsOrPlain(context.get(), handshakes, rejection)));
+        pipeline.addLast(
+                new WrongProtocolDetector(rejection), connection.gate, new HttpServerCodec(DECODING), connection);
     }
 
     @Override
@@ -115,9 +116,9 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
     /** Suspends the timeout while the TLS handshake is queued, because the client does not cause that delay. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-        if (event == HandshakeTurn.AWAITED) {
+        if (event == HandshakeTurn.QUEUED) {
             deadline.cancel(false);
-        } else if (event == HandshakeTurn.CAME) {
+        } else if (event == HandshakeTurn.STARTED) {
             closeAfter(timeout);
         }
         super.userEventTriggered(context, event);
@@ -188,8 +189,8 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         if (head.protocolVersion().majorVersion() != 1) {
             reject(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "unsupported HTTP version; use HTTP/1.1 or HTTP/1.0");
         } else if (current.acceptsBody(HttpUtil.getContentLength(head, 0L))) {
-            if (current.forInterface) {
-                closeAfter(INTERFACE_TIMEOUT);
+            if (current.forApi) {
+                closeAfter(API_TIMEOUT);
             }
             service.handle(current);
         }
@@ -245,9 +246,9 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         }
         LOG.info("connection closed reason=\"{}\" listener=admin remote={}", reason, channel.remoteAddress());
         boolean responded = current != null && current.responded;
-        Answer answer = current != null && current.forInterface
-                ? Answer.error(status, "REFUSED", reason)
-                : Answer.of(status, reason);
+        Response response = current != null && current.forApi
+                ? Response.error(status, "REFUSED", reason)
+                : Response.of(status, reason);
         if (current != null) {
             current.responded = true;
         }
@@ -255,7 +256,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         current = null;
         closeAfter(timeout);
         connections.onIdle(channel);
-        channel.writeAndFlush(responded ? Unpooled.EMPTY_BUFFER : answer.toHttp(false))
+        channel.writeAndFlush(responded ? Unpooled.EMPTY_BUFFER : response.toHttp(false))
                 .addListener(sent -> finishOutput());
     }
 
@@ -274,7 +275,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
     private final class Current implements Exchange {
         private final HttpRequest head;
         private final Request request;
-        private final boolean forInterface;
+        private final boolean forApi;
         private RequestBody body; // non-null while the service waits for the body
         private long receivedBytes;
         private boolean awaitsContinue;
@@ -286,7 +287,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         Current(HttpRequest head, Request request) {
             this.head = head;
             this.request = request;
-            this.forInterface = AdminServer.isInterface(request.path());
+            this.forApi = AdminServer.isApiPath(request.path());
             this.awaitsContinue = HttpUtil.is100ContinueExpected(head);
         }
 
@@ -327,7 +328,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
 
         /** Rejects the request if its body has more bytes than its path allows. */
         boolean acceptsBody(long bytes) {
-            int limit = forInterface ? HttpLimits.MAX_BODY_BYTES : HttpLimits.MAX_IGNORED_BODY_BYTES;
+            int limit = forApi ? HttpLimits.MAX_BODY_BYTES : HttpLimits.MAX_IGNORED_BODY_BYTES;
             if (bytes > limit) {
                 reject(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "the request body exceeds " + limit + " bytes");
             }
@@ -344,7 +345,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             }
             received = content instanceof LastHttpContent;
             if (received && body != null) {
-                closeAfter(INTERFACE_TIMEOUT);
+                closeAfter(API_TIMEOUT);
                 body.complete();
                 body = null;
             }
@@ -361,14 +362,14 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        public void answer(Answer answer, Runnable done) {
+        public void respond(Response response, Runnable done) {
             onLoop(() -> {
                 if (responded || !channel.isActive()) {
                     done.run();
                     return;
                 }
                 abortBody();
-                answer.events().ifPresentOrElse(source -> stream(answer, source, done), () -> send(answer, done));
+                response.events().ifPresentOrElse(source -> stream(response, source, done), () -> send(response, done));
             });
         }
 
@@ -377,12 +378,12 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             channel.closeFuture().addListener(closed -> action.run());
         }
 
-        private void send(Answer answer, Runnable done) {
+        private void send(Response reply, Runnable done) {
             // After a final response, a client that waited for 100 Continue may or may not send its body.
             boolean keepAlive = HttpUtil.isKeepAlive(head) && !awaitsContinue;
             FullHttpResponse response;
             try {
-                response = answer.toHttp(keepAlive);
+                response = reply.toHttp(keepAlive);
             } catch (IllegalArgumentException e) { // a header value that HTTP cannot carry
                 done.run();
                 fail(e);
@@ -391,7 +392,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             responded = true;
             ChannelFuture write = channel.writeAndFlush(response);
             if (!admitted && !write.isDone()) {
-                connections.onPublicResponse(channel, answer.bodyBytes());
+                connections.onPublicResponse(channel, reply.bodyBytes());
             }
             write.addListener(written -> {
                 done.run();
@@ -417,13 +418,13 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         }
 
         /** Dedicates the connection to events. It keeps reading, because only a read detects that the client has disconnected. */
-        private void stream(Answer answer, Consumer<EventStream> source, Runnable done) {
+        private void stream(Response response, Consumer<EventStream> source, Runnable done) {
             responded = true;
             sent = true;
             discardInput();
             deadline.cancel(false);
             done.run();
-            channel.write(answer.beginning(head.protocolVersion().equals(HttpVersion.HTTP_1_1)));
+            channel.write(response.streamHead(head.protocolVersion().equals(HttpVersion.HTTP_1_1)));
             source.accept(new EventStream(channel));
         }
 

@@ -43,10 +43,10 @@ public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
     /** Longer than the usual scrape intervals of 15 s and 20 s, so that scrapers can reuse their connection. */
-    private static final Duration PATIENCE = Duration.ofSeconds(25);
+    private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(25);
 
     private static final long CLOSE_MS = 2000;
-    private static final String INTERFACE = "/v1";
+    private static final String API_PREFIX = "/v1";
     /** Limits the input that a connection holds while its request is in flight. */
     private static final int MAX_READ_BYTES = 16 << 10;
 
@@ -66,7 +66,7 @@ public final class AdminServer implements AutoCloseable {
     private final Scrape metrics;
     private final Supplier<Optional<String>> notReady;
     private final Supplier<Optional<String>> failure;
-    private final boolean speaksTls;
+    private final boolean tlsEnabled;
     private final ConsoleFiles console = new ConsoleFiles();
     private final TlsTurns handshakes = new TlsTurns();
     private final OpenConnections connections = new OpenConnections();
@@ -77,11 +77,11 @@ public final class AdminServer implements AutoCloseable {
             Scrape metrics,
             Supplier<Optional<String>> notReady,
             Supplier<Optional<String>> failure,
-            boolean speaksTls) {
+            boolean tlsEnabled) {
         this.failure = failure;
         this.metrics = metrics;
         this.notReady = notReady;
-        this.speaksTls = speaksTls;
+        this.tlsEnabled = tlsEnabled;
     }
 
     /**
@@ -102,7 +102,7 @@ public final class AdminServer implements AutoCloseable {
             Supplier<Optional<String>> failure,
             ListenerSecurity security)
             throws IOException {
-        return start(address, metrics, notReady, failure, security, PATIENCE);
+        return start(address, metrics, notReady, failure, security, CONNECTION_TIMEOUT);
     }
 
     /**
@@ -115,7 +115,7 @@ public final class AdminServer implements AutoCloseable {
             Supplier<Optional<String>> notReady,
             Supplier<Optional<String>> failure,
             ListenerSecurity security,
-            Duration patience)
+            Duration timeout)
             throws IOException {
         AdminServer admin =
                 new AdminServer(metrics, notReady, failure, security.tls().isPresent());
@@ -129,7 +129,7 @@ public final class AdminServer implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         AdminConnection.serve(
-                                channel, admin::handle, security, admin.handshakes, admin.connections, patience);
+                                channel, admin::handle, security, admin.handshakes, admin.connections, timeout);
                     }
                 })
                 .bind(address)
@@ -166,13 +166,13 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /** Returns whether a path belongs to the REST API, which {@link #open} enables. */
-    static boolean isInterface(String path) {
-        return path.startsWith(INTERFACE)
-                && (path.length() == INTERFACE.length() || "/?".indexOf(path.charAt(INTERFACE.length())) >= 0);
+    static boolean isApiPath(String path) {
+        return path.startsWith(API_PREFIX)
+                && (path.length() == API_PREFIX.length() || "/?".indexOf(path.charAt(API_PREFIX.length())) >= 0);
     }
 
     private static void notOpen(Exchange exchange) {
-        exchange.answer(Answer.error(
+        exchange.respond(Response.error(
                         HttpResponseStatus.SERVICE_UNAVAILABLE,
                         "BROKER_NOT_AVAILABLE",
                         "no broker is ready on this node; check /readyz")
@@ -181,27 +181,27 @@ public final class AdminServer implements AutoCloseable {
 
     private void handle(Exchange exchange) {
         Request request = exchange.request();
-        Optional<Answer> refusal = speaksTls ? WithoutTls.refusal(request) : Optional.empty();
-        if (refusal.isPresent()) {
-            exchange.answer(refusal.get());
+        Optional<Response> rejection = tlsEnabled ? PlaintextPolicy.rejection(request) : Optional.empty();
+        if (rejection.isPresent()) {
+            exchange.respond(rejection.get());
             return;
         }
-        if (isInterface(request.path())) {
+        if (isApiPath(request.path())) {
             api.handle(exchange);
             return;
         }
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
-            exchange.answer(Answer.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "method not allowed; use GET or HEAD"));
+            exchange.respond(Response.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "method not allowed; use GET or HEAD"));
             return;
         }
         try {
             if (request.path().equals("/metrics")) {
                 awaitScrape(exchange);
             } else {
-                threads.execute(() -> respond(List.of(exchange), () -> answer(request)));
+                threads.execute(() -> respond(List.of(exchange), () -> responseFor(request)));
             }
         } catch (RejectedExecutionException e) {
-            exchange.answer(Answer.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many concurrent requests"));
+            exchange.respond(Response.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many concurrent requests"));
         }
     }
 
@@ -225,42 +225,42 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private static void respond(List<Exchange> exchanges, Supplier<Answer> source) {
-        Answer answer;
+    private static void respond(List<Exchange> exchanges, Supplier<Response> source) {
+        Response response;
         try {
-            answer = source.get();
+            response = source.get();
         } catch (RuntimeException | StackOverflowError e) {
             LOG.error("event=http_request_failed", e);
-            answer = Answer.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the node's log");
+            response = Response.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the node's log");
         }
         for (Exchange exchange : exchanges) {
-            exchange.answer(Preconditions.of(exchange.request()).applyToRead(answer));
+            exchange.respond(Preconditions.of(exchange.request()).applyToRead(response));
         }
     }
 
-    private Answer answer(Request request) {
+    private Response responseFor(Request request) {
         return switch (request.path()) {
             case "/healthz" ->
                 failure.get()
-                        .map(reason -> Answer.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "failed: " + reason))
-                        .orElseGet(() -> Answer.of(HttpResponseStatus.OK, "ok"));
+                        .map(reason -> Response.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "failed: " + reason))
+                        .orElseGet(() -> Response.of(HttpResponseStatus.OK, "ok"));
             case "/readyz" ->
                 notReady.get()
-                        .map(reason -> Answer.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "not ready: " + reason))
-                        .orElseGet(() -> Answer.of(HttpResponseStatus.OK, "ready"));
-            default -> console.answer(request);
+                        .map(reason -> Response.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "not ready: " + reason))
+                        .orElseGet(() -> Response.of(HttpResponseStatus.OK, "ready"));
+            default -> console.responseFor(request);
         };
     }
 
-    private Answer scrape() {
+    private Response scrape() {
         StringWriter body = new StringWriter(1 << 16);
         try {
             metrics.writeTo(body);
         } catch (IOException | RuntimeException e) {
             LOG.warn("event=scrape-failed reason=\"{}\"", e.toString());
-            return Answer.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "cannot collect the metrics: " + e);
+            return Response.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "cannot collect the metrics: " + e);
         }
-        return Answer.metrics(body.toString());
+        return Response.metrics(body.toString());
     }
 
     /** Closes the listener and its connections immediately. */

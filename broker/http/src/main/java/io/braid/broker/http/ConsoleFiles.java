@@ -51,20 +51,20 @@ final class ConsoleFiles {
             "form-action 'none'",
             "frame-ancestors 'none'");
 
-    private final Map<String, Answer> files = new ConcurrentHashMap<>();
+    private final Map<String, Response> files = new ConcurrentHashMap<>();
 
-    Answer answer(Request request) {
+    Response responseFor(Request request) {
         String path = request.path().equals("/") ? "/index.html" : request.path();
         return find(path)
                 .orElseGet(() -> request.path().equals("/")
-                        ? Answer.of(HttpResponseStatus.OK, "/metrics\n/healthz\n/readyz\n/v1")
-                        : Answer.of(
+                        ? Response.of(HttpResponseStatus.OK, "/metrics\n/healthz\n/readyz\n/v1")
+                        : Response.of(
                                 HttpResponseStatus.NOT_FOUND,
                                 "not found; this listener serves /metrics, /healthz, /readyz and /v1"));
     }
 
-    private Optional<Answer> find(String path) {
-        Answer known = files.get(path);
+    private Optional<Response> find(String path) {
+        Response known = files.get(path);
         if (known != null) {
             return Optional.of(known);
         }
@@ -76,7 +76,7 @@ final class ConsoleFiles {
             if (file == null) {
                 return Optional.empty();
             }
-            Answer read = stored(type, file.readAllBytes());
+            Response read = stored(type, file.readAllBytes());
             files.put(path, read);
             return Optional.of(read);
         } catch (IOException e) {
@@ -84,8 +84,8 @@ final class ConsoleFiles {
         }
     }
 
-    private static Answer stored(String type, byte[] bytes) {
-        return Answer.of(HttpResponseStatus.OK, type, bytes)
+    private static Response stored(String type, byte[] bytes) {
+        return Response.of(HttpResponseStatus.OK, type, bytes)
                 .with("etag", '"' + HexFormat.of().formatHex(hash(bytes), 0, 8) + '"')
                 .with("cache-control", "no-cache")
                 .with(

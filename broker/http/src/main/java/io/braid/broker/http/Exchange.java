@@ -24,12 +24,12 @@ public interface Exchange {
      *
      * @param sent runs when the response is written or the client has disconnected; for events, when the stream starts
      */
-    void answer(Answer answer, Runnable sent);
+    void respond(Response response, Runnable sent);
 
     /** Runs an action when the connection has closed. For event streams, which are the last use of their connection. */
     void onClose(Runnable action);
 
-    default void answer(Answer answer) {
-        answer(answer, () -> {});
+    default void respond(Response response) {
+        respond(response, () -> {});
     }
 }

@@ -90,24 +90,24 @@ public final class Preconditions {
     }
 
     /** Replaces a successful response to GET or HEAD with 412 or 304 if a precondition is false. */
-    public Answer applyToRead(Answer answer) {
-        if (isEmpty() || !answer.status().equals(HttpResponseStatus.OK)) {
-            return answer;
+    public Response applyToRead(Response response) {
+        if (isEmpty() || !response.status().equals(HttpResponseStatus.OK)) {
+            return response;
         }
-        List<String> current =
-                answer.header("etag").map(tag -> tag.replace("\"", "")).stream().toList();
+        List<String> current = response.header("etag").map(tag -> tag.replace("\"", "")).stream()
+                .toList();
         if (holdFor(current)) {
-            return answer;
+            return response;
         }
-        Answer failed = passesIfMatch(current)
-                ? Answer.empty(HttpResponseStatus.NOT_MODIFIED)
-                : Answer.error(
+        Response failed = passesIfMatch(current)
+                ? Response.empty(HttpResponseStatus.NOT_MODIFIED)
+                : Response.error(
                         HttpResponseStatus.PRECONDITION_FAILED,
                         "PRECONDITION_FAILED",
                         "If-Match does not contain the current ETag");
         for (String name : List.of("etag", "cache-control")) {
-            if (answer.header(name).isPresent()) {
-                failed = failed.with(name, answer.header(name).get());
+            if (response.header(name).isPresent()) {
+                failed = failed.with(name, response.header(name).get());
             }
         }
         return failed;

@@ -22,10 +22,10 @@ public final class Request {
      * The client that sent a request.
      *
      * @param encrypted whether the connection uses TLS
-     * @param shown the principal of the client certificate, or ANONYMOUS without one
+     * @param certificatePrincipal the principal of the client certificate, or ANONYMOUS without one
      * @param loop the event loop of the connection
      */
-    public record Peer(InetSocketAddress address, boolean encrypted, Principal shown, EventLoop loop) {}
+    public record Peer(InetSocketAddress address, boolean encrypted, Principal certificatePrincipal, EventLoop loop) {}
 
     Request(String method, String target, HttpHeaders headers, Peer peer) {
         String local = withoutHost(target);

@@ -20,19 +20,19 @@ final class TlsOrPlain extends ByteToMessageDecoder {
 
     private final SslContext tls;
     private final TlsTurns handshakes;
-    private final BiConsumer<ChannelHandlerContext, String> refusal;
-    private boolean refused;
+    private final BiConsumer<ChannelHandlerContext, String> onRejected;
+    private boolean rejected;
 
-    /** @param refusal receives the reason for rejecting a connection; all further input is discarded */
-    TlsOrPlain(SslContext tls, TlsTurns handshakes, BiConsumer<ChannelHandlerContext, String> refusal) {
+    /** @param onRejected receives the reason for rejecting a connection; all further input is discarded */
+    TlsOrPlain(SslContext tls, TlsTurns handshakes, BiConsumer<ChannelHandlerContext, String> onRejected) {
         this.tls = tls;
         this.handshakes = handshakes;
-        this.refusal = refusal;
+        this.onRejected = onRejected;
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-        if (refused) {
+        if (rejected) {
             in.skipBytes(in.readableBytes());
         } else if (in.getUnsignedByte(in.readerIndex()) == HANDSHAKE) {
             context.pipeline()
@@ -42,8 +42,8 @@ final class TlsOrPlain extends ByteToMessageDecoder {
                             handshakes.handler(
                                     context.executor(), () -> tls)); // the TLS handler receives the buffered bytes
         } else if (wantsCertificate(context)) {
-            refused = true;
-            refusal.accept(context, "received plaintext on a port that requires TLS with a client certificate");
+            rejected = true;
+            onRejected.accept(context, "received plaintext on a port that requires TLS with a client certificate");
         } else {
             context.pipeline().remove(this);
         }

@@ -67,30 +67,30 @@ class AdminServerTest {
         AtomicReference<Optional<String>> notReady = new AtomicReference<>(Optional.of("recovering"));
         AtomicReference<Optional<String>> failure = new AtomicReference<>(Optional.empty());
         try (AdminServer server = start(ANY_PORT, w -> w.write("x 1\n"), notReady::get, failure::get)) {
-            assertThat(call(server, "GET", "/metrics")).satisfies(answer -> {
-                assertThat(answer.statusCode()).isEqualTo(200);
-                assertThat(answer.body()).isEqualTo("x 1\n");
-                assertThat(answer.headers().firstValue("content-type"))
+            assertThat(call(server, "GET", "/metrics")).satisfies(response -> {
+                assertThat(response.statusCode()).isEqualTo(200);
+                assertThat(response.body()).isEqualTo("x 1\n");
+                assertThat(response.headers().firstValue("content-type"))
                         .hasValueSatisfying(type -> assertThat(type).startsWith("text/plain; version=0.0.4"));
             });
             assertThat(call(server, "GET", "/healthz").statusCode()).isEqualTo(200);
-            assertThat(call(server, "GET", "/readyz")).satisfies(answer -> {
-                assertThat(answer.statusCode()).isEqualTo(503);
-                assertThat(answer.body()).contains("recovering");
+            assertThat(call(server, "GET", "/readyz")).satisfies(response -> {
+                assertThat(response.statusCode()).isEqualTo(503);
+                assertThat(response.body()).contains("recovering");
             });
             notReady.set(Optional.empty());
             assertThat(call(server, "GET", "/readyz").statusCode()).isEqualTo(200);
             failure.set(Optional.of("the disk is gone"));
-            assertThat(call(server, "GET", "/healthz")).satisfies(answer -> {
-                assertThat(answer.statusCode()).isEqualTo(503);
-                assertThat(answer.body()).contains("the disk is gone");
+            assertThat(call(server, "GET", "/healthz")).satisfies(response -> {
+                assertThat(response.statusCode()).isEqualTo(503);
+                assertThat(response.body()).contains("the disk is gone");
             });
             assertThat(call(server, "GET", "/metrics/x").statusCode()).isEqualTo(404);
             assertThat(call(server, "GET", "/nothing").statusCode()).isEqualTo(404);
             assertThat(call(server, "POST", "/metrics").statusCode()).isEqualTo(405);
-            assertThat(call(server, "HEAD", "/metrics")).satisfies(answer -> {
-                assertThat(answer.statusCode()).isEqualTo(200);
-                assertThat(answer.body()).isEmpty();
+            assertThat(call(server, "HEAD", "/metrics")).satisfies(response -> {
+                assertThat(response.statusCode()).isEqualTo(200);
+                assertThat(response.body()).isEmpty();
             });
         }
     }
@@ -163,7 +163,7 @@ class AdminServerTest {
     }
 
     @ParameterizedTest
-    @MethodSource("requestsThatAreRefused")
+    @MethodSource("rejectedRequests")
     void oversizedRequestReportsTheExceededLimit(String request, String status, String reason) throws IOException {
         try (AdminServer server = start(ANY_PORT, writer -> {}, Optional::empty, Optional::empty);
                 Socket client = send(server, request)) {
@@ -171,7 +171,7 @@ class AdminServerTest {
         }
     }
 
-    static Stream<Arguments> requestsThatAreRefused() {
+    static Stream<Arguments> rejectedRequests() {
         String longLine = "GET /" + "x".repeat(HttpLimits.MAX_LINE_BYTES) + " HTTP/1.1\r\n\r\n";
         String longHeader = "GET /healthz HTTP/1.1\r\nX: " + "x".repeat(HttpLimits.MAX_HEADER_BYTES) + "\r\n\r\n";
         int length = HttpLimits.MAX_IGNORED_BODY_BYTES + 1;
@@ -216,17 +216,17 @@ class AdminServerTest {
 
     @Test
     void connectionWithoutACompleteRequestTimesOut() throws IOException {
-        Duration patience = Duration.ofSeconds(3);
+        Duration timeout = Duration.ofSeconds(3);
         try (AdminServer server = AdminServer.start(
-                        ANY_PORT, writer -> {}, Optional::empty, Optional::empty, ListenerSecurity.NONE, patience);
+                        ANY_PORT, writer -> {}, Optional::empty, Optional::empty, ListenerSecurity.NONE, timeout);
                 Socket silent = send(server, "");
                 Socket inItsHead = send(server, "GET /metr");
                 Socket inItsBody = send(server, "POST / HTTP/1.1\r\nContent-Length: 5\r\n\r\n");
-                Socket answered = send(server, "GET /healthz HTTP/1.1\r\n\r\n")) {
+                Socket responded = send(server, "GET /healthz HTTP/1.1\r\n\r\n")) {
             assertThat(allFrom(silent)).isEmpty();
             assertThat(allFrom(inItsHead)).isEmpty();
             assertThat(allFrom(inItsBody)).startsWith("HTTP/1.1 405 ");
-            assertThat(allFrom(answered)).startsWith("HTTP/1.1 200 ").endsWith("ok\n");
+            assertThat(allFrom(responded)).startsWith("HTTP/1.1 200 ").endsWith("ok\n");
         }
     }
 

@@ -62,19 +62,20 @@ public final class RepetitionFilter extends Filter<ILoggingEvent> {
     private void schedule() {
         if (!scheduled && !repetitions.isEmpty()) {
             scheduled = true;
-            var unused =
-                    getContext().getScheduledExecutorService().schedule(this::tell, intervalMs, TimeUnit.MILLISECONDS);
+            var unused = getContext()
+                    .getScheduledExecutorService()
+                    .schedule(this::report, intervalMs, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void tell() {
-        List<Repetitions.HeldBack<ILoggingEvent>> due;
+    private void report() {
+        List<Repetitions.Suppressed<ILoggingEvent>> due;
         synchronized (this) {
             scheduled = false;
             due = repetitions.due(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
             schedule();
         }
-        for (Repetitions.HeldBack<ILoggingEvent> lines : due) {
+        for (Repetitions.Suppressed<ILoggingEvent> lines : due) {
             ILoggingEvent last = lines.last();
             LoggerFactory.getLogger(last.getLoggerName())
                     .atLevel(Level.valueOf(last.getLevel().toString()))

@@ -18,7 +18,7 @@ final class Repetitions<T> {
     static final int MAX_KINDS = 1000;
 
     private static final int KIND_CHARS = 400;
-    private static final int LONGEST_INTERVALS = 60;
+    private static final int MAX_INTERVALS = 60;
 
     private final long intervalMs;
     private final Map<String, Kind<T>> kinds = new HashMap<>();
@@ -29,20 +29,20 @@ final class Repetitions<T> {
     }
 
     private static final class Kind<T> {
-        private long toldMs;
+        private long reportedMs;
         private long lastMs;
         private int intervals = 1;
         private int count;
         private T last;
 
         Kind(long nowMs) {
-            this.toldMs = nowMs;
+            this.reportedMs = nowMs;
             this.lastMs = nowMs;
         }
     }
 
     /** The number of suppressed lines of one kind, and the last of them. */
-    record HeldBack<T>(int count, T last) {}
+    record Suppressed<T>(int count, T last) {}
 
     /** Returns the line with its numbers masked. This is the expensive step, and it needs no lock. */
     static String kindOf(String line) {
@@ -82,18 +82,18 @@ final class Repetitions<T> {
     }
 
     /** Returns the suppressed lines whose report is due or whose kind has paused. Call once per interval. */
-    List<HeldBack<T>> due(long nowMs) {
-        List<HeldBack<T>> due = new ArrayList<>();
+    List<Suppressed<T>> due(long nowMs) {
+        List<Suppressed<T>> due = new ArrayList<>();
         for (Iterator<Kind<T>> all = kinds.values().iterator(); all.hasNext(); ) {
             Kind<T> kind = all.next();
             boolean pauses = nowMs - kind.lastMs >= intervalMs;
             if (pauses) {
                 all.remove();
             }
-            if (kind.count > 0 && (pauses || nowMs - kind.toldMs >= kind.intervals * intervalMs)) {
-                due.add(new HeldBack<>(kind.count, kind.last));
-                kind.toldMs = nowMs;
-                kind.intervals = Math.min(LONGEST_INTERVALS, 2 * kind.intervals);
+            if (kind.count > 0 && (pauses || nowMs - kind.reportedMs >= kind.intervals * intervalMs)) {
+                due.add(new Suppressed<>(kind.count, kind.last));
+                kind.reportedMs = nowMs;
+                kind.intervals = Math.min(MAX_INTERVALS, 2 * kind.intervals);
                 kind.count = 0;
                 kind.last = null;
             }

@@ -1,8 +1,8 @@
 package io.braid.broker.metrics;
 
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.group.GroupCensus;
 import io.braid.broker.group.GroupEvents;
+import io.braid.broker.group.GroupStats;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -56,7 +56,7 @@ public final class GroupMetrics implements GroupEvents {
     }
 
     /** Replaces the published census. */
-    public void onCensus(GroupCensus census) {
+    public void onCensus(GroupStats census) {
         groups.register(
                 census.groups().entrySet().stream()
                         .map(one -> MultiGauge.Row.of(

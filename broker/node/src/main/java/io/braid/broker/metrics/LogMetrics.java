@@ -24,7 +24,7 @@ public final class LogMetrics implements LogListener {
     private final LongAdder deletedBytes = new LongAdder();
     private final LongAdder recoveredBytes = new LongAdder();
     private final LongAdder lostBytes = new LongAdder();
-    private final LongAdder damages = new LongAdder();
+    private final LongAdder corruptions = new LongAdder();
     private final LongAdder rewrites = new LongAdder();
     private final LongAdder rewrittenSegments = new LongAdder();
     private final LongAdder rewriteBytes = new LongAdder();
@@ -47,7 +47,7 @@ public final class LogMetrics implements LogListener {
         meters.counter(Metric.SEGMENT_BYTES_DELETED, deletedBytes::sum);
         meters.counter(Metric.RECOVERY_BYTES, recoveredBytes::sum);
         meters.counter(Metric.TAIL_LOST, lostBytes::sum);
-        meters.counter(Metric.LOG_DAMAGE, damages::sum);
+        meters.counter(Metric.LOG_DAMAGE, corruptions::sum);
         meters.counter(Metric.REWRITES, rewrites::sum);
         meters.counter(Metric.REWRITTEN_SEGMENTS, rewrittenSegments::sum);
         meters.counter(Metric.REWRITE_BYTES, rewriteBytes::sum);
@@ -86,8 +86,8 @@ public final class LogMetrics implements LogListener {
     }
 
     @Override
-    public void onDamage(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {
-        damages.increment();
+    public void onCorruption(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {
+        corruptions.increment();
     }
 
     @Override
@@ -116,7 +116,7 @@ public final class LogMetrics implements LogListener {
     }
 
     @Override
-    public void onSegmentsLookedAt(int shard, long segmentBytes, long deadBytes) {
+    public void onSegmentsScanned(int shard, long segmentBytes, long deadBytes) {
         dead.put(shard, deadBytes);
     }
 

@@ -43,7 +43,7 @@ public final class NodeGauges {
     }
 
     /** A gauge with one value per thread, listener, kind of waiting request or log directory. */
-    public enum Depth {
+    public enum Labeled {
         SHARD_THREAD_QUEUE(Metric.SHARD_QUEUE),
         EVENT_LOOP_QUEUE(Metric.EVENT_LOOP_QUEUE),
         HANDSHAKES_WAITING(Metric.HANDSHAKES_WAITING),
@@ -53,7 +53,7 @@ public final class NodeGauges {
 
         private final Metric metric;
 
-        Depth(Metric metric) {
+        Labeled(Metric metric) {
             this.metric = metric;
         }
     }
@@ -77,7 +77,7 @@ public final class NodeGauges {
     /**
      * Adds the source for one label value, such as shard thread {@code "0"}. The first source bound to a value remains.
      */
-    public void bind(Depth depth, String name, LongSupplier source) {
+    public void bind(Labeled depth, String name, LongSupplier source) {
         meters.gauge(depth.metric, source, name);
     }
 

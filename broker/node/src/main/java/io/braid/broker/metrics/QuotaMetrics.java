@@ -85,7 +85,7 @@ public final class QuotaMetrics implements QuotaListener {
         // A quota that changed during the interval appears twice, but a series can have only one value.
         Map<Tags, QuotaLevel> shown = new HashMap<>();
         Stream.of(rates, levels).forEach(all -> all.stream()
-                .sorted(Comparator.comparingDouble((QuotaLevel one) -> one.has() / one.limit())
+                .sorted(Comparator.comparingDouble((QuotaLevel one) -> one.used() / one.limit())
                         .reversed())
                 .limit(SHOWN)
                 .forEach(one -> shown.putIfAbsent(tags(one.holder(), one.quota()), one)));
@@ -96,7 +96,7 @@ public final class QuotaMetrics implements QuotaListener {
         List<MultiGauge.Row<?>> limits = new ArrayList<>();
         List<MultiGauge.Row<?>> throttles = new ArrayList<>();
         shown.forEach((tags, level) -> {
-            uses.add(MultiGauge.Row.of(tags, level.has()));
+            uses.add(MultiGauge.Row.of(tags, level.used()));
             limits.add(MultiGauge.Row.of(tags, level.limit()));
         });
         waits.entrySet().stream()

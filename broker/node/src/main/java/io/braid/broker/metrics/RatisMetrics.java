@@ -23,7 +23,7 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
 final class RatisMetrics implements AutoCloseable {
 
     private final Set<RatisMetricRegistry> live = ConcurrentHashMap.newKeySet();
-    private final Consumer<RatisMetricRegistry> onMade = live::add;
+    private final Consumer<RatisMetricRegistry> onCreated = live::add;
     private final Consumer<RatisMetricRegistry> onRemoved = live::remove;
     private final MultiGauge rows;
 
@@ -31,7 +31,7 @@ final class RatisMetrics implements AutoCloseable {
         rows = MultiGauge.builder(io.braid.broker.metrics.Metric.RATIS.meter())
                 .description(io.braid.broker.metrics.Metric.RATIS.doc())
                 .register(registry);
-        MetricRegistries.global().addReporterRegistration(onMade, onRemoved);
+        MetricRegistries.global().addReporterRegistration(onCreated, onRemoved);
     }
 
     /** Discovers the current metrics. Call before each scrape. */
@@ -68,6 +68,6 @@ final class RatisMetrics implements AutoCloseable {
 
     @Override
     public void close() {
-        MetricRegistries.global().removeReporterRegistration(onMade, onRemoved);
+        MetricRegistries.global().removeReporterRegistration(onCreated, onRemoved);
     }
 }

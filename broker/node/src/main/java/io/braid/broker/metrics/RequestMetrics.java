@@ -41,8 +41,8 @@ public final class RequestMetrics implements NetworkListener {
     }
 
     @Override
-    public void connectionRefused(String listener) {
-        listener(listener).refused.increment();
+    public void connectionRejected(String listener) {
+        listener(listener).rejected.increment();
     }
 
     @Override
@@ -95,14 +95,14 @@ public final class RequestMetrics implements NetworkListener {
     private static final class ListenerMeters {
         private final LongAdder open = new LongAdder();
         private final LongAdder opened = new LongAdder();
-        private final LongAdder refused = new LongAdder();
+        private final LongAdder rejected = new LongAdder();
         private final LongAdder violations = new LongAdder();
         private final LongAdder paused = new LongAdder();
 
         ListenerMeters(Meters meters, String listener) {
             meters.gauge(Metric.CONNECTIONS, open::sum, listener);
             meters.counter(Metric.CONNECTIONS_OPENED, opened::sum, listener);
-            meters.counter(Metric.CONNECTIONS_REFUSED, refused::sum, listener);
+            meters.counter(Metric.CONNECTIONS_REFUSED, rejected::sum, listener);
             meters.counter(Metric.PROTOCOL_VIOLATIONS, violations::sum, listener);
             meters.counter(Metric.READING_PAUSED, paused::sum, listener);
         }

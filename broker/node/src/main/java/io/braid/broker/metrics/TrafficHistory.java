@@ -38,7 +38,7 @@ public final class TrafficHistory implements RecentTraffic {
     private Map<Series, Double> counted = Map.of();
     private final Map<String, double[]> latencies = new LinkedHashMap<>();
     private long lastMs;
-    private boolean begun;
+    private boolean started;
 
     TrafficHistory(MeterRegistry registry) {
         this.registry = registry;
@@ -61,10 +61,10 @@ public final class TrafficHistory implements RecentTraffic {
         point.put(Series.FETCH_P99, latency("FETCH"));
         counted = now;
         lastMs = nowMs;
-        if (begun) {
+        if (started) {
             points.add(point);
         }
-        begun = true;
+        started = true;
         if (points.size() > POINTS) {
             points.remove();
         }

@@ -94,7 +94,7 @@ public final class TrafficMetrics implements TrafficListener {
     }
 
     @Override
-    public void refused(ApiKeys api, Errors error) {
+    public void rejected(ApiKeys api, Errors error) {
         requests.onError(api, error);
     }
 

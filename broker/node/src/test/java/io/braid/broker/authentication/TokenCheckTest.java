@@ -50,16 +50,16 @@ class TokenCheckTest {
 
     @Test
     void failureReportsTheReasonAndTheUserInTheToken() throws Exception {
-        assertRefused(signer.make("braid", -10), "robot", "no longer valid");
-        assertRefused(signer.make("another", 10), "robot", "Audience");
-        assertRefused(new TestTokens().make("braid", 10), "robot", "Invalid JWS Signature");
-        assertRefused("a.b.c", "", "must be JSON objects");
+        assertRejected(signer.make("braid", -10), "robot", "no longer valid");
+        assertRejected(signer.make("another", 10), "robot", "Audience");
+        assertRejected(new TestTokens().make("braid", 10), "robot", "Invalid JWS Signature");
+        assertRejected("a.b.c", "", "must be JSON objects");
     }
 
     @Test
     void tokenWithoutAUserClaimHasNoUser() throws Exception {
         String token = base64("{\"alg\":\"RS256\"}") + "." + base64("{\"aud\":\"braid\"}") + "." + base64("signature");
-        assertRefused(token, "", "Signature");
+        assertRejected(token, "", "Signature");
     }
 
     private static String base64(String text) {
@@ -76,19 +76,19 @@ class TokenCheckTest {
 
     @Test
     void aNameWithSurroundingWhitespaceIsRejected() throws Exception {
-        assertRefused(signer.make(" admin ", "braid", 10), " admin ", "whitespace");
-        assertRefused(signer.make("admin\\n", "braid", 10), "admin\n", "whitespace");
-        assertRefused(signer.make("\\u0000admin", "braid", 10), "\0admin", "whitespace");
-        assertRefused(signer.make("", "braid", 10), "", "no claim client_id");
+        assertRejected(signer.make(" admin ", "braid", 10), " admin ", "whitespace");
+        assertRejected(signer.make("admin\\n", "braid", 10), "admin\n", "whitespace");
+        assertRejected(signer.make("\\u0000admin", "braid", 10), "\0admin", "whitespace");
+        assertRejected(signer.make("", "braid", 10), "", "no claim client_id");
     }
 
     @Test
     void onlySignedTokensWithPlainClaimsAreParsed() throws Exception {
         String nested = base64("{\"alg\":\"none\",\"cty\":\"JWT\"}") + "." + base64(signer.make("braid", 10)) + ".";
-        assertRefused(nested, "", "must be JSON objects");
-        assertRefused("a.b.c.d.e", "", "three parts");
+        assertRejected(nested, "", "must be JSON objects");
+        assertRejected("a.b.c.d.e", "", "three parts");
         String claims = signer.make("braid", 10).split("\\.", -1)[1];
-        assertRefused(base64("{\"alg\":\"none\"}") + "." + claims + ".", "robot", "none");
+        assertRejected(base64("{\"alg\":\"none\"}") + "." + claims + ".", "robot", "none");
     }
 
     @Test
@@ -97,7 +97,7 @@ class TokenCheckTest {
         Files.writeString(directory.resolve("keys.json"), next.keySet());
 
         assertThat(logIn(logins, next.make("braid", 10))).isEqualTo("robot");
-        assertRefused(signer.make("braid", 10), "robot", "key");
+        assertRejected(signer.make("braid", 10), "robot", "key");
     }
 
     @Test
@@ -134,8 +134,8 @@ class TokenCheckTest {
 
     @Test
     void unusableSigningKeysAreRejectedAtStartup() throws Exception {
-        assertKeysRefused("/etc/keys.json", "must start with https:// or file://");
-        assertKeysRefused("file:///no/keys.json", "cannot read /no/keys.json: no such file");
+        assertKeysRejected("/etc/keys.json", "must start with https:// or file://");
+        assertKeysRejected("file:///no/keys.json", "cannot read /no/keys.json: no such file");
         Map.of(
                         "",
                         "is not a JSON Web Key Set",
@@ -148,21 +148,21 @@ class TokenCheckTest {
                 .forEach((text, problem) -> {
                     try {
                         Path file = Files.writeString(directory.resolve("bad.json"), text);
-                        assertKeysRefused("file://" + file, problem);
+                        assertKeysRejected("file://" + file, problem);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
                 });
     }
 
-    private void assertKeysRefused(String url, String problem) {
+    private void assertKeysRejected(String url, String problem) {
         settings.put("sasl.oauthbearer.jwks.endpoint.url", url);
         assertThatThrownBy(this::logins)
                 .isInstanceOf(IOException.class)
                 .hasMessage("sasl.oauthbearer.jwks.endpoint.url=" + url + ": " + problem);
     }
 
-    private void assertRefused(String token, String user, String reason) throws Exception {
+    private void assertRejected(String token, String user, String reason) throws Exception {
         ListenerLogins.Attempt attempt = logins.begin("OAUTHBEARER");
         assertThatThrownBy(() -> attempt.server().evaluateResponse(message(token)))
                 .isInstanceOf(SaslAuthenticationException.class)

@@ -73,10 +73,10 @@ final class Findings {
     }
 
     /** Adds an exception; its class and the frame that threw it complete the signature. */
-    void add(String what, Throwable failure) {
+    void add(String description, Throwable failure) {
         StringWriter trace = new StringWriter();
         failure.printStackTrace(new PrintWriter(trace));
-        add(what + ": " + NodeLog.origin(trace.toString()), trace.toString());
+        add(description + ": " + NodeLog.origin(trace.toString()), trace.toString());
     }
 
     synchronized int distinct() {

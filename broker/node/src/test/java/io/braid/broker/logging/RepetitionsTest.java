@@ -41,7 +41,7 @@ class RepetitionsTest {
 
         assertThat(lines.due(99)).isEmpty();
         assertThat(lines.due(100))
-                .containsExactly(new Repetitions.HeldBack<>(2, "refused connection=3 remote=/10.0.0.3:1"));
+                .containsExactly(new Repetitions.Suppressed<>(2, "refused connection=3 remote=/10.0.0.3:1"));
     }
 
     @Test
@@ -55,7 +55,7 @@ class RepetitionsTest {
             }
         }
         assertThat(told).containsExactly(100, 300, 700, 1500);
-        assertThat(lines.due(1700)).extracting(Repetitions.HeldBack::count).containsExactly(100);
+        assertThat(lines.due(1700)).extracting(Repetitions.Suppressed::count).containsExactly(100);
         assertThat(isNew("a", 1701)).isTrue();
     }
 

@@ -12,7 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.TestCoordinatorMemory;
-import io.braid.broker.group.GroupCensus;
+import io.braid.broker.group.GroupStats;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
@@ -77,10 +77,10 @@ class LiveMetricsTest {
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
                             Principal.ANONYMOUS)),
             Map.entry(
-                    GroupCensus.class,
-                    new GroupCensus(
-                            Map.of(new GroupCensus.Kind("Classic", "Stable"), 3L),
-                            List.of(new GroupCensus.Lag("g", "t", 17)),
+                    GroupStats.class,
+                    new GroupStats(
+                            Map.of(new GroupStats.Kind("Classic", "Stable"), 3L),
+                            List.of(new GroupStats.Lag("g", "t", 17)),
                             Set.of())));
 
     private final Set<Metric> unchanged = EnumSet.allOf(Metric.class);
@@ -112,7 +112,7 @@ class LiveMetricsTest {
         Arrays.stream(NodeGauges.Level.values())
                 .filter(level -> isUsed(production, level))
                 .forEach(level -> gauges.bind(level, () -> 7));
-        Arrays.stream(NodeGauges.Depth.values())
+        Arrays.stream(NodeGauges.Labeled.values())
                 .filter(depth -> isUsed(production, depth))
                 .forEach(depth -> gauges.bind(depth, "sample", () -> 7));
     }

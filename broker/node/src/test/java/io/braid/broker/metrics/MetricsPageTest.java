@@ -3,7 +3,7 @@ package io.braid.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.GeneratedPage;
-import io.braid.broker.group.GroupCensus;
+import io.braid.broker.group.GroupStats;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
@@ -40,9 +40,9 @@ class MetricsPageTest {
         metrics.requests().connectionOpened(CONNECTION);
         metrics.requests().requestReceived(CONNECTION, produce, (short) 13, 1000);
         metrics.requests().requestCompleted(CONNECTION, produce, (short) 13, 100, 2_000_000, 3_000_000);
-        metrics.traffic().refused(ApiKeys.PRODUCE, Errors.NOT_LEADER_OR_FOLLOWER);
+        metrics.traffic().rejected(ApiKeys.PRODUCE, Errors.NOT_LEADER_OR_FOLLOWER);
         metrics.log().onAppended(2, 1000, 30);
-        for (NodeGauges.Depth depth : NodeGauges.Depth.values()) {
+        for (NodeGauges.Labeled depth : NodeGauges.Labeled.values()) {
             metrics.gauges().bind(depth, "0", () -> 7);
         }
         metrics.gauges().bind(NodeGauges.Level.TOPICS, () -> 12);
@@ -51,9 +51,9 @@ class MetricsPageTest {
         metrics.quotas().used("user=alice", "producer_byte_rate", 2, 1, 1000);
         metrics.quotas().publish(1_000_000_000L, List.of());
         metrics.groups()
-                .onCensus(new GroupCensus(
-                        Map.of(new GroupCensus.Kind("Classic", "Stable"), 3L),
-                        List.of(new GroupCensus.Lag("g", "t", 17)),
+                .onCensus(new GroupStats(
+                        Map.of(new GroupStats.Kind("Classic", "Stable"), 3L),
+                        List.of(new GroupStats.Lag("g", "t", 17)),
                         Set.of()));
     }
 

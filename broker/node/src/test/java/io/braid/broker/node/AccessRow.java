@@ -10,15 +10,15 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * A type of request and the permissions that it requires.
  *
- * @param rights the required permissions, all of which are needed; empty if any user may send the request
+ * @param permissions the required permissions, all of which are needed; empty if any user may send the request
  */
-record AccessRow(short api, int version, Function<Names, ApiMessage> request, List<Right> rights) {
+record AccessRow(short api, int version, Function<Names, ApiMessage> request, List<Permission> permissions) {
 
     /** The resources that a request refers to. */
     record Names(String topic, Uuid topicId, String group, String transactionalId) {}
 
     /** An operation on the resource of the given type that the request refers to. */
-    record Right(ResourceType type, AclOperation operation) {
+    record Permission(ResourceType type, AclOperation operation) {
         String name(Names names) {
             return switch (type) {
                 case TOPIC -> names.topic();
@@ -30,19 +30,19 @@ record AccessRow(short api, int version, Function<Names, ApiMessage> request, Li
         }
     }
 
-    static Right topic(AclOperation operation) {
-        return new Right(ResourceType.TOPIC, operation);
+    static Permission topic(AclOperation operation) {
+        return new Permission(ResourceType.TOPIC, operation);
     }
 
-    static Right group(AclOperation operation) {
-        return new Right(ResourceType.GROUP, operation);
+    static Permission group(AclOperation operation) {
+        return new Permission(ResourceType.GROUP, operation);
     }
 
-    static Right cluster(AclOperation operation) {
-        return new Right(ResourceType.CLUSTER, operation);
+    static Permission cluster(AclOperation operation) {
+        return new Permission(ResourceType.CLUSTER, operation);
     }
 
-    static Right transaction(AclOperation operation) {
-        return new Right(ResourceType.TRANSACTIONAL_ID, operation);
+    static Permission transaction(AclOperation operation) {
+        return new Permission(ResourceType.TRANSACTIONAL_ID, operation);
     }
 }

@@ -16,7 +16,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import io.braid.broker.node.AccessRow.Names;
-import io.braid.broker.node.AccessRow.Right;
+import io.braid.broker.node.AccessRow.Permission;
 import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.RestartCheckRequest;
@@ -31,7 +31,7 @@ import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.PageApis;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.WatchApi;
@@ -107,11 +107,11 @@ final class AccessRows {
 
     private AccessRows() {}
 
-    private void add(ApiKeys api, int version, Function<Names, ApiMessage> request, Right... rights) {
+    private void add(ApiKeys api, int version, Function<Names, ApiMessage> request, Permission... rights) {
         rows.add(new AccessRow(api.id, version, request, List.of(rights)));
     }
 
-    private void add(short api, Function<Names, ApiMessage> request, Right... rights) {
+    private void add(short api, Function<Names, ApiMessage> request, Permission... rights) {
         rows.add(new AccessRow(api, 0, request, List.of(rights)));
     }
 
@@ -574,9 +574,11 @@ final class AccessRows {
         add(PageApis.GROUP_MEMBERS, names -> new GroupMembersRequest(names.group(), 0), group(DESCRIBE));
         add(
                 PageApis.GROUP_PARTITIONS,
-                names -> new GroupPartitionsRequest(names.group(), TopicPlace.START, false),
+                names -> new GroupPartitionsRequest(names.group(), PartitionCursor.START, false),
                 group(DESCRIBE));
-        add(PageApis.TOPIC_SUMS, names -> new TopicSumsRequest("", "", true, TopicPlace.START, TopicPlace.START));
+        add(
+                PageApis.TOPIC_SUMS,
+                names -> new TopicSumsRequest("", "", true, PartitionCursor.START, PartitionCursor.START));
         add(PageApis.DELETE_TOPICS, names -> new DeletePrefixRequest(names.topic(), "", 0));
     }
 

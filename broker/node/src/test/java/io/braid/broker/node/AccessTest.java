@@ -3,7 +3,7 @@ package io.braid.broker.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.AccessRow.Names;
-import io.braid.broker.node.AccessRow.Right;
+import io.braid.broker.node.AccessRow.Permission;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.OperatorResponse;
 import io.braid.protocol.Api;
@@ -63,13 +63,13 @@ class AccessTest {
     private static final String ADMINISTRATOR = "127.0.0.2";
     private static final String CALLER = "127.0.0.1";
     private static final Pattern ERROR = Pattern.compile("[eE]rrorCode=(-?\\d+)");
-    private static final Set<Errors> REFUSALS = Set.of(
+    private static final Set<Errors> DENIALS = Set.of(
             Errors.TOPIC_AUTHORIZATION_FAILED,
             Errors.GROUP_AUTHORIZATION_FAILED,
             Errors.CLUSTER_AUTHORIZATION_FAILED,
             Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     /** Requests that precede authentication or reveal nothing that needs a permission. */
-    private static final Set<Short> FREE =
+    private static final Set<Short> UNRESTRICTED =
             Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
     @TempDir
@@ -87,9 +87,9 @@ class AccessTest {
                 RawConnection administrator = new RawConnection(node, ADMINISTRATOR);
                 ProtocolClient caller = ProtocolClient.connect(CALLER, node.port(), catalog(), group)
                         .get()) {
-            Names hidden = make(node);
+            Names hidden = createResources(node);
             Names absent = new Names("absent", new Uuid(7, 7), "absent-group", "absent-transaction");
-            List<AccessRow> rows = offered(administrator);
+            List<AccessRow> rows = advertisedRows(administrator);
             grant(
                     administrator,
                     ADMINISTRATOR,
@@ -99,43 +99,43 @@ class AccessTest {
                                     ResourceType.GROUP,
                                     ResourceType.TRANSACTIONAL_ID,
                                     ResourceType.CLUSTER)
-                            .map(type -> new Right(type, AclOperation.ALL))
+                            .map(type -> new Permission(type, AclOperation.ALL))
                             .toList());
 
             SoftAssertions softly = new SoftAssertions(); // one run reports all failing rows
             long before = metadataVersion(caller);
             for (AccessRow row : rows) {
-                ApiMessage answer = send(caller, row, hidden);
-                softly.assertThat(text(answer, hidden))
+                ApiMessage response = send(caller, row, hidden);
+                softly.assertThat(text(response, hidden))
                         .as("the response to %s for a user without permissions", name(row))
                         .isEqualTo(text(send(caller, row, absent), absent));
                 if (!row.request().apply(hidden).toString().contains("hidden")) {
-                    softly.assertThat(answer.toString()).doesNotContain("hidden");
+                    softly.assertThat(response.toString()).doesNotContain("hidden");
                 }
-                softly.assertThat(isRefused(answer))
-                        .as("%s without permissions: %s", name(row), answer)
-                        .isEqualTo(!row.rights().isEmpty());
+                softly.assertThat(isDenied(response))
+                        .as("%s without permissions: %s", name(row), response)
+                        .isEqualTo(!row.permissions().isEmpty());
             }
             softly.assertThat(metadataVersion(caller))
                     .as("the metadata version after denied requests")
                     .isEqualTo(before);
 
             for (AccessRow row : rows) {
-                for (Right missing : row.rights()) {
-                    List<Right> others = new ArrayList<>(row.rights());
+                for (Permission missing : row.permissions()) {
+                    List<Permission> others = new ArrayList<>(row.permissions());
                     others.remove(missing);
                     if (!others.isEmpty()) {
                         grant(administrator, others, hidden);
-                        softly.assertThat(isRefused(send(caller, row, hidden)))
+                        softly.assertThat(isDenied(send(caller, row, hidden)))
                                 .as("%s without %s", name(row), missing)
                                 .isTrue();
                         revoke(administrator);
                     }
                 }
-                grant(administrator, row.rights(), hidden);
-                ApiMessage answer = send(caller, row, hidden);
-                softly.assertThat(isRefused(answer))
-                        .as("%s with %s: %s", name(row), row.rights(), answer)
+                grant(administrator, row.permissions(), hidden);
+                ApiMessage response = send(caller, row, hidden);
+                softly.assertThat(isDenied(response))
+                        .as("%s with %s: %s", name(row), row.permissions(), response)
                         .isFalse();
                 revoke(administrator);
             }
@@ -146,7 +146,7 @@ class AccessTest {
     }
 
     /** Creates one resource of each type, which an unauthorized user must not see. */
-    private static Names make(TestNode node) throws Exception {
+    private static Names createResources(TestNode node) throws Exception {
         Names names = new Names("hidden", Uuid.ZERO_UUID, "hidden-group", "hidden-transaction");
         try (Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> producer = node.producer("transactional.id", names.transactionalId())) {
@@ -166,7 +166,7 @@ class AccessTest {
     }
 
     /** Returns the rows of the APIs that the node advertises. Fails if an API has no row. */
-    private static List<AccessRow> offered(RawConnection connection) throws Exception {
+    private static List<AccessRow> advertisedRows(RawConnection connection) throws Exception {
         ApiVersionsResponseData versions = connection.call(
                 ApiKeys.API_VERSIONS,
                 4,
@@ -177,7 +177,7 @@ class AccessTest {
                 .filter(row -> offered.contains(row.api()))
                 .toList();
         rows.forEach(row -> offered.remove(row.api()));
-        offered.removeAll(FREE);
+        offered.removeAll(UNRESTRICTED);
         assertThat(offered).as("requests without a row in the table").isEmpty();
         return rows;
     }
@@ -215,13 +215,13 @@ class AccessTest {
     }
 
     /** Formats a response without the names that it echoes from the request. */
-    private static String text(ApiMessage answer, Names names) {
-        String text = answer.toString();
-        if (answer instanceof MetadataWatchResponse watch) {
+    private static String text(ApiMessage response, Names names) {
+        String text = response.toString();
+        if (response instanceof MetadataWatchResponse watch) {
             text = watch.topics() + " " + watch.shards();
-        } else if (answer instanceof OperatorResponse operator) {
+        } else if (response instanceof OperatorResponse operator) {
             text = operator.error() + " " + operator.message();
-        } else if (answer instanceof SubmitCommandResponse submit) {
+        } else if (response instanceof SubmitCommandResponse submit) {
             text = submit.result().toString();
         }
         return text.replace(names.transactionalId(), "ID")
@@ -229,22 +229,22 @@ class AccessTest {
                 .replace(names.topic(), "TOPIC");
     }
 
-    private static boolean isRefused(ApiMessage answer) {
-        if (answer instanceof OperatorResponse operator) {
-            return REFUSALS.contains(operator.error());
+    private static boolean isDenied(ApiMessage response) {
+        if (response instanceof OperatorResponse operator) {
+            return DENIALS.contains(operator.error());
         }
-        if (answer instanceof PageResponse page) {
-            return REFUSALS.contains(page.error());
+        if (response instanceof PageResponse page) {
+            return DENIALS.contains(page.error());
         }
-        if (answer instanceof SubmitCommandResponse submit) {
-            return REFUSALS.contains(submit.result().error());
+        if (response instanceof SubmitCommandResponse submit) {
+            return DENIALS.contains(submit.result().error());
         }
-        if (answer instanceof MetadataWatchResponse watch) {
-            return watch.topics().stream().anyMatch(topic -> REFUSALS.contains(topic.error()));
+        if (response instanceof MetadataWatchResponse watch) {
+            return watch.topics().stream().anyMatch(topic -> DENIALS.contains(topic.error()));
         }
-        Matcher errors = ERROR.matcher(answer.toString());
+        Matcher errors = ERROR.matcher(response.toString());
         while (errors.find()) {
-            if (REFUSALS.contains(Errors.forCode(Short.parseShort(errors.group(1))))) {
+            if (DENIALS.contains(Errors.forCode(Short.parseShort(errors.group(1))))) {
                 return true;
             }
         }
@@ -253,16 +253,16 @@ class AccessTest {
 
     // ---- ACLs
 
-    private static void grant(RawConnection administrator, List<Right> rights, Names names) throws Exception {
-        for (Right right : rights) {
+    private static void grant(RawConnection administrator, List<Permission> permissions, Names names) throws Exception {
+        for (Permission right : permissions) {
             grant(administrator, CALLER, right.name(names), List.of(right));
         }
     }
 
-    private static void grant(RawConnection administrator, String host, String name, List<Right> rights)
+    private static void grant(RawConnection administrator, String host, String name, List<Permission> permissions)
             throws Exception {
         List<AclCreation> acls = new ArrayList<>();
-        for (Right right : rights) {
+        for (Permission right : permissions) {
             acls.add(new AclCreation()
                     .setResourceType(right.type().code())
                     .setResourceName(right.type() == ResourceType.CLUSTER ? "kafka-cluster" : name)

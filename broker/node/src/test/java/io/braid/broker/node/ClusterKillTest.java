@@ -49,7 +49,7 @@ class ClusterKillTest {
     @Test
     void writesContinueAfterABrokerIsKilledAndRestarted() throws Exception {
         createTopic("killed");
-        killAndStart("killed", notTheController("killed"));
+        killAndStart("killed", leaderOtherThanController("killed"));
     }
 
     @Test
@@ -59,7 +59,7 @@ class ClusterKillTest {
     }
 
     private static void killAndStart(String topic, int victim) throws Exception {
-        Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+        Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
         try (NumberedRecords records = new NumberedRecords(client, topic, PARTITIONS, PAUSE_MS)) {
             records.start();
             records.awaitAcks(1_000);
@@ -78,8 +78,8 @@ class ClusterKillTest {
     @Test
     void writesContinueWhenABrokerHangsAndItsLateWritesHaveNoEffect() throws Exception {
         createTopic("hung");
-        int victim = notTheController("hung");
-        Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+        int victim = leaderOtherThanController("hung");
+        Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
         client.put("request.timeout.ms", "1500"); // a hung broker does not reset its connections
         try (NumberedRecords records = new NumberedRecords(client, "hung", PARTITIONS, PAUSE_MS)) {
             records.start();
@@ -96,7 +96,7 @@ class ClusterKillTest {
     }
 
     /** Returns a broker that leads some of the partitions and is not the active controller. */
-    private static int notTheController(String topic) throws Exception {
+    private static int leaderOtherThanController(String topic) throws Exception {
         int controller = controller();
         int victim = cluster.await(topic, p -> p.leader() != null).stream()
                 .map(TopicPartitionInfo::leader)

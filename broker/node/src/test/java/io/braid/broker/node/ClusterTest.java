@@ -49,7 +49,7 @@ class ClusterTest {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3, settings)) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "3"));
             cluster.awaitInSync(TOPIC, 3);
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 0)) {
                 records.start();
                 records.awaitAcks(count);
@@ -68,7 +68,7 @@ class ClusterTest {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 3);
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 1)) {
                 records.start();
                 records.awaitAcks(2_000);
@@ -98,7 +98,7 @@ class ClusterTest {
             cluster.take(2).close();
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 2);
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 1)) {
                 records.start();
                 records.awaitAcks(1_000);
@@ -131,10 +131,10 @@ class ClusterTest {
             cluster.awaitInSync(TOPIC, 3);
             cluster.take(3).close();
             wipeShards(cluster.data(3));
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 10, 1000)) {
                 records.start();
-                while (shardsThatLostTheirStart(cluster.data(1)) < 2) {
+                while (shardsWithoutFirstSegment(cluster.data(1)) < 2) {
                     records.awaitAcks(records.acks() + 500);
                 }
                 cluster.start(3);
@@ -148,13 +148,13 @@ class ClusterTest {
     }
 
     /** Counts the shards whose first segment has been deleted. */
-    private static long shardsThatLostTheirStart(Path node) throws IOException {
+    private static long shardsWithoutFirstSegment(Path node) throws IOException {
         try (Stream<Path> shards = Files.list(node.resolve("shards"))) {
-            return shards.filter(ClusterTest::lostItsStart).count();
+            return shards.filter(ClusterTest::lacksFirstSegment).count();
         }
     }
 
-    private static boolean lostItsStart(Path shard) {
+    private static boolean lacksFirstSegment(Path shard) {
         try (Stream<Path> files = Files.list(shard)) {
             List<String> segments = files.map(p -> p.getFileName().toString())
                     .filter(name -> name.matches("\\d{20}-\\d{10}\\.log"))
@@ -171,15 +171,15 @@ class ClusterTest {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 3);
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             client.put("linger.ms", "0");
             // This producer retries, because a leader may learn of the ISR or its own leadership later than the broker
             // that the test queried.
-            try (KafkaProducer<byte[], byte[]> patient = producer(client)) {
-                sendToAll(patient);
+            try (KafkaProducer<byte[], byte[]> retrying = producer(client)) {
+                sendToAll(retrying);
                 cluster.take(3).close();
                 cluster.await(TOPIC, p -> p.isr().size() == 2);
-                sendToAll(patient);
+                sendToAll(retrying);
                 cluster.take(2).close();
                 cluster.awaitInSync(TOPIC, 1); // reported by the only remaining broker, which leads all partitions
                 client.put("retries", "0");
@@ -191,7 +191,7 @@ class ClusterTest {
                                     NotEnoughReplicasException.class, NotEnoughReplicasAfterAppendException.class);
                 }
                 cluster.start(2);
-                sendToAll(patient);
+                sendToAll(retrying);
             }
         }
     }

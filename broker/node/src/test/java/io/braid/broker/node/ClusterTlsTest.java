@@ -56,12 +56,12 @@ class ClusterTlsTest {
 
     @Test
     void nodesWithTheSameCaReplicateAndUntrustedPeersAreRejected() throws Exception {
-        TlsPaths files = TestCertificates.make(data, "nodes");
-        TlsPaths others = TestCertificates.make(data, "others");
+        TlsPaths files = TestCertificates.create(data, "nodes");
+        TlsPaths others = TestCertificates.create(data, "others");
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3, settings(files))) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 3);
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 5, 2_000)) {
                 records.start();
                 records.awaitAcks(1_000);
@@ -76,13 +76,13 @@ class ClusterTlsTest {
             int brokers = cluster.node(1).interBrokerPort();
             int controllers = cluster.node(1).controllerPort();
             ConnectOptions member = options(files);
-            assertThat(refusal(brokers, member)).isEqualTo(Errors.INCONSISTENT_CLUSTER_ID);
+            assertThat(foreignClusterError(brokers, member)).isEqualTo(Errors.INCONSISTENT_CLUSTER_ID);
             try (QuorumClient quorum =
                     new QuorumClient("127.0.0.1", controllers, group, Duration.ofSeconds(10), member)) {
                 assertThat(quorum.status().info().leaderId()).isPositive();
             }
             for (ConnectOptions stranger : List.of(ConnectOptions.DEFAULT, options(others), withoutCertificate())) {
-                assertThatThrownBy(() -> refusal(brokers, stranger))
+                assertThatThrownBy(() -> foreignClusterError(brokers, stranger))
                         .isInstanceOf(ExecutionException.class)
                         .hasCauseInstanceOf(IOException.class);
                 try (QuorumClient quorum =
@@ -123,17 +123,17 @@ class ClusterTlsTest {
         try (TestNode node = TestNode.start(data.resolve("node"), settings.toArray(String[]::new))) {
             List<Integer> ports = List.of(node.port(), node.interBrokerPort(), controllers, raft);
             for (int port : ports) {
-                assertThat(ShownCertificate.at(port)).isEqualTo("CN=first");
+                assertThat(ServerCertificate.at(port)).isEqualTo("CN=first");
             }
 
             write(authority.identity("second"), files);
             Files.move(authority.pem("second"), clients, StandardCopyOption.REPLACE_EXISTING);
 
             for (int port : ports) {
-                ShownCertificate.await(port, "CN=second");
+                ServerCertificate.await(port, "CN=second");
             }
             ConnectOptions member = options(files);
-            assertThat(refusal(node.interBrokerPort(), member)).isEqualTo(Errors.INCONSISTENT_CLUSTER_ID);
+            assertThat(foreignClusterError(node.interBrokerPort(), member)).isEqualTo(Errors.INCONSISTENT_CLUSTER_ID);
             try (QuorumClient quorum =
                     new QuorumClient("127.0.0.1", controllers, group, Duration.ofSeconds(10), member)) {
                 assertThat(quorum.status().info().leaderId()).isEqualTo(1);
@@ -178,16 +178,16 @@ class ClusterTlsTest {
      * Returns the error that a broker sends to a peer from another cluster. Receiving it proves that the handshake
      * succeeded.
      */
-    private Errors refusal(int port, ConnectOptions options) throws Exception {
+    private Errors foreignClusterError(int port, ConnectOptions options) throws Exception {
         try (ProtocolClient client = ProtocolClient.connect("127.0.0.1", port, ReplicationApis.CATALOG, group, options)
                 .get()) {
-            HighWatermarksResponse answer = (HighWatermarksResponse) client.send(
+            HighWatermarksResponse response = (HighWatermarksResponse) client.send(
                             ReplicationApis.HIGH_WATERMARKS,
                             (short) 0,
                             new HighWatermarksRequest("another", List.of()),
                             Duration.ofSeconds(10))
                     .get();
-            return answer.error();
+            return response.error();
         }
     }
 }

@@ -117,7 +117,7 @@ class CompactedReplicasTest {
     }
 
     private static Properties client(TestCluster<TestNode> cluster) {
-        Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+        Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
         client.put("linger.ms", "5");
         return client;
     }
@@ -144,18 +144,18 @@ class CompactedReplicasTest {
     private void write(KafkaProducer<byte[], byte[]> producer) throws Exception {
         for (int i = 0; i < BATCHES; i++) {
             List<ProducerRecord<byte[], byte[]>> records = batch();
-            List<Future<RecordMetadata>> answers = new ArrayList<>();
-            records.forEach(record -> answers.add(producer.send(record)));
-            take(records, answers);
+            List<Future<RecordMetadata>> responses = new ArrayList<>();
+            records.forEach(record -> responses.add(producer.send(record)));
+            take(records, responses);
         }
     }
 
-    private void take(List<ProducerRecord<byte[], byte[]>> records, List<Future<RecordMetadata>> answers)
+    private void take(List<ProducerRecord<byte[], byte[]>> records, List<Future<RecordMetadata>> responses)
             throws Exception {
         for (int i = 0; i < records.size(); i++) {
             ProducerRecord<byte[], byte[]> record = records.get(i);
             sent.computeIfAbsent(record.partition(), p -> new TreeMap<>())
-                    .put(answers.get(i).get().offset(), text(record.key(), record.value()));
+                    .put(responses.get(i).get().offset(), text(record.key(), record.value()));
         }
     }
 

@@ -70,15 +70,15 @@ class CompactedTopicTest {
     /** Sends one batch. An empty value represents a tombstone. */
     private void send(KafkaProducer<byte[], byte[]> producer, int partition, Map<String, String> records)
             throws Exception {
-        Map<String, Future<RecordMetadata>> answers = new TreeMap<>();
-        records.forEach((key, value) -> answers.put(
+        Map<String, Future<RecordMetadata>> responses = new TreeMap<>();
+        records.forEach((key, value) -> responses.put(
                 key,
                 producer.send(
                         new ProducerRecord<>(TOPIC, partition, bytes(key), value.isEmpty() ? null : bytes(value)))));
         producer.flush();
-        for (Map.Entry<String, Future<RecordMetadata>> answer : answers.entrySet()) {
+        for (Map.Entry<String, Future<RecordMetadata>> response : responses.entrySet()) {
             sent.computeIfAbsent(partition, p -> new TreeMap<>())
-                    .put(answer.getValue().get().offset(), answer.getKey() + "=" + records.get(answer.getKey()));
+                    .put(response.getValue().get().offset(), response.getKey() + "=" + records.get(response.getKey()));
         }
     }
 

@@ -388,7 +388,7 @@ class CoordinatorLimitsTest {
 
     private static String overview() throws Exception {
         String login = Base64.getEncoder().encodeToString("u0:secret".getBytes(StandardCharsets.UTF_8));
-        return new HttpCalls(node.adminAddress())
+        return new TestHttpClient(node.adminAddress())
                 .get("/v1/overview", "Authorization", "Basic " + login)
                 .text();
     }

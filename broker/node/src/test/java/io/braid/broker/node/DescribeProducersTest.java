@@ -109,9 +109,9 @@ class DescribeProducersTest {
                                     new TopicRequest().setName("a"))
                             .iterator()));
 
-            DescribeProducersResponseData answer = connection.call(ApiKeys.DESCRIBE_PRODUCERS, 0, request);
+            DescribeProducersResponseData response = connection.call(ApiKeys.DESCRIBE_PRODUCERS, 0, request);
 
-            assertThat(answer.topics())
+            assertThat(response.topics())
                     .extracting(topic -> topic.partitions().stream()
                             .map(p -> Errors.forCode(p.errorCode()))
                             .toList())

@@ -132,7 +132,7 @@ class FirstBatchesTest {
     @Test
     void httpWriteSucceedsAfterTheProducerStateHasExpired() throws Exception {
         create("expiring");
-        HttpCalls http = new HttpCalls(node.adminAddress());
+        TestHttpClient http = new TestHttpClient(node.adminAddress());
         assertThat(http.post("/v1/topics/expiring/records", "{'value': 1}").status())
                 .isEqualTo(200);
 
@@ -148,7 +148,7 @@ class FirstBatchesTest {
             alterProducerExpiration(AlterConfigOp.OpType.DELETE);
         }
 
-        HttpCalls.Reply reply = http.post("/v1/topics/expiring/records", "{'value': 2}");
+        TestHttpClient.Reply reply = http.post("/v1/topics/expiring/records", "{'value': 2}");
         assertThat(reply.status()).as(reply.text()).isEqualTo(200);
         assertThat(reply.json().at("/records/0/offset").asInt()).isEqualTo(1);
     }

@@ -92,25 +92,25 @@ class GatewayIdentityTest {
                             .hasCauseInstanceOf(TopicAuthorizationException.class);
                 }
 
-                assertThat(longestWaitMs(alice)).isZero();
+                assertThat(maxThrottleTimeMs(alice)).isZero();
                 ClientQuotaEntity user = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "alice"));
                 cluster.admin()
                         .alterClientQuotas(List.of(new ClientQuotaAlteration(
                                 user, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 10_000.0)))))
                         .all()
                         .get();
-                for (int partition = 0; longestWaitMs(alice) == 0; partition = (partition + 1) % PARTITIONS) {
+                for (int partition = 0; maxThrottleTimeMs(alice) == 0; partition = (partition + 1) % PARTITIONS) {
                     ProducerRecord<String, String> record = new ProducerRecord<>("t", partition, "k", LONG);
                     carol.send(record).get();
                     alice.send(record).get();
                 }
-                assertThat(longestWaitMs(carol)).isZero();
+                assertThat(maxThrottleTimeMs(carol)).isZero();
             }
         }
     }
 
     /** Returns the longest throttle time that brokers reported to the producer. */
-    private static double longestWaitMs(KafkaProducer<String, String> producer) {
+    private static double maxThrottleTimeMs(KafkaProducer<String, String> producer) {
         return producer.metrics().entrySet().stream()
                 .filter(metric -> metric.getKey().name().equals("produce-throttle-time-max"))
                 .mapToDouble(metric -> (double) metric.getValue().metricValue())

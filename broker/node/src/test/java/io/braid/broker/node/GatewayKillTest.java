@@ -89,8 +89,8 @@ class GatewayKillTest {
     private long killInTurn(TestCluster<NodeProcess> cluster, String address, int... victims) throws Exception {
         cluster.createTopic(TOPIC, PARTITIONS, Map.of());
         cluster.awaitInSync(TOPIC, 3);
-        Properties client = NumberedRecords.patientClient(address);
-        Thread consumer = new Thread(() -> consume(NumberedRecords.patientClient(address)));
+        Properties client = NumberedRecords.resilientClient(address);
+        Thread consumer = new Thread(() -> consume(NumberedRecords.resilientClient(address)));
         consumer.start();
         int roundMs = PARTITIONS; // one record per partition and round, or 1,000 records per second
         try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, roundMs)) {

@@ -13,7 +13,7 @@ import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import io.braid.protocol.page.PageApis;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.page.TopicSumsResponse;
 import io.braid.protocol.watch.WatchApi;
@@ -105,7 +105,7 @@ class GatewayTest {
         return client;
     }
 
-    private static Properties behind(int node) {
+    private static Properties clientOfGateway(int node) {
         return client(cluster.gateway(node));
     }
 
@@ -136,7 +136,7 @@ class GatewayTest {
     void clusterAppearsAsTheSingleNodeThatTheClientConnectsTo() throws Exception {
         topic("one-node");
         for (int node = 1; node <= 3; node++) {
-            try (Admin admin = Admin.create(behind(node))) {
+            try (Admin admin = Admin.create(clientOfGateway(node))) {
                 List<Node> nodes = List.copyOf(admin.describeCluster().nodes().get());
                 assertThat(nodes).hasSize(1);
                 assertThat(nodes.get(0).host() + ":" + nodes.get(0).port()).isEqualTo(cluster.gateway(node));
@@ -157,10 +157,10 @@ class GatewayTest {
     @Test
     void recordsOfAllLeadersAreWrittenAndRead() throws Exception {
         topic("records");
-        produce(behind(1), "records", 1000);
+        produce(clientOfGateway(1), "records", 1000);
         Set<String> read = new HashSet<>();
         Map<Integer, Long> next = new HashMap<>();
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(behind(2))) {
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(clientOfGateway(2))) {
             List<TopicPartition> all = IntStream.range(0, PARTITIONS)
                     .mapToObj(p -> new TopicPartition("records", p))
                     .toList();
@@ -179,7 +179,7 @@ class GatewayTest {
                     .isEqualTo(1000);
         }
         assertThat(read).containsAll(values(1000));
-        try (Admin admin = Admin.create(behind(3))) {
+        try (Admin admin = Admin.create(clientOfGateway(3))) {
             Map<TopicPartition, OffsetSpec> latest = IntStream.range(0, PARTITIONS)
                     .boxed()
                     .collect(Collectors.toMap(p -> new TopicPartition("records", p), p -> OffsetSpec.latest()));
@@ -193,10 +193,10 @@ class GatewayTest {
     @Test
     void groupsOfBothProtocolsWorkWithAnyCoordinator() throws Exception {
         topic("groups");
-        produce(behind(2), "groups", 240);
+        produce(clientOfGateway(2), "groups", 240);
         for (String protocol : List.of("classic", "consumer")) {
             for (int i = 0; i < 6; i++) { // enough groups for every broker to coordinate some
-                Properties client = behind(1 + i % 3);
+                Properties client = clientOfGateway(1 + i % 3);
                 client.put("group.id", protocol + i);
                 client.put("group.protocol", protocol);
                 Set<String> read = new HashSet<>();
@@ -226,7 +226,7 @@ class GatewayTest {
     void transactionsCommitAndAbortWithAnyCoordinator() throws Exception {
         topic("transactions");
         for (int i = 0; i < 6; i++) {
-            Properties client = behind(1 + i % 3);
+            Properties client = clientOfGateway(1 + i % 3);
             client.put("transactional.id", "id" + i);
             try (KafkaProducer<String, String> producer = new KafkaProducer<>(client)) {
                 producer.initTransactions();
@@ -243,7 +243,7 @@ class GatewayTest {
                 }
             }
         }
-        Properties client = behind(3);
+        Properties client = clientOfGateway(3);
         client.put("isolation.level", "read_committed");
         List<String> read = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(client)) {
@@ -260,8 +260,8 @@ class GatewayTest {
     @Test
     void operatorRequestsToOneBrokerCoverAllBrokers() throws Exception {
         topic("operated");
-        produce(behind(1), "operated", 240);
-        try (Admin admin = Admin.create(behind(2))) {
+        produce(clientOfGateway(1), "operated", 240);
+        try (Admin admin = Admin.create(clientOfGateway(2))) {
             List<TopicPartition> all = IntStream.range(0, PARTITIONS)
                     .mapToObj(p -> new TopicPartition("operated", p))
                     .toList();
@@ -277,13 +277,13 @@ class GatewayTest {
                     .containsExactlyInAnyOrder("1:", "2:", "3:");
         }
         try (Connection gateway = new Connection(cluster.gateway(3), OperatorApis.CATALOG)) {
-            DescribeShardsResponse shards = gateway.ask(new DescribeShardsRequest(""), DescribeShardsResponse.class);
+            DescribeShardsResponse shards = gateway.call(new DescribeShardsRequest(""), DescribeShardsResponse.class);
             assertThat(shards.listener())
                     .as("the listener for connecting to other brokers")
                     .isEmpty();
             assertThat(shards.image().brokers()).hasSize(3);
             for (int broker = 1; broker <= 3; broker++) {
-                ShardStatsResponse stats = gateway.ask(new ShardStatsRequest(broker), ShardStatsResponse.class);
+                ShardStatsResponse stats = gateway.call(new ShardStatsRequest(broker), ShardStatsResponse.class);
                 assertThat(stats.brokerId()).isEqualTo(broker);
             }
         }
@@ -292,9 +292,9 @@ class GatewayTest {
     @Test
     void pagesIncludeTheEntriesOfAllBrokers() throws Exception {
         topic("paged");
-        produce(behind(1), "paged", 240);
+        produce(clientOfGateway(1), "paged", 240);
         Set<String> groups = IntStream.range(0, 9).mapToObj(i -> "paged" + i).collect(Collectors.toSet());
-        try (Admin admin = Admin.create(behind(1))) {
+        try (Admin admin = Admin.create(clientOfGateway(1))) {
             for (String group : groups) {
                 admin.alterConsumerGroupOffsets(group, Map.of(new TopicPartition("paged", 0), new OffsetAndMetadata(1)))
                         .all()
@@ -302,8 +302,8 @@ class GatewayTest {
             }
         }
         try (Connection gateway = new Connection(cluster.gateway(2), PageApis.CATALOG)) {
-            TopicSumsResponse sums = gateway.ask(
-                    new TopicSumsRequest("paged", "", true, TopicPlace.START, TopicPlace.START),
+            TopicSumsResponse sums = gateway.call(
+                    new TopicSumsRequest("paged", "", true, PartitionCursor.START, PartitionCursor.START),
                     TopicSumsResponse.class);
             assertThat(sums.sums()).singleElement().satisfies(sum -> {
                 assertThat(sum.topics()).isEqualTo(1);
@@ -311,7 +311,7 @@ class GatewayTest {
                 assertThat(sum.records()).isEqualTo(240);
             });
             GroupsPageResponse page =
-                    gateway.ask(new GroupsPageRequest("paged", "", List.of(), List.of()), GroupsPageResponse.class);
+                    gateway.call(new GroupsPageRequest("paged", "", List.of(), List.of()), GroupsPageResponse.class);
             assertThat(page.groups()).extracting(Group::id).containsExactlyInAnyOrderElementsOf(groups);
         }
     }
@@ -327,7 +327,7 @@ class GatewayTest {
     @Test
     void listOffsetsRejectsRepeatedPartitionsAndTimestampsOfLaterVersions() throws Exception {
         topic("list-offsets");
-        produce(behind(1), "list-offsets", PARTITIONS);
+        produce(clientOfGateway(1), "list-offsets", PARTITIONS);
         ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(-1);
         // Partitions 0-7 appear twice, and 8-15 request the largest timestamp, which version 6 lacks.
         for (int count : List.of(PARTITIONS, 8)) {
@@ -358,7 +358,7 @@ class GatewayTest {
     private static Set<Short> offered(String address) throws Exception {
         ApiCatalog versions = ApiCatalog.builder().kafka(ApiKeys.API_VERSIONS).build();
         try (Connection broker = new Connection(address, versions)) {
-            return broker.ask(new ApiVersionsRequestData(), ApiVersionsResponseData.class).apiKeys().stream()
+            return broker.call(new ApiVersionsRequestData(), ApiVersionsResponseData.class).apiKeys().stream()
                     .map(ApiVersion::apiKey)
                     .collect(Collectors.toSet());
         }
@@ -377,8 +377,8 @@ class GatewayTest {
         }
 
         /** Sends a request in version 0 and returns the response. */
-        <T> T ask(ApiMessage request, Class<T> answer) throws Exception {
-            return answer.cast(client.send(request.apiKey(), (short) 0, request, Duration.ofSeconds(30))
+        <T> T call(ApiMessage request, Class<T> response) throws Exception {
+            return response.cast(client.send(request.apiKey(), (short) 0, request, Duration.ofSeconds(30))
                     .get());
         }
 
@@ -393,7 +393,7 @@ class GatewayTest {
     void largeBatchIsForwardedIntact() throws Exception {
         topic("large");
         String large = "x".repeat(900_000);
-        Properties client = behind(1);
+        Properties client = clientOfGateway(1);
         client.put("buffer.memory", "60000000");
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(client)) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
@@ -405,7 +405,7 @@ class GatewayTest {
             }
         }
         Set<Integer> read = new HashSet<>();
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(behind(2))) {
+        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(clientOfGateway(2))) {
             consumer.assign(IntStream.range(0, PARTITIONS)
                     .mapToObj(p -> new TopicPartition("large", p))
                     .toList());

@@ -57,7 +57,7 @@ class GroupAtScaleTest {
         int epoch;
         Uuid topic = Uuid.ZERO_UUID;
         BitSet owned = new BitSet();
-        boolean tells; // whether the next heartbeat reports the owned partitions
+        boolean reportsOwned; // whether the next heartbeat reports the owned partitions
     }
 
     @BeforeEach
@@ -109,18 +109,18 @@ class GroupAtScaleTest {
         Errors error = awaitLong("the coordinator is available")
                 .until(
                         () -> {
-                            FindCoordinatorResponseData answer = (FindCoordinatorResponseData) send(
+                            FindCoordinatorResponseData response = (FindCoordinatorResponseData) send(
                                     ApiKeys.FIND_COORDINATOR,
                                     FIND_COORDINATOR_VERSION,
                                     new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g")));
-                            return Errors.forCode(answer.coordinators().get(0).errorCode());
+                            return Errors.forCode(response.coordinators().get(0).errorCode());
                         },
                         result -> result != Errors.COORDINATOR_NOT_AVAILABLE);
         assertThat(error).isEqualTo(Errors.NONE);
     }
 
     private void join(Member member) throws Exception {
-        ConsumerGroupHeartbeatResponseData answer = awaitLong("the coordinator has loaded")
+        ConsumerGroupHeartbeatResponseData response = awaitLong("the coordinator has loaded")
                 .until(
                         () -> heartbeat(request(member)
                                 .setSubscribedTopicNames(List.of("big"))
@@ -128,18 +128,18 @@ class GroupAtScaleTest {
                                 .setTopicPartitions(List.of())),
                         reply -> reply.errorCode() != Errors.COORDINATOR_LOAD_IN_PROGRESS.code()
                                 && reply.errorCode() != Errors.NOT_COORDINATOR.code());
-        take(member, answer);
+        applyResponse(member, response);
     }
 
     private void beat(Member member) throws Exception {
         ConsumerGroupHeartbeatRequestData request = request(member);
-        if (member.tells) {
-            member.tells = false;
+        if (member.reportsOwned) {
+            member.reportsOwned = false;
             request.setTopicPartitions(List.of(new TopicPartitions()
                     .setTopicId(member.topic)
                     .setPartitions(member.owned.stream().boxed().toList())));
         }
-        take(member, heartbeat(request));
+        applyResponse(member, heartbeat(request));
     }
 
     private static ConsumerGroupHeartbeatRequestData request(Member member) {
@@ -149,16 +149,18 @@ class GroupAtScaleTest {
                 .setMemberEpoch(member.epoch);
     }
 
-    private static void take(Member member, ConsumerGroupHeartbeatResponseData answer) {
-        assertThat(Errors.forCode(answer.errorCode())).as(answer.errorMessage()).isEqualTo(Errors.NONE);
-        member.epoch = answer.memberEpoch();
-        if (answer.assignment() != null) {
+    private static void applyResponse(Member member, ConsumerGroupHeartbeatResponseData response) {
+        assertThat(Errors.forCode(response.errorCode()))
+                .as(response.errorMessage())
+                .isEqualTo(Errors.NONE);
+        member.epoch = response.memberEpoch();
+        if (response.assignment() != null) {
             member.owned = new BitSet();
-            answer.assignment().topicPartitions().forEach(topic -> {
+            response.assignment().topicPartitions().forEach(topic -> {
                 member.topic = topic.topicId();
                 topic.partitions().forEach(member.owned::set);
             });
-            member.tells = true;
+            member.reportsOwned = true;
         }
     }
 

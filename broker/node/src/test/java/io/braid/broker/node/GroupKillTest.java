@@ -40,7 +40,7 @@ class GroupKillTest {
     private static final int GROUPS = Integer.getInteger("braid.kill.groups", 4);
     private static final int MEMBERS = Integer.getInteger("braid.kill.members", 2);
     private static final int PARTITIONS = 10;
-    private static final int COMMITS_A_ROUND = 40;
+    private static final int COMMITS_PER_ROUND = 40;
     private static final String TOPIC = "t";
 
     @TempDir
@@ -143,7 +143,7 @@ class GroupKillTest {
                     && acknowledged.size() == GROUPS * PARTITIONS
                     && commits.entrySet().stream()
                             .allMatch(one ->
-                                    one.getValue().get() >= from.getOrDefault(one.getKey(), 0L) + COMMITS_A_ROUND);
+                                    one.getValue().get() >= from.getOrDefault(one.getKey(), 0L) + COMMITS_PER_ROUND);
         });
     }
 

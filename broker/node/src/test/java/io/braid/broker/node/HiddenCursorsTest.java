@@ -131,7 +131,7 @@ class HiddenCursorsTest {
             committed.get();
         }
 
-        GroupsPageResponse page = (GroupsPageResponse) ask(new GroupsPageRequest("", "", List.of(), List.of()));
+        GroupsPageResponse page = (GroupsPageResponse) requestPage(new GroupsPageRequest("", "", List.of(), List.of()));
 
         assertThat(page.next()).isEmpty();
         assertThat(page.groups()).extracting(GroupsPageResponse.Group::id).containsExactly("open");
@@ -161,10 +161,10 @@ class HiddenCursorsTest {
         }
 
         ListPageResponse page = (ListPageResponse)
-                ask(new ListPageRequest(PageApis.TRANSACTIONS, "", new ListTransactionsRequestData()));
+                requestPage(new ListPageRequest(PageApis.TRANSACTIONS, "", new ListTransactionsRequestData()));
 
         assertThat(page.next()).isEmpty();
-        assertThat(((ListTransactionsResponseData) page.answer()).transactionStates())
+        assertThat(((ListTransactionsResponseData) page.response()).transactionStates())
                 .extracting(TransactionState::transactionalId)
                 .containsExactly("open");
     }
@@ -180,13 +180,14 @@ class HiddenCursorsTest {
 
     private static JsonNode get(String path) throws Exception {
         String login = Base64.getEncoder().encodeToString("clerk:p".getBytes(StandardCharsets.UTF_8));
-        HttpCalls.Reply reply = new HttpCalls(node.adminAddress()).get(path, "authorization", "Basic " + login);
+        TestHttpClient.Reply reply =
+                new TestHttpClient(node.adminAddress()).get(path, "authorization", "Basic " + login);
         assertThat(reply.status()).as(reply.text()).isEqualTo(200);
         return reply.json();
     }
 
     /** Sends a page request as ANONYMOUS. */
-    private static ApiMessage ask(ApiMessage request) throws Exception {
+    private static ApiMessage requestPage(ApiMessage request) throws Exception {
         ApiCatalog.Builder catalog = ApiCatalog.builder();
         var api = PageApis.api(request.apiKey());
         catalog.vendor(api.key(), api.minVersion(), api.maxVersion(), api::newRequest, api::newResponse, api.name());

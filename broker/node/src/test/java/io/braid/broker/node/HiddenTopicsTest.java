@@ -77,7 +77,7 @@ class HiddenTopicsTest {
                     consumer.subscribe(Pattern.compile(".*-[ab]"));
                 }
                 awaitAssignment(consumer, Set.of("open-a"));
-                assertThat(given(admin))
+                assertThat(assignedTopics(admin))
                         .as("the assignment, including topic ids that the client cannot resolve")
                         .containsExactly("open-a");
                 assertThat(consumer.listTopics()).containsOnlyKeys("open-a");
@@ -107,7 +107,7 @@ class HiddenTopicsTest {
      * Returns the topics that the broker has assigned to the group's members, whether or not the members can resolve
      * them.
      */
-    private static Set<String> given(Admin admin) throws Exception {
+    private static Set<String> assignedTopics(Admin admin) throws Exception {
         ConsumerGroupDescription group = admin.describeConsumerGroups(List.of("clerks"))
                 .all()
                 .get(60, TimeUnit.SECONDS)

@@ -2,7 +2,7 @@ package io.braid.broker.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.node.HttpCalls.Reply;
+import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.tls.TestStores;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ class HttpAccessTest {
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users",
                 "User:admin")) {
-            HttpCalls http = new HttpCalls("https", node.adminAddress(), trusting(stores.authority()));
+            TestHttpClient http = new TestHttpClient("https", node.adminAddress(), trusting(stores.authority()));
             Reply stranger = http.get("/v1/topics");
             assertThat(stranger.status()).isEqualTo(401);
             assertThat(stranger.header("www-authenticate")).startsWith("Basic");
@@ -59,7 +59,7 @@ class HttpAccessTest {
                             .status())
                     .isEqualTo(401);
             assertThat(http.get("/healthz").status()).isEqualTo(200);
-            HttpCalls withoutTls = new HttpCalls(node.adminAddress());
+            TestHttpClient withoutTls = new TestHttpClient(node.adminAddress());
             assertThat(withoutTls.get("/readyz").status()).isEqualTo(200);
             assertThat(withoutTls
                             .get("/v1/topics", "authorization", basic("admin", "first"))

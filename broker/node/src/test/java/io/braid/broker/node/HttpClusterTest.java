@@ -4,7 +4,7 @@ import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.broker.node.HttpCalls.Reply;
+import io.braid.broker.node.TestHttpClient.Reply;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +28,9 @@ class HttpClusterTest {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             cluster.createTopic("t", PARTITIONS, Map.of());
             cluster.awaitInSync("t", 3);
-            List<HttpCalls> nodes = new ArrayList<>();
+            List<TestHttpClient> nodes = new ArrayList<>();
             for (int id = 1; id <= 3; id++) {
-                nodes.add(new HttpCalls(cluster.node(id).adminAddress()));
+                nodes.add(new TestHttpClient(cluster.node(id).adminAddress()));
             }
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 for (int i = 0; i < nodes.size(); i++) {
@@ -42,14 +42,14 @@ class HttpClusterTest {
                                     "" + i);
                     assertThat(written.status()).as(written.text()).isEqualTo(200);
                 }
-                for (HttpCalls node : nodes) { // whether or not it leads the partition
+                for (TestHttpClient node : nodes) { // whether or not it leads the partition
                     Reply late = node.post(
                             "/v1/topics/t/records", "{'partition': " + partition + ", 'value': 1}", "if-match", "1");
                     assertThat(late.status()).as(late.text()).isEqualTo(412);
                     assertThat(late.json().at("/error/end").asInt()).isEqualTo(3);
                 }
             }
-            for (HttpCalls node : nodes) {
+            for (TestHttpClient node : nodes) {
                 assertThat(node.get("/v1/topics/t/records").json().get("records"))
                         .hasSize(3 * PARTITIONS);
                 JsonNode topic = node.get("/v1/topics/t").json();
@@ -63,12 +63,12 @@ class HttpClusterTest {
 
             checkViewOfOwnRecords(cluster, nodes);
 
-            int gone = cluster.leader("t");
-            HttpCalls left = nodes.get(gone % 3);
-            try (FollowedRecords reader = new FollowedRecords(left, "/v1/topics/t/records?partition=0")) {
+            int removed = cluster.leader("t");
+            TestHttpClient left = nodes.get(removed % 3);
+            try (RecordStreamFollower reader = new RecordStreamFollower(left, "/v1/topics/t/records?partition=0")) {
                 awaitLong("the stream has delivered 3 records")
                         .until(() -> reader.records().size() >= 3);
-                cluster.take(gone).close();
+                cluster.take(removed).close();
                 Reply written = left.post("/v1/topics/t/records", "{'partition': 0, 'value': 2}", "if-match", "3");
                 assertThat(written.status()).as(written.text()).isEqualTo(200);
                 awaitLong("the stream has delivered the new record")
@@ -79,8 +79,9 @@ class HttpClusterTest {
     }
 
     /** Counts, tails and lag come from the leaders of the shards, whichever node receives the request. */
-    private static void checkViewOfOwnRecords(TestCluster<TestNode> cluster, List<HttpCalls> nodes) throws Exception {
-        HttpCalls first = nodes.get(0);
+    private static void checkViewOfOwnRecords(TestCluster<TestNode> cluster, List<TestHttpClient> nodes)
+            throws Exception {
+        TestHttpClient first = nodes.get(0);
         cluster.createTopic("own.1", PARTITIONS, Map.of());
         first.post("/v1/topics", "{'name': 'view', 'viewOf': 'own.'}");
         for (int partition = 0; partition < PARTITIONS; partition++) {
@@ -89,7 +90,7 @@ class HttpClusterTest {
         assertThat(first.post("/v1/groups/g/offsets", "{'topic': 'view', 'to': 'earliest'}")
                         .status())
                 .isEqualTo(200);
-        for (HttpCalls node : nodes) {
+        for (TestHttpClient node : nodes) {
             // The lag of a view is omitted if counting takes too long.
             awaitLong("the node reports the lag")
                     .until(() -> node.get("/v1/groups/g").json().path("lag").asInt() == PARTITIONS);

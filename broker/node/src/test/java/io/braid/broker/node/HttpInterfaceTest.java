@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.node.HttpCalls.Reply;
+import io.braid.broker.node.TestHttpClient.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
@@ -39,12 +39,12 @@ class HttpInterfaceTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private TestNode node;
-    private HttpCalls http;
+    private TestHttpClient http;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
         node = TestNode.start(data);
-        http = new HttpCalls(node.adminAddress());
+        http = new TestHttpClient(node.adminAddress());
     }
 
     @AfterAll
@@ -392,9 +392,9 @@ class HttpInterfaceTest {
     @Test
     void followedRecordsArriveOnceAndAreFiltered() throws Exception {
         create("followed", 2);
-        try (FollowedRecords all = new FollowedRecords(http, "/v1/topics/followed/records?from=latest");
-                FollowedRecords some = new FollowedRecords(http, "/v1/topics/followed/records?key=b*")) {
-            awaitLong("the stream has started").until(all::begun);
+        try (RecordStreamFollower all = new RecordStreamFollower(http, "/v1/topics/followed/records?from=latest");
+                RecordStreamFollower some = new RecordStreamFollower(http, "/v1/topics/followed/records?key=b*")) {
+            awaitLong("the stream has started").until(all::hasStarted);
             http.post(
                     "/v1/topics/followed/records",
                     "{'records': [{'key': 'a', 'value': 1}, {'key': 'b', 'value': 2}, {'key': 'bc', 'value': null}]}");
@@ -407,9 +407,9 @@ class HttpInterfaceTest {
 
     @Test
     void topicsAreCreatedAlteredAndDeleted() throws Exception {
-        Reply made =
+        Reply created =
                 http.post("/v1/topics", "{'name': 'made', 'partitions': 2, 'settings': {'retention.ms': 1000000}}");
-        assertThat(made.status()).as(made.text()).isEqualTo(201);
+        assertThat(created.status()).as(created.text()).isEqualTo(201);
         assertThat(http.post("/v1/topics", "{'name': 'made'}").status()).isEqualTo(409);
         Reply changed = http.send("PATCH", "/v1/topics/made", "{'partitions': 3, 'settings': {'retention.ms': null}}");
         assertThat(changed.status()).as(changed.text()).isEqualTo(204);

@@ -5,7 +5,7 @@ import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.broker.node.HttpCalls.Reply;
+import io.braid.broker.node.TestHttpClient.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,9 +30,9 @@ class HttpKillTest {
     void noEventIsLostOrDuplicated() throws Exception {
         String address = "127.0.0.1:" + ThreeNodes.freePort();
         NodeProcess node = NodeProcess.startWithHeap("256m", data, "admin.listener", address);
-        HttpCalls http = new HttpCalls(address);
+        TestHttpClient http = new TestHttpClient(address);
         assertThat(http.post("/v1/topics", "{'name': 'order'}").status()).isEqualTo(201);
-        try (FollowedRecords reader = new FollowedRecords(http, "/v1/topics/order/records")) {
+        try (RecordStreamFollower reader = new RecordStreamFollower(http, "/v1/topics/order/records")) {
             int next = 0;
             for (int part = 0; part <= KILLS; part++) {
                 int until = EVENTS * (part + 1) / (KILLS + 1);
@@ -69,7 +69,7 @@ class HttpKillTest {
         }
     }
 
-    private static void killOnce(NodeProcess node, FollowedRecords reader, int seen) {
+    private static void killOnce(NodeProcess node, RecordStreamFollower reader, int seen) {
         awaitLong(seen + " events are delivered")
                 .pollInterval(FAST_POLL)
                 .until(() -> reader.records().size() >= seen);
@@ -84,7 +84,7 @@ class HttpKillTest {
      * Writes the next event and returns the number of the event to write after it. A write without a response is
      * retried; its condition prevents a duplicate.
      */
-    private static int write(HttpCalls http, int next) throws InterruptedException {
+    private static int write(TestHttpClient http, int next) throws InterruptedException {
         try {
             Reply reply = http.post(
                     "/v1/topics/order/records", "{'value': {'event': " + next + "}}", "if-match", "\"" + next + "\"");

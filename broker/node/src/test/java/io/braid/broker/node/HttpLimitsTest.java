@@ -12,7 +12,7 @@ import io.braid.broker.http.AdminServer;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.JsonInput;
 import io.braid.broker.http.record.RecordParser;
-import io.braid.broker.node.HttpCalls.Reply;
+import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.protocol.network.ListenerSecurity;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +51,7 @@ class HttpLimitsTest {
 
     private final List<Socket> sockets = new ArrayList<>();
     private NodeProcess node;
-    private HttpCalls http;
+    private TestHttpClient http;
     private int port;
 
     @BeforeAll
@@ -74,7 +74,7 @@ class HttpLimitsTest {
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users",
                 "User:admin;User:alice;User:bob");
-        http = new HttpCalls(node.adminAddress());
+        http = new TestHttpClient(node.adminAddress());
         port = Integer.parseInt(node.adminAddress().replaceAll(".*:", ""));
         assertServes();
     }
@@ -98,7 +98,7 @@ class HttpLimitsTest {
 
     /** Checks that the node serves new connections, regardless of what the existing ones do. */
     private void assertServes() throws Exception {
-        http = new HttpCalls(node.adminAddress());
+        http = new TestHttpClient(node.adminAddress());
         assertThat(post(RECORDS, "{'value': 1}").status()).isEqualTo(200);
         assertThat(get(RECORDS + "?from=last:1").json().get("records")).hasSize(1);
         assertThat(http.get("/healthz").status()).isEqualTo(200);

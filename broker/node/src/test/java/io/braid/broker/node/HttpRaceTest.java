@@ -5,7 +5,7 @@ import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.braid.broker.node.HttpCalls.Reply;
+import io.braid.broker.node.TestHttpClient.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("cluster")
 class HttpRaceTest {
-    private static final int PLACES = 60;
+    private static final int OFFSETS = 60;
 
     /** The writer whose write was acknowledged, by offset. */
     private final Map<Integer, String> winners = new ConcurrentHashMap<>();
@@ -43,21 +43,21 @@ class HttpRaceTest {
             List<CompletableFuture<Void>> writers = new ArrayList<>();
             for (int id = 1; id <= 3; id++) {
                 String name = "writer-" + id;
-                HttpCalls first = new HttpCalls(cluster.gateway(id));
-                HttpCalls second = new HttpCalls(cluster.gateway(leader % 3 + 1)); // this node is not killed
+                TestHttpClient first = new TestHttpClient(cluster.gateway(id));
+                TestHttpClient second = new TestHttpClient(cluster.gateway(leader % 3 + 1)); // this node is not killed
                 writers.add(CompletableFuture.runAsync(() -> write(name, first, second)));
             }
             awaitLong("a third of the offsets are written")
                     .pollInterval(FAST_POLL)
-                    .until(() -> winners.size() >= PLACES / 3);
+                    .until(() -> winners.size() >= OFFSETS / 3);
             cluster.take(leader).kill();
             writers.forEach(CompletableFuture::join);
 
-            JsonNode records = new HttpCalls(cluster.gateway(leader % 3 + 1))
+            JsonNode records = new TestHttpClient(cluster.gateway(leader % 3 + 1))
                     .get("/v1/topics/order/records?limit=1000")
                     .json()
                     .get("records");
-            assertThat(records.size()).isGreaterThanOrEqualTo(PLACES);
+            assertThat(records.size()).isGreaterThanOrEqualTo(OFFSETS);
             List<String> events = new ArrayList<>();
             for (int offset = 0; offset < records.size(); offset++) {
                 assertThat(records.get(offset).get("offset").asInt()).isEqualTo(offset);
@@ -68,15 +68,15 @@ class HttpRaceTest {
                         .isEqualTo(event);
             }
             assertThat(events).doesNotHaveDuplicates();
-            assertThat(winners.size()).as("acknowledged writes").isGreaterThan(PLACES / 2);
+            assertThat(winners.size()).as("acknowledged writes").isGreaterThan(OFFSETS / 2);
         }
     }
 
     /** Writes events one at a time, each conditional on the end offset that the writer last saw. */
-    private void write(String name, HttpCalls first, HttpCalls second) {
-        HttpCalls node = first;
+    private void write(String name, TestHttpClient first, TestHttpClient second) {
+        TestHttpClient node = first;
         int end = 0;
-        for (int number = 0; end < PLACES; number++) {
+        for (int number = 0; end < OFFSETS; number++) {
             String event = name + " " + number;
             try {
                 Reply reply = node.post("/v1/topics/order/records", "{'value': '" + event + "'}", "if-match", "" + end);

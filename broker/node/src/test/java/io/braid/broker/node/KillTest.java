@@ -31,7 +31,7 @@ class KillTest {
     void everyAcknowledgedRecordIsStoredExactlyOnceAndInOrderAfterKills() throws Exception {
         int port = ThreeNodes.freePort();
         String listener = "PLAINTEXT://127.0.0.1:" + port;
-        Properties client = NumberedRecords.patientClient("127.0.0.1:" + port);
+        Properties client = NumberedRecords.resilientClient("127.0.0.1:" + port);
 
         NodeProcess node = NodeProcess.start(data, "listeners", listener);
         try (Admin admin = Admin.create(client)) {

@@ -54,26 +54,28 @@ class KilledControllersTest {
                 int leader = leader(admin);
                 int follower = leader % 3 + 1;
 
-                long began = System.nanoTime();
+                long started = System.nanoTime();
                 nodes.get(follower).kill();
                 await("the killed broker leads no partition")
                         .until(() -> leaders(admin).noneMatch(p -> leads(p, follower)));
-                LOG.info("killed broker lost its leaderships ms={}", (System.nanoTime() - began) / 1_000_000);
+                LOG.info("killed broker lost its leaderships ms={}", (System.nanoTime() - started) / 1_000_000);
                 nodes.put(follower, restarted(named, follower, ports));
                 await("the restarted broker is an observer").until(() -> observers(admin) == 3);
 
-                began = System.nanoTime();
+                started = System.nanoTime();
                 nodes.get(leader).kill();
                 admin.createTopics(List.of(new NewTopic("after", 1, (short) 1)))
                         .all()
                         .get();
                 LOG.info(
                         "metadata changed after the active controller was killed ms={}",
-                        (System.nanoTime() - began) / 1_000_000);
+                        (System.nanoTime() - started) / 1_000_000);
                 assertThat(leader(admin)).isNotEqualTo(leader);
                 await("the killed controller leads no partition")
                         .until(() -> leaders(admin).noneMatch(p -> leads(p, leader)));
-                LOG.info("killed controller lost its shard leaderships ms={}", (System.nanoTime() - began) / 1_000_000);
+                LOG.info(
+                        "killed controller lost its shard leaderships ms={}",
+                        (System.nanoTime() - started) / 1_000_000);
             }
         } finally {
             for (NodeProcess node : nodes.values()) {

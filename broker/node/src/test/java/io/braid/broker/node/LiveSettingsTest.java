@@ -38,7 +38,7 @@ class LiveSettingsTest {
     }
 
     /** Returns whether the node closes a new connection immediately. */
-    private static boolean refuses(TestNode node) {
+    private static boolean rejectsConnections(TestNode node) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
             socket.setSoTimeout(200);
             return socket.getInputStream().read() < 0;
@@ -53,13 +53,13 @@ class LiveSettingsTest {
     void connectionLimitsChangeAtRunTime() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
-            assertThat(refuses(node)).isFalse();
+            assertThat(rejectsConnections(node)).isFalse();
 
             alter(admin, ALL_BROKERS, OpType.SET, "max.connections.per.ip.overrides", "localhost:1");
-            await("the node rejects a connection").until(() -> refuses(node));
+            await("the node rejects a connection").until(() -> rejectsConnections(node));
 
             alter(admin, ALL_BROKERS, OpType.DELETE, "max.connections.per.ip.overrides", "");
-            await("the node accepts a connection").until(() -> !refuses(node));
+            await("the node accepts a connection").until(() -> !rejectsConnections(node));
         }
     }
 

@@ -59,15 +59,15 @@ final class LoadBalancer implements AutoCloseable {
             open.add(server);
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
-            start(() -> carry(client, server));
-            start(() -> carry(server, client));
+            start(() -> relay(client, server));
+            start(() -> relay(server, client));
             return true;
         } catch (IOException e) {
             return false; // the node is down
         }
     }
 
-    private void carry(Socket from, Socket to) {
+    private void relay(Socket from, Socket to) {
         try {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException e) {

@@ -67,8 +67,8 @@ final class LogFilesOnDisk {
      *
      * @return the number of shards that lost data
      */
-    static int loseForced(Path data, int bytes) throws IOException {
-        int damaged = 0;
+    static int loseFlushed(Path data, int bytes) throws IOException {
+        int corrupt = 0;
         for (Path shard : shards(data)) {
             for (Active file : active(shard)) {
                 long end = file.forced();
@@ -76,11 +76,11 @@ final class LogFilesOnDisk {
                     try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE)) {
                         channel.write(ByteBuffer.allocate(bytes), end - bytes);
                     }
-                    damaged++;
+                    corrupt++;
                 }
             }
         }
-        return damaged;
+        return corrupt;
     }
 
     private static List<Path> shards(Path data) throws IOException {

@@ -94,10 +94,10 @@ class LoginTest {
         }
         for (String mechanism : List.of("SCRAM-SHA-256", "PLAIN")) {
             assertWorks(password(mechanism, "alice", "secret"));
-            assertRefused(password(mechanism, "alice", "Secret"));
-            assertRefused(password(mechanism, "nobody", "secret"));
+            assertRejected(password(mechanism, "alice", "Secret"));
+            assertRejected(password(mechanism, "nobody", "secret"));
         }
-        assertRefused(password("SCRAM-SHA-512", "alice", "secret")); // alice has no password for this mechanism
+        assertRejected(password("SCRAM-SHA-512", "alice", "secret")); // alice has no password for this mechanism
         assertWorks(password("PLAIN", "carol", "of the file"));
         try (Admin admin = password("SCRAM-SHA-256", "admin", "first")) {
             admin.alterUserScramCredentials(
@@ -105,7 +105,7 @@ class LoginTest {
                     .all()
                     .get(30, TimeUnit.SECONDS);
         }
-        assertRefused(password("SCRAM-SHA-256", "alice", "secret"));
+        assertRejected(password("SCRAM-SHA-256", "alice", "secret"));
     }
 
     @Test
@@ -117,7 +117,7 @@ class LoginTest {
                             .all()
                             .get(30, TimeUnit.SECONDS))
                     .hasCauseInstanceOf(DuplicateResourceException.class);
-            assertRefused(password("SCRAM-SHA-512", "bob", "secret"));
+            assertRejected(password("SCRAM-SHA-512", "bob", "secret"));
             admin.alterUserScramCredentials(List.of(first, second)).all().get(30, TimeUnit.SECONDS);
         }
         assertWorks(password("SCRAM-SHA-256", "bob", "secret"));
@@ -139,10 +139,10 @@ class LoginTest {
     @Test
     void unsupportedMechanismReturnsTheEnabledOnes() throws Exception {
         try (RawConnection client = new RawConnection(node)) {
-            SaslHandshakeResponseData answer =
+            SaslHandshakeResponseData response =
                     client.call(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("GSSAPI"));
-            assertThat(answer.errorCode()).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
-            assertThat(answer.mechanisms())
+            assertThat(response.errorCode()).isEqualTo(Errors.UNSUPPORTED_SASL_MECHANISM.code());
+            assertThat(response.mechanisms())
                     .containsExactlyInAnyOrder("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER");
             assertThatThrownBy(() -> client.call(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData()))
                     .isInstanceOf(IOException.class);
@@ -188,23 +188,23 @@ class LoginTest {
     void clientReauthenticatesBeforeItsSessionExpires() throws Exception {
         try (Admin admin = password("SCRAM-SHA-512", "admin", "first")) {
             long startNs = System.nanoTime();
-            int asked = 0;
+            int requested = 0;
             while (System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(3 * SESSION_MS)) {
                 assertThat(admin.describeCluster().nodes().get(30, TimeUnit.SECONDS))
                         .hasSize(1);
-                asked++;
+                requested++;
                 Thread.sleep(100);
             }
-            assertThat(asked).isPositive();
+            assertThat(requested).isPositive();
         }
     }
 
     @Test
     void signedTokensAreAcceptedOnlyIfUnexpiredAndIssuedForThisCluster() throws Exception {
         assertWorks(token(signer, "braid", 10));
-        assertRefused(token(signer, "another", 10));
-        assertRefused(token(new TestTokens(), "braid", 10));
-        assertRefused(token(signer, "braid", -10));
+        assertRejected(token(signer, "another", 10));
+        assertRejected(token(new TestTokens(), "braid", 10));
+        assertRejected(token(signer, "braid", -10));
     }
 
     @Test
@@ -232,9 +232,9 @@ class LoginTest {
         SaslHandshakeResponseData chosen =
                 client.call(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
         assertThat(chosen.errorCode()).isZero();
-        SaslAuthenticateResponseData answer = authenticate(client, "\0carol\0of the file");
-        assertThat(answer.errorCode()).isZero();
-        return answer.sessionLifetimeMs();
+        SaslAuthenticateResponseData response = authenticate(client, "\0carol\0of the file");
+        assertThat(response.errorCode()).isZero();
+        return response.sessionLifetimeMs();
     }
 
     private static SaslAuthenticateResponseData authenticate(RawConnection client, String message) throws IOException {
@@ -262,7 +262,7 @@ class LoginTest {
         }
     }
 
-    private static void assertRefused(Admin admin) {
+    private static void assertRejected(Admin admin) {
         try (admin) {
             assertThatThrownBy(() -> admin.listTopics().names().get(60, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class)

@@ -160,12 +160,12 @@ class MetadataLimitsTest {
     }
 
     @Test
-    @Limit(kind = INPUT, of = "ACLs in one request", value = Limits.MAX_ACLS_AT_ONCE, error = "`INVALID_REQUEST`")
+    @Limit(kind = INPUT, of = "ACLs in one request", value = Limits.MAX_ACLS_PER_REQUEST, error = "`INVALID_REQUEST`")
     void tooManyAclsAtOnceAreRejected() {
         assertRejected(
-                () -> createAcls(Limits.MAX_ACLS_AT_ONCE + 1, i -> acl("User:" + i, "*")),
+                () -> createAcls(Limits.MAX_ACLS_PER_REQUEST + 1, i -> acl("User:" + i, "*")),
                 InvalidRequestException.class,
-                "" + Limits.MAX_ACLS_AT_ONCE);
+                "" + Limits.MAX_ACLS_PER_REQUEST);
     }
 
     @Test

@@ -255,17 +255,17 @@ class NodeTest {
                             freePort(),
                             third.getLocalPort(),
                             freePort());
-            CompletableFuture<Throwable> refused = new CompletableFuture<>();
+            CompletableFuture<Throwable> rejected = new CompletableFuture<>();
             Thread starting = new Thread(() ->
-                    refused.complete(catchThrowable(() -> TestNode.start(data, "controller.quorum.voters", voters))));
+                    rejected.complete(catchThrowable(() -> TestNode.start(data, "controller.quorum.voters", voters))));
             starting.start();
             awaitLong("the node waits for the other controllers")
                     .pollInterval(Duration.ofMillis(1))
-                    .failFast(() -> assertThat(refused).isNotDone())
+                    .failFast(() -> assertThat(rejected).isNotDone())
                     .until(() -> Arrays.stream(starting.getStackTrace())
                             .anyMatch(frame -> frame.getClassName().endsWith("QuorumBootstrap")));
             starting.interrupt();
-            assertThat(refused.get(60, TimeUnit.SECONDS)).hasMessageContaining("interrupted");
+            assertThat(rejected.get(60, TimeUnit.SECONDS)).hasMessageContaining("interrupted");
         }
         assertThat(data.resolve("clean")).exists();
         TestNode.start(data).close();

@@ -63,7 +63,7 @@ public final class NumberedRecords implements AutoCloseable {
     }
 
     /** Returns client settings that tolerate every failure that the tests inject. */
-    public static Properties patientClient(String bootstrap) {
+    public static Properties resilientClient(String bootstrap) {
         Properties client = new Properties();
         client.put("bootstrap.servers", bootstrap);
         client.put("acks", "all");

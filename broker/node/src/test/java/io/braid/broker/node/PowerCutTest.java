@@ -45,7 +45,7 @@ class PowerCutTest {
         String bootstrap = settings[3].replace("PLAINTEXT://", "");
         NodeProcess node = NodeProcess.start(data, settings);
         createTopic(bootstrap);
-        Properties client = NumberedRecords.patientClient(bootstrap);
+        Properties client = NumberedRecords.resilientClient(bootstrap);
         client.put("batch.size", "4096");
         client.put("linger.ms", "0");
         try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 10)) {
@@ -77,7 +77,7 @@ class PowerCutTest {
         String bootstrap = settings[3].replace("PLAINTEXT://", "");
         NodeProcess node = NodeProcess.start(at, settings);
         createTopic(bootstrap);
-        Properties client = NumberedRecords.patientClient(bootstrap);
+        Properties client = NumberedRecords.resilientClient(bootstrap);
         List<NumberedRecords.Acked> acked;
         try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 0, valueBytes)) {
             records.start();

@@ -49,9 +49,9 @@ class QuotasTest {
             assertThat(described(admin))
                     .isEqualTo(Map.of("producer_byte_rate", 100_000.0, "consumer_byte_rate", 100_000.0));
 
-            long begunNs = System.nanoTime();
+            long startNs = System.nanoTime();
             send(limited, 30);
-            assertThat(Duration.ofNanos(System.nanoTime() - begunNs))
+            assertThat(Duration.ofNanos(System.nanoTime() - startNs))
                     .as("300,000 bytes, of which the burst allowance covers 100,000")
                     .isGreaterThan(Duration.ofMillis(1_500));
             assertThat(maximum(limited.metrics(), "produce-throttle-time-max")).isPositive();
@@ -84,12 +84,12 @@ class QuotasTest {
                     .get();
             set(admin, Map.of("topic-prefix", "t"), "producer_byte_rate", 100_000.0);
 
-            long begunNs = System.nanoTime();
+            long startNs = System.nanoTime();
             for (int i = 0; i < 15; i++) {
                 send(one, 1);
                 send(other, 1);
             }
-            assertThat(Duration.ofNanos(System.nanoTime() - begunNs)).isGreaterThan(Duration.ofMillis(1_500));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isGreaterThan(Duration.ofMillis(1_500));
             one.send(new ProducerRecord<>("free", new byte[1])).get();
         }
     }
@@ -102,12 +102,12 @@ class QuotasTest {
             Map<String, String> everybody = new HashMap<>();
             everybody.put(ClientQuotaEntity.USER, null);
             set(admin, everybody, "controller_mutation_rate", 2.0);
-            CreateTopicsOptions impatient = new CreateTopicsOptions().retryOnQuotaViolation(false);
-            admin.createTopics(List.of(new NewTopic("a", 2_000, (short) 1)), impatient)
+            CreateTopicsOptions noRetry = new CreateTopicsOptions().retryOnQuotaViolation(false);
+            admin.createTopics(List.of(new NewTopic("a", 2_000, (short) 1)), noRetry)
                     .all()
                     .get();
             // The first client waits out its throttle time before it sends again. The second one shares the quota.
-            assertThatThrownBy(() -> other.createTopics(List.of(new NewTopic("b", 1, (short) 1)), impatient)
+            assertThatThrownBy(() -> other.createTopics(List.of(new NewTopic("b", 1, (short) 1)), noRetry)
                             .all()
                             .get())
                     .cause()
@@ -133,13 +133,13 @@ class QuotasTest {
             Map<String, String> everybody = new HashMap<>();
             everybody.put(ClientQuotaEntity.USER, null);
             set(admin, everybody, "consumer_byte_rate", 1.0);
-            HttpCalls http = new HttpCalls(node.adminAddress());
+            TestHttpClient http = new TestHttpClient(node.adminAddress());
 
             assertThat(http.get("/v1/topics/t/records?from=earliest&limit=1")
                             .json()
                             .get("records"))
                     .hasSize(1);
-            HttpCalls.Reply overQuota = http.get("/v1/topics/all/records?from=earliest");
+            TestHttpClient.Reply overQuota = http.get("/v1/topics/all/records?from=earliest");
             assertThat(overQuota.status()).isEqualTo(429);
             assertThat(overQuota.error()).isEqualTo("THROTTLING_QUOTA_EXCEEDED");
 
@@ -155,13 +155,13 @@ class QuotasTest {
                 Admin admin = node.admin()) {
             admin.listTopics().names().get();
             set(admin, Map.of(ClientQuotaEntity.IP, "127.0.0.3"), "connection_creation_rate", 2.0);
-            int refused = 0;
+            int rejected = 0;
             for (int i = 0; i < 20; i++) {
                 try (RawConnection connection = new RawConnection(node, "127.0.0.3")) {
-                    refused += connection.isClosedByPeer() ? 1 : 0;
+                    rejected += connection.isClosedByPeer() ? 1 : 0;
                 }
             }
-            assertThat(refused).isPositive();
+            assertThat(rejected).isPositive();
             try (RawConnection other = new RawConnection(node, "127.0.0.4")) {
                 assertThat(other.isClosedByPeer()).isFalse();
             }

@@ -87,9 +87,9 @@ final class RawConnection implements AutoCloseable {
                 .put(message)
                 .array());
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        byte[] answer = new byte[in.readInt()];
-        in.readFully(answer);
-        return answer;
+        byte[] response = new byte[in.readInt()];
+        in.readFully(response);
+        return response;
     }
 
     /** Sends an ApiVersions request and returns whether the node closes the connection instead of responding. */

@@ -51,7 +51,7 @@ class RevokedAccessTest {
 
     private static TestNode node;
     private static Admin admin;
-    private static HttpCalls http;
+    private static TestHttpClient http;
 
     @BeforeAll
     static void start() throws Exception {
@@ -78,7 +78,7 @@ class RevokedAccessTest {
                         "SCRAM-SHA-256",
                         "sasl.jaas.config",
                         "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"admin\" password=\"old\";"));
-        http = new HttpCalls(node.adminAddress());
+        http = new TestHttpClient(node.adminAddress());
     }
 
     @AfterAll

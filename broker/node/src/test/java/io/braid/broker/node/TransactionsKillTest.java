@@ -53,7 +53,7 @@ class TransactionsKillTest {
     }
 
     /** The outcome of a transaction, as known to its producer. */
-    private enum End {
+    private enum Outcome {
         COMMITTED,
         ABORTED,
         UNKNOWN
@@ -62,11 +62,11 @@ class TransactionsKillTest {
     /** Writes transactions in sequence, with one record per partition, and commits three out of four. */
     private static final class Writer extends Thread {
         private final Properties client;
-        private final Map<String, End> ends;
+        private final Map<String, Outcome> ends;
         private final AtomicInteger committed;
         private volatile boolean stopped;
 
-        Writer(String id, Properties bootstrap, Map<String, End> ends, AtomicInteger committed) {
+        Writer(String id, Properties bootstrap, Map<String, Outcome> ends, AtomicInteger committed) {
             super(id);
             this.client = new Properties();
             client.putAll(bootstrap);
@@ -86,7 +86,7 @@ class TransactionsKillTest {
                     while (!stopped) {
                         int number = next++;
                         String name = getName() + "-" + number;
-                        ends.put(name, End.UNKNOWN);
+                        ends.put(name, Outcome.UNKNOWN);
                         ends.put(name, write(producer, name, partitions(number), number % 4 != 0));
                     }
                 } catch (KafkaException e) {
@@ -95,7 +95,7 @@ class TransactionsKillTest {
             }
         }
 
-        private End write(
+        private Outcome write(
                 KafkaProducer<byte[], byte[]> producer, String name, List<Integer> partitions, boolean commits) {
             producer.beginTransaction();
             for (int partition : partitions) {
@@ -105,13 +105,13 @@ class TransactionsKillTest {
             if (!commits) {
                 producer.flush();
                 producer.abortTransaction();
-                return End.ABORTED;
+                return Outcome.ABORTED;
             }
             while (true) {
                 try {
                     producer.commitTransaction();
                     committed.incrementAndGet();
-                    return End.COMMITTED;
+                    return Outcome.COMMITTED;
                 } catch (TimeoutException e) {
                     // The commit may be retried.
                 }
@@ -124,9 +124,9 @@ class TransactionsKillTest {
         try (TestCluster<NodeProcess> cluster = TestCluster.processes(data, 3, "min.insync.replicas", "2")) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of());
             cluster.awaitInSync(TOPIC, 3);
-            Map<String, End> ends = new ConcurrentHashMap<>();
+            Map<String, Outcome> ends = new ConcurrentHashMap<>();
             AtomicInteger committed = new AtomicInteger();
-            Properties client = NumberedRecords.patientClient(cluster.bootstrap());
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
             List<Writer> writers = IntStream.range(0, WRITERS)
                     .mapToObj(i -> new Writer("writer" + i, client, ends, committed))
                     .toList();
@@ -184,9 +184,9 @@ class TransactionsKillTest {
         return found;
     }
 
-    private static void check(Map<String, End> ends, Map<String, List<Integer>> found) {
+    private static void check(Map<String, Outcome> ends, Map<String, List<Integer>> found) {
         int unknown = 0;
-        for (Map.Entry<String, End> one : ends.entrySet()) {
+        for (Map.Entry<String, Outcome> one : ends.entrySet()) {
             List<Integer> written = partitions(
                     Integer.parseInt(one.getKey().substring(one.getKey().indexOf('-') + 1)));
             List<Integer> partitions = new ArrayList<>(found.getOrDefault(one.getKey(), List.of()));

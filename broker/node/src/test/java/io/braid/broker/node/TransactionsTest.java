@@ -105,9 +105,9 @@ class TransactionsTest {
     }
 
     private static long end(Admin admin, int partition, IsolationLevel isolation) throws Exception {
-        TopicPartition asked = new TopicPartition("t", partition);
-        return admin.listOffsets(Map.of(asked, OffsetSpec.latest()), new ListOffsetsOptions(isolation))
-                .partitionResult(asked)
+        TopicPartition requested = new TopicPartition("t", partition);
+        return admin.listOffsets(Map.of(requested, OffsetSpec.latest()), new ListOffsetsOptions(isolation))
+                .partitionResult(requested)
                 .get()
                 .offset();
     }

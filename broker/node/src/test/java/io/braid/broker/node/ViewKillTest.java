@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ViewKillTest {
     private static final int TOPICS = 40;
     /** More records than the followers can have requested before they are suspended. */
-    private static final int GIVEN_UP = 50;
+    private static final int UNREPLICATED = 50;
 
     private static final TopicPartition PARTLY = new TopicPartition("devices.partly", 0);
 
@@ -44,7 +44,7 @@ class ViewKillTest {
     void groupLosesAndDuplicatesNothingWhenABrokerIsKilled() throws Exception {
         try (TestCluster<NodeProcess> cluster =
                         TestCluster.processes(data, 3, "min.insync.replicas", "2", "shards.per.pool", "6");
-                ViewedRecords records = new ViewedRecords(cluster, "all", "devices.")) {
+                ViewWorkload records = new ViewWorkload(cluster, "all", "devices.")) {
             records.write(
                     1, IntStream.range(0, TOPICS).mapToObj(t -> "devices." + t).toList());
             cluster.createTopic(PARTLY.topic(), 1, Map.of());
@@ -64,7 +64,7 @@ class ViewKillTest {
             records.awaitMore(2_000);
             records.finish();
             List<String> left = read(cluster.bootstrap());
-            assertThat(left).hasSizeLessThan(GIVEN_UP);
+            assertThat(left).hasSizeLessThan(UNREPLICATED);
             assertThat(records.values(PARTLY)).isEqualTo(left);
             records.checkFrom(committed);
         }
@@ -84,7 +84,7 @@ class ViewKillTest {
             for (int other : others) {
                 cluster.node(other).pause();
             }
-            for (int i = 0; i < GIVEN_UP; i++) {
+            for (int i = 0; i < UNREPLICATED; i++) {
                 byte[] value = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
                 producer.send(new ProducerRecord<>(PARTLY.topic(), value)).get();
             }

@@ -38,7 +38,7 @@ class ViewOffsetsTest {
     private TestNode node;
     private Admin admin;
     private KafkaProducer<byte[], byte[]> producer;
-    private HttpCalls http;
+    private TestHttpClient http;
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
@@ -50,7 +50,7 @@ class ViewOffsetsTest {
         node = TestNode.start(data, "shards.per.pool", "1");
         admin = node.admin();
         producer = node.producer();
-        http = new HttpCalls(node.adminAddress());
+        http = new TestHttpClient(node.adminAddress());
     }
 
     @AfterAll

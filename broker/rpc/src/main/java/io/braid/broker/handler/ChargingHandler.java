@@ -9,21 +9,21 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * A handler whose response can be far larger than both the request and the state that it describes. It charges the response while it builds
  * it. Its API must be listed in {@code ResponseLimits}.
  */
-public interface ChargingHandler<Q extends ApiMessage, R extends ApiMessage> extends AnsweringHandler<Q, R> {
+public interface ChargingHandler<Q extends ApiMessage, R extends ApiMessage> extends RespondingHandler<Q, R> {
 
     /**
-     * Like {@link AnsweringHandler#answer(Caller, short, ApiMessage)}. A failed charge must fail the future or be
+     * Like {@link RespondingHandler#respond(Caller, short, ApiMessage)}. A failed charge must fail the future or be
      * thrown.
      */
-    CompletableFuture<R> answer(Caller caller, short version, Q request, ResponseMemory memory);
+    CompletableFuture<R> respond(Caller caller, short version, Q request, ResponseMemory memory);
 
     @Override
-    default CompletableFuture<R> answer(Caller caller, short version, Q request) {
-        return answer(caller, version, request, ResponseMemory.unlimited());
+    default CompletableFuture<R> respond(Caller caller, short version, Q request) {
+        return respond(caller, version, request, ResponseMemory.unlimited());
     }
 
     @Override
-    default CompletableFuture<R> answerRequest(RequestContext context, Q request) {
-        return answer(Caller.of(context), context.apiVersion(), request, ResponseMemory.of(context));
+    default CompletableFuture<R> respondTo(RequestContext context, Q request) {
+        return respond(Caller.of(context), context.apiVersion(), request, ResponseMemory.of(context));
     }
 }

@@ -29,15 +29,17 @@ public record GatewayView(int brokerId, Set<String> listeners) {
          * Returns the id under which a broker appears when this node represents {@code leader}. The two ids are
          * swapped, so lists keep their length.
          */
-        public int shown(int broker, int leader) {
+        public int advertisedId(int broker, int leader) {
             return broker == leader ? id : broker == id ? leader : broker;
         }
 
         /** Maps every broker of a list. */
-        public List<Integer> shown(List<Integer> brokers, int leader) {
+        public List<Integer> advertisedId(List<Integer> brokers, int leader) {
             return leader == id
                     ? brokers
-                    : brokers.stream().map(broker -> shown(broker, leader)).toList();
+                    : brokers.stream()
+                            .map(broker -> advertisedId(broker, leader))
+                            .toList();
         }
     }
 

@@ -65,8 +65,8 @@ public final class HandlerTable implements RequestHandler {
      * Responds with an error instead of dispatching the request, or closes the connection if its handler cannot build
      * an error response.
      */
-    public void refuse(RequestContext request, Errors error) {
-        if (find(request.apiKey()) instanceof AnsweringHandler<?, ?>) {
+    public void reject(RequestContext request, Errors error) {
+        if (find(request.apiKey()) instanceof RespondingHandler<?, ?>) {
             request.reply(failure(request.apiVersion(), request.body(), error));
         } else {
             request.close(error.message());
@@ -80,8 +80,8 @@ public final class HandlerTable implements RequestHandler {
      */
     @SuppressWarnings("unchecked") // a handler receives only requests of its API
     public ApiMessage failure(short version, ApiMessage request, Errors error) {
-        if (find(request.apiKey()) instanceof AnsweringHandler<?, ?> handler) {
-            return ((AnsweringHandler<ApiMessage, ApiMessage>) handler).failure(version, request, error);
+        if (find(request.apiKey()) instanceof RespondingHandler<?, ?> handler) {
+            return ((RespondingHandler<ApiMessage, ApiMessage>) handler).failure(version, request, error);
         }
         throw new IllegalArgumentException("no error response for API key " + request.apiKey());
     }
@@ -109,7 +109,7 @@ public final class HandlerTable implements RequestHandler {
         /** Adds a Kafka API with all stable versions of the message classes. */
         public Builder kafka(ApiKeys key, ApiHandler handler) {
             Objects.requireNonNull(handler, "handler");
-            return knowing(key, apis -> handler);
+            return kafkaWithCatalog(key, apis -> handler);
         }
 
         /** Adds a Kafka API with versions {@code min} to {@code max}. */
@@ -121,7 +121,7 @@ public final class HandlerTable implements RequestHandler {
         }
 
         /** Adds a Kafka API whose handler needs the catalog of all APIs, including its own. */
-        public Builder knowing(ApiKeys key, Function<ApiCatalog, ApiHandler> handler) {
+        public Builder kafkaWithCatalog(ApiKeys key, Function<ApiCatalog, ApiHandler> handler) {
             catalog.kafka(key);
             handlers.put(key.id, handler);
             return this;

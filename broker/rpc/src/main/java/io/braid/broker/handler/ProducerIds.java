@@ -92,7 +92,7 @@ public final class ProducerIds {
     }
 
     private void onFetched(CommandResult result) {
-        List<Runnable> answers = new ArrayList<>();
+        List<Runnable> responses = new ArrayList<>();
         boolean fetch = false;
         synchronized (lock) {
             fetching = false;
@@ -105,11 +105,11 @@ public final class ProducerIds {
                     break; // the remaining requests wait for the next block
                 }
                 CompletableFuture<OptionalLong> waiter = waiting.remove();
-                answers.add(() -> waiter.complete(id));
+                responses.add(() -> waiter.complete(id));
             }
             fetch = result.ok() && startsFetch();
         }
-        answers.forEach(Runnable::run);
+        responses.forEach(Runnable::run);
         if (fetch) {
             fetch();
         }

@@ -202,9 +202,9 @@ public class ResponseMemory implements ResponseGuard {
         released = true;
     }
 
-    private synchronized ApiException reject(ApiException why) {
+    private synchronized ApiException reject(ApiException reason) {
         if (rejection == null) {
-            rejection = why;
+            rejection = reason;
             releaseCharge();
         }
         return rejection;

@@ -16,5 +16,5 @@ public interface TrafficListener {
     void fetched(Uuid topicId, int partition, int shardId, long bytes);
 
     /** Called when a partition of a request fails. */
-    void refused(ApiKeys api, Errors error);
+    void rejected(ApiKeys api, Errors error);
 }

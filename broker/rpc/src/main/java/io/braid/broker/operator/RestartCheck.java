@@ -17,7 +17,7 @@ public final class RestartCheck {
     /** A voter that responded within this time is considered to be running. */
     private static final long RUNNING_MS = 2_000;
     /** The maximum number of shards listed in a reason. */
-    private static final int NAMED = 10;
+    private static final int MAX_LISTED_SHARDS = 10;
 
     /**
      * A reason why the broker cannot be stopped.
@@ -110,10 +110,10 @@ public final class RestartCheck {
             String names = String.join(
                     ", ",
                     shards.stream()
-                            .limit(NAMED)
+                            .limit(MAX_LISTED_SHARDS)
                             .map(shard -> Integer.toString(shard.id()))
                             .toList());
-            String more = shards.size() > NAMED ? ", ..." : "";
+            String more = shards.size() > MAX_LISTED_SHARDS ? ", ..." : "";
             reasons.add(new Reason(kind, shards.size() + " shards " + message + ": " + names + more));
         }
     }
@@ -128,7 +128,7 @@ public final class RestartCheck {
             return;
         }
         long left = voters.stream()
-                .filter(voter -> voter.nodeId() != brokerId && answers(voter, quorum.get()))
+                .filter(voter -> voter.nodeId() != brokerId && isResponsive(voter, quorum.get()))
                 .count();
         if (left <= voters.size() / 2) {
             reasons.add(new Reason(
@@ -138,7 +138,7 @@ public final class RestartCheck {
         }
     }
 
-    private static boolean answers(QuorumInfo.VoterInfo voter, QuorumInfo quorum) {
+    private static boolean isResponsive(QuorumInfo.VoterInfo voter, QuorumInfo quorum) {
         return voter.nodeId() == quorum.leaderId() || (voter.silentMs() >= 0 && voter.silentMs() < RUNNING_MS);
     }
 }

@@ -8,27 +8,27 @@ import io.braid.protocol.message.VendorMessage;
 /** A notification about a client whose requests were forwarded earlier. It has no response. */
 public final class ClientNotice extends VendorMessage {
     /** The type of the notification. */
-    public enum News {
+    public enum Type {
         /** The client's connection has closed. */
-        GONE(0),
+        DISCONNECTED(0),
         /** The client's fetch should complete with the data that is available. */
-        WAITS_NO_LONGER(1),
+        COMPLETE_FETCH(1),
         /**
          * The gateway has seen that a request was rejected unprocessed. Until this notice, all later requests of the
          * client must also be rejected, so that they do not overtake it.
          */
-        GOES_ON(2);
+        RESUME(2);
 
         private final int code;
 
-        News(int code) {
+        Type(int code) {
             this.code = code;
         }
 
-        private static News of(int code) {
-            for (News news : values()) {
-                if (news.code == code) {
-                    return news;
+        private static Type of(int code) {
+            for (Type updates : values()) {
+                if (updates.code == code) {
+                    return updates;
                 }
             }
             throw new MalformedException("unknown notice type " + code);
@@ -36,8 +36,8 @@ public final class ClientNotice extends VendorMessage {
     }
 
     private long connection;
-    private News news = News.GONE;
-    private long refusal;
+    private Type type = Type.DISCONNECTED;
+    private long rejection;
 
     public ClientNotice() {
         super(ReplicationApis.CLIENT_NOTICE);
@@ -48,45 +48,45 @@ public final class ClientNotice extends VendorMessage {
      *
      * @param connection the client's connection number; see {@link RemoteClient}
      */
-    public ClientNotice(long connection, News news) {
-        this(connection, news, 0);
+    public ClientNotice(long connection, Type type) {
+        this(connection, type, 0);
     }
 
     /**
      * Creates a notice.
      *
-     * @param refusal the number of the last rejection that the gateway has seen, for {@link News#GOES_ON}
+     * @param rejection the number of the last rejection that the gateway has seen, for {@link Type#RESUME}
      */
-    public ClientNotice(long connection, News news, long refusal) {
+    public ClientNotice(long connection, Type type, long rejection) {
         this();
         this.connection = connection;
-        this.news = news;
-        this.refusal = refusal;
+        this.type = type;
+        this.rejection = rejection;
     }
 
     public long connection() {
         return connection;
     }
 
-    public News news() {
-        return news;
+    public Type type() {
+        return type;
     }
 
-    public long refusal() {
-        return refusal;
+    public long rejection() {
+        return rejection;
     }
 
     @Override
     protected void encode(ByteWriter out) {
         out.writeVarlong(connection);
-        out.writeByte(news.code);
-        out.writeVarlong(refusal);
+        out.writeByte(type.code);
+        out.writeVarlong(rejection);
     }
 
     @Override
     protected void decode(ByteReader in) {
         connection = in.readVarlong();
-        news = News.of(in.readByte());
-        refusal = in.readVarlong();
+        type = Type.of(in.readByte());
+        rejection = in.readVarlong();
     }
 }

@@ -11,7 +11,7 @@ public final class ClientResponse extends EnclosingMessage {
     /** Determines what the gateway does for the client. */
     public enum Outcome {
         /** The client receives the response. */
-        ANSWERED(0),
+        RESPONDED(0),
         /** The client receives nothing, because it requested no response. */
         SILENT(1),
         /** The client's connection is closed. */
@@ -38,7 +38,7 @@ public final class ClientResponse extends EnclosingMessage {
     private Outcome outcome = Outcome.SILENT;
     private String reason = "";
     private int muteMs;
-    private long refusal;
+    private long rejection;
     private short key;
     private short version;
     private Optional<ApiMessage> response = Optional.empty();
@@ -53,13 +53,13 @@ public final class ClientResponse extends EnclosingMessage {
      * @param muteMs the time for which the client's next requests must wait
      */
     public static ClientResponse of(short version, ApiMessage response, int muteMs) {
-        ClientResponse made = new ClientResponse();
-        made.outcome = Outcome.ANSWERED;
-        made.muteMs = muteMs;
-        made.key = response.apiKey();
-        made.version = version;
-        made.response = Optional.of(response);
-        return made;
+        ClientResponse created = new ClientResponse();
+        created.outcome = Outcome.RESPONDED;
+        created.muteMs = muteMs;
+        created.key = response.apiKey();
+        created.version = version;
+        created.response = Optional.of(response);
+        return created;
     }
 
     /**
@@ -68,22 +68,22 @@ public final class ClientResponse extends EnclosingMessage {
      * @param reason the reason, or an empty string
      */
     public static ClientResponse without(Outcome outcome, String reason) {
-        ClientResponse made = new ClientResponse();
-        made.outcome = outcome;
-        made.reason = reason;
-        return made;
+        ClientResponse created = new ClientResponse();
+        created.outcome = outcome;
+        created.reason = reason;
+        return created;
     }
 
     /**
      * Reports that a request was rejected unprocessed, and that all further requests of the client will be too until
      * its gateway acknowledges the rejection.
      *
-     * @param refusal the number of the rejection, which is greater than all earlier ones
+     * @param rejection the number of the rejection, which is greater than all earlier ones
      */
-    public static ClientResponse busy(long refusal) {
-        ClientResponse made = without(Outcome.BUSY, "");
-        made.refusal = refusal;
-        return made;
+    public static ClientResponse busy(long rejection) {
+        ClientResponse created = without(Outcome.BUSY, "");
+        created.rejection = rejection;
+        return created;
     }
 
     public Outcome outcome() {
@@ -95,15 +95,15 @@ public final class ClientResponse extends EnclosingMessage {
     }
 
     /** Returns the number of the rejection that the gateway must acknowledge, or 0 if there is none. */
-    public long refusal() {
-        return refusal;
+    public long rejection() {
+        return rejection;
     }
 
     public int muteMs() {
         return muteMs;
     }
 
-    /** Returns the response if the outcome is {@link Outcome#ANSWERED}. Its records reference the received buffer. */
+    /** Returns the response if the outcome is {@link Outcome#RESPONDED}. Its records reference the received buffer. */
     public Optional<ApiMessage> response() {
         return response;
     }
@@ -120,7 +120,7 @@ public final class ClientResponse extends EnclosingMessage {
 
     @Override
     Optional<ApiMessage> begin() {
-        response = outcome == Outcome.ANSWERED ? Optional.of(newResponse(key, version)) : Optional.empty();
+        response = outcome == Outcome.RESPONDED ? Optional.of(newResponse(key, version)) : Optional.empty();
         return response;
     }
 
@@ -129,7 +129,7 @@ public final class ClientResponse extends EnclosingMessage {
         out.writeByte(outcome.code);
         out.writeString(reason);
         out.writeVarint(muteMs);
-        out.writeVarlong(refusal);
+        out.writeVarlong(rejection);
         out.writeInt16(key);
         out.writeInt16(version);
     }
@@ -139,7 +139,7 @@ public final class ClientResponse extends EnclosingMessage {
         outcome = Outcome.of(in.readByte());
         reason = in.readString();
         muteMs = in.readVarint();
-        refusal = in.readVarlong();
+        rejection = in.readVarlong();
         key = in.readInt16();
         version = in.readInt16();
     }

@@ -31,9 +31,9 @@ public final class EmptyTopicsRequest extends ReplicationMessage {
     /**
      * The part of a topic in one shard.
      *
-     * @param decider the owner of the deletion
+     * @param owner the owner of the deletion
      */
-    public record Part(Uuid topicId, int shardId, Decider decider) {}
+    public record Part(Uuid topicId, int shardId, DeletionOwner owner) {}
 
     public String clusterId() {
         return clusterId;
@@ -54,9 +54,9 @@ public final class EmptyTopicsRequest extends ReplicationMessage {
         out.writeList(parts, (to, part) -> {
             to.writeUuid(part.topicId());
             to.writeVarint(part.shardId());
-            to.writeVarint(part.decider().shardId());
-            to.writeVarint(part.decider().leaderEpoch());
-            to.writeVarlong(part.decider().attempt());
+            to.writeVarint(part.owner().shardId());
+            to.writeVarint(part.owner().leaderEpoch());
+            to.writeVarlong(part.owner().attempt());
         });
     }
 
@@ -67,6 +67,6 @@ public final class EmptyTopicsRequest extends ReplicationMessage {
         parts = in.readList(from -> new Part(
                 from.readUuid(),
                 from.readVarint(),
-                new Decider(from.readVarint(), from.readVarint(), from.readVarlong())));
+                new DeletionOwner(from.readVarint(), from.readVarint(), from.readVarlong())));
     }
 }

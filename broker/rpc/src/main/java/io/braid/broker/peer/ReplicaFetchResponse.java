@@ -20,7 +20,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
     private Errors error = Errors.NONE;
     private String message = "";
     private long metadataVersion;
-    private List<ShardNews> news = List.of();
+    private List<ShardUpdate> updates = List.of();
 
     public ReplicaFetchResponse() {
         super(ReplicationApis.REPLICA_FETCH);
@@ -40,7 +40,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
      * @param endLsn the LSN after the last entry
      * @param entries the headers and payloads in the log's storage format; may be empty
      */
-    public record ShardNews(
+    public record ShardUpdate(
             int shardId,
             int attempt,
             Errors error,
@@ -52,7 +52,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
             long firstLsn,
             long endLsn,
             FetchedRecords entries) {
-        static void write(ByteWriter out, ShardNews n) {
+        static void write(ByteWriter out, ShardUpdate n) {
             out.writeVarint(n.shardId);
             out.writeVarint(n.attempt);
             out.writeSigned(n.error.code());
@@ -70,7 +70,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
             out.writeVarint(n.entries.sizeInBytes());
         }
 
-        static ShardNews read(ByteReader in, IntFunction<FetchedRecords> payload) {
+        static ShardUpdate read(ByteReader in, IntFunction<FetchedRecords> payload) {
             int shardId = in.readVarint();
             int attempt = in.readVarint();
             Errors error = Errors.forCode((short) in.readSigned());
@@ -84,7 +84,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
             long firstLsn = in.readVarlong();
             long endLsn = firstLsn + in.readVarlong();
             FetchedRecords entries = payload.apply(in.readVarint());
-            return new ShardNews(
+            return new ShardUpdate(
                     shardId,
                     attempt,
                     error,
@@ -113,10 +113,10 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
      *
      * @param metadataVersion the version of the leader's image
      */
-    public static ReplicaFetchResponse of(long metadataVersion, List<ShardNews> news) {
+    public static ReplicaFetchResponse of(long metadataVersion, List<ShardUpdate> updates) {
         ReplicaFetchResponse response = new ReplicaFetchResponse();
         response.metadataVersion = metadataVersion;
-        response.news = List.copyOf(news);
+        response.updates = List.copyOf(updates);
         return response;
     }
 
@@ -133,14 +133,14 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
         return metadataVersion;
     }
 
-    public List<ShardNews> news() {
-        return news;
+    public List<ShardUpdate> updates() {
+        return updates;
     }
 
     /** Returns the total size of the entries. */
     public int entriesBytes() {
         int bytes = 0;
-        for (ShardNews one : news) {
+        for (ShardUpdate one : updates) {
             bytes += one.entries().sizeInBytes();
         }
         return bytes;
@@ -148,8 +148,8 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
 
     @Override
     List<FetchedRecords> payloads() {
-        List<FetchedRecords> payloads = new ArrayList<>(news.size());
-        for (ShardNews one : news) {
+        List<FetchedRecords> payloads = new ArrayList<>(updates.size());
+        for (ShardUpdate one : updates) {
             payloads.add(one.entries());
         }
         return payloads;
@@ -160,7 +160,7 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
         out.writeSigned(error.code());
         out.writeString(message);
         out.writeVarlong(metadataVersion);
-        out.writeList(news, ShardNews::write);
+        out.writeList(updates, ShardUpdate::write);
     }
 
     @Override
@@ -168,6 +168,6 @@ public final class ReplicaFetchResponse extends ReplicationMessage {
         error = Errors.forCode((short) in.readSigned());
         message = in.readString();
         metadataVersion = in.readVarlong();
-        news = in.readList(reader -> ShardNews.read(reader, this::readPayload));
+        updates = in.readList(reader -> ShardUpdate.read(reader, this::readPayload));
     }
 }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Writable;
 /** A message with zero-copy payloads. The format is the length of the fields, the fields, and then the payloads. */
 public abstract class ReplicationMessage extends VendorMessage {
     /** The payload bytes, set only while the fields are decoded. */
-    private Readable behind;
+    private Readable payloadBytes;
 
     ReplicationMessage(short apiKey) {
         super(apiKey);
@@ -27,7 +27,7 @@ public abstract class ReplicationMessage extends VendorMessage {
 
     /** Returns the next payload as a slice of the received buffer. Called from {@link #decode}. */
     final FetchedRecords readPayload(int size) {
-        ByteBuffer bytes = behind.readByteBuffer(size);
+        ByteBuffer bytes = payloadBytes.readByteBuffer(size);
         return bytes.hasRemaining()
                 ? FetchedRecords.of(List.of(new FetchedRecords.Bytes(Unpooled.wrappedBuffer(bytes))))
                 : FetchedRecords.EMPTY;
@@ -59,9 +59,9 @@ public abstract class ReplicationMessage extends VendorMessage {
                     "invalid field length " + length + " with " + in.remaining() + " bytes remaining");
         }
         byte[] fields = in.readArray(length);
-        behind = in;
+        payloadBytes = in;
         readFields(fields);
-        behind = null;
+        payloadBytes = null;
         if (in.remaining() != 0) {
             throw new MalformedException(in.remaining() + " unexpected bytes at the end of the message");
         }

@@ -14,15 +14,15 @@ import java.util.Objects;
 public final class TransactionEndRequest extends ReplicationMessage {
     private String clusterId = "";
     private TransactionEnd end = new TransactionEnd(-1, (short) -1, false, -1);
-    private List<Told> told = List.of();
+    private List<Recipient> recipients = List.of();
 
     /**
      * A participant to notify.
      *
      * @param leaderEpoch the leader epoch of the participant's shard, as the coordinator knows it
      */
-    public record Told(Participant participant, int leaderEpoch) {
-        public Told {
+    public record Recipient(Participant participant, int leaderEpoch) {
+        public Recipient {
             Objects.requireNonNull(participant);
         }
     }
@@ -36,11 +36,11 @@ public final class TransactionEndRequest extends ReplicationMessage {
      *
      * @param clusterId the sender's cluster id; requests from other clusters are rejected
      */
-    public TransactionEndRequest(String clusterId, TransactionEnd end, List<Told> told) {
+    public TransactionEndRequest(String clusterId, TransactionEnd end, List<Recipient> recipients) {
         this();
         this.clusterId = clusterId;
         this.end = end;
-        this.told = List.copyOf(told);
+        this.recipients = List.copyOf(recipients);
     }
 
     public String clusterId() {
@@ -51,8 +51,8 @@ public final class TransactionEndRequest extends ReplicationMessage {
         return end;
     }
 
-    public List<Told> told() {
-        return told;
+    public List<Recipient> recipients() {
+        return recipients;
     }
 
     @Override
@@ -62,7 +62,7 @@ public final class TransactionEndRequest extends ReplicationMessage {
         out.writeSigned(end.producerEpoch());
         out.writeBoolean(end.commit());
         out.writeSigned(end.stamp());
-        out.writeList(told, (to, one) -> {
+        out.writeList(recipients, (to, one) -> {
             writeParticipant(to, one.participant());
             to.writeSigned(one.leaderEpoch());
         });
@@ -72,7 +72,7 @@ public final class TransactionEndRequest extends ReplicationMessage {
     protected void decode(ByteReader in) {
         clusterId = in.readString();
         end = new TransactionEnd(in.readSigned(), (short) in.readSigned(), in.readBoolean(), in.readSigned());
-        told = in.readList(from -> new Told(readParticipant(from), from.readSignedInt()));
+        recipients = in.readList(from -> new Recipient(readParticipant(from), from.readSignedInt()));
     }
 
     static void writeParticipant(ByteWriter out, Participant participant) {

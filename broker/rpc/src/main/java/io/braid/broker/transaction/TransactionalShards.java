@@ -16,22 +16,22 @@ public interface TransactionalShards {
      *
      * @param leaderEpoch the shard's leader epoch as known to the coordinator; the request applies only to that
      *     leader
-     * @param answer receives NONE once the markers are committed, or if nothing was open. The coordinator retries
+     * @param response receives NONE once the markers are committed, or if nothing was open. The coordinator retries
      *     on any error
      */
-    void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> answer);
+    void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> response);
 
     /**
      * Ends a producer's open transaction in some partitions of a shard, for an operator (WriteTxnMarkers).
      *
-     * @param answer receives NONE once the markers are committed, or INVALID_PRODUCER_EPOCH if a partition has a
+     * @param response receives NONE once the markers are committed, or INVALID_PRODUCER_EPOCH if a partition has a
      *     higher producer epoch
      */
-    void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> answer);
+    void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> response);
 
     /**
      * Finds the partitions of a shard in which the producer has an open transaction. Reports NOT_LEADER_OR_FOLLOWER and
      * an empty list if this broker does not lead the shard.
      */
-    void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> answer);
+    void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> response);
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.peer.ReplicaFetchRequest.Follower;
 import io.braid.broker.peer.ReplicaFetchRequest.Position;
-import io.braid.broker.peer.ReplicaFetchResponse.ShardNews;
+import io.braid.broker.peer.ReplicaFetchResponse.ShardUpdate;
 import io.braid.log.copy.SnapshotFile;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.table.EpochEndLsn;
@@ -63,23 +63,23 @@ class ReplicationMessageTest {
         byte[] large = new byte[5000];
         Arrays.fill(large, (byte) 7);
         var first =
-                news(1, Optional.empty(), FetchedRecords.of(List.of(part(new byte[] {1, 2}), part(new byte[] {3}))));
-        var second = news(2, Optional.of(new EpochEndLsn(-1, 33)), FetchedRecords.EMPTY);
-        var third = news(3, Optional.empty(), FetchedRecords.of(List.of(part(large))));
+                updates(1, Optional.empty(), FetchedRecords.of(List.of(part(new byte[] {1, 2}), part(new byte[] {3}))));
+        var second = updates(2, Optional.of(new EpochEndLsn(-1, 33)), FetchedRecords.EMPTY);
+        var third = updates(3, Optional.empty(), FetchedRecords.of(List.of(part(large))));
         var response = ReplicaFetchResponse.of(55, List.of(first, second, third));
 
         var read = (ReplicaFetchResponse) copy(response, new ReplicaFetchResponse());
 
         assertThat(read.metadataVersion()).isEqualTo(55);
-        assertThat(read.news()).hasSize(3);
-        assertThat(bytes(read.news().get(0).entries())).containsExactly(1, 2, 3);
-        assertThat(bytes(read.news().get(1).entries())).isEmpty();
-        assertThat(bytes(read.news().get(2).entries())).isEqualTo(large);
-        assertThat(read.news().get(1))
+        assertThat(read.updates()).hasSize(3);
+        assertThat(bytes(read.updates().get(0).entries())).containsExactly(1, 2, 3);
+        assertThat(bytes(read.updates().get(1).entries())).isEmpty();
+        assertThat(bytes(read.updates().get(2).entries())).isEqualTo(large);
+        assertThat(read.updates().get(1))
                 .usingRecursiveComparison()
                 .ignoringFields("entries")
                 .isEqualTo(second);
-        assertThat(read.news().get(0).divergence()).isEmpty();
+        assertThat(read.updates().get(0).divergence()).isEmpty();
         assertThat(read.entriesBytes()).isEqualTo(5003);
     }
 
@@ -120,7 +120,7 @@ class ReplicationMessageTest {
     @Test
     void incorrectLengthIsRejected() {
         byte[] bytes = body(ReplicaFetchResponse.of(
-                1, List.of(news(1, Optional.empty(), FetchedRecords.of(List.of(part(new byte[9])))))));
+                1, List.of(updates(1, Optional.empty(), FetchedRecords.of(List.of(part(new byte[9])))))));
         byte[] cut = Arrays.copyOf(bytes, bytes.length - 1);
 
         assertThatThrownBy(() -> read(cut, new ReplicaFetchResponse())).isInstanceOf(RuntimeException.class);
@@ -130,8 +130,8 @@ class ReplicationMessageTest {
                 .isInstanceOf(RuntimeException.class);
     }
 
-    private static ShardNews news(int shard, Optional<EpochEndLsn> divergence, FetchedRecords entries) {
-        return new ShardNews(shard, 2, Errors.NONE, 1, 9, 10, 0, divergence, 10, 20, entries);
+    private static ShardUpdate updates(int shard, Optional<EpochEndLsn> divergence, FetchedRecords entries) {
+        return new ShardUpdate(shard, 2, Errors.NONE, 1, 9, 10, 0, divergence, 10, 20, entries);
     }
 
     private static FetchedRecords.Part part(byte[] bytes) {

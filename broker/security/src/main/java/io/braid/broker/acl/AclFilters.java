@@ -66,7 +66,7 @@ public final class AclFilters {
                     matching.add(acl);
                 }
             };
-            if (namesAGrant(filter)) {
+            if (isExactGrant(filter)) {
                 ResourcePatternFilter of = filter.patternFilter();
                 ResourcePattern pattern = new ResourcePattern(of.resourceType(), of.name(), of.patternType());
                 acls.grant(filter.entryFilter().principal(), ResourceName.of(pattern))
@@ -81,7 +81,7 @@ public final class AclFilters {
         return found;
     }
 
-    private static boolean namesAGrant(AclBindingFilter filter) {
+    private static boolean isExactGrant(AclBindingFilter filter) {
         ResourcePatternFilter of = filter.patternFilter();
         return filter.entryFilter().principal() != null
                 && of.name() != null

@@ -8,13 +8,13 @@ import org.slf4j.LoggerFactory;
 final class AuditLog {
     static final Logger LOG = LoggerFactory.getLogger("io.braid.audit");
 
-    private static final int LONGEST = 1_000;
+    private static final int MAX_LENGTH = 1_000;
 
     private AuditLog() {}
 
     /** Quotes a string, truncates it and removes line breaks, so that a client cannot forge log lines. */
     static String quoted(String text) {
-        String shown = text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "...";
+        String shown = text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "...";
         StringBuilder quoted = new StringBuilder("\"");
         shown.chars().forEach(c -> {
             if (c == '"' || c == '\\') {

@@ -11,63 +11,63 @@ import org.apache.kafka.common.resource.ResourceType;
  * once a minute. Thread-safe.
  */
 public final class AuditedAuthorizer implements Authorizer {
-    /** The interval at which {@link #tellRepetitions} must be called. */
+    /** The interval at which {@link #logRepeatedDenials} must be called. */
     public static final long INTERVAL_MS = 60_000;
 
-    private final Authorizer decisions;
-    private final Refusals refusals = new Refusals();
+    private final Authorizer delegate;
+    private final DenialCounter denials = new DenialCounter();
 
-    public AuditedAuthorizer(Authorizer decisions) {
-        this.decisions = decisions;
+    public AuditedAuthorizer(Authorizer delegate) {
+        this.delegate = delegate;
     }
 
     @Override
     public Authorizer quietly() {
-        return decisions;
+        return delegate;
     }
 
     @Override
     public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
-        boolean allowed = decisions.allows(caller, operation, type, name);
+        boolean allowed = delegate.allows(caller, operation, type, name);
         if (!allowed && AuditLog.LOG.isInfoEnabled()) {
-            refused(caller, operation, type, name);
+            logDenial(caller, operation, type, name);
         }
         return allowed;
     }
 
     @Override
     public boolean allowsOnPrefix(Caller caller, AclOperation operation, ResourceType type, String prefix) {
-        boolean allowed = decisions.allowsOnPrefix(caller, operation, type, prefix);
+        boolean allowed = delegate.allowsOnPrefix(caller, operation, type, prefix);
         if (!allowed && AuditLog.LOG.isInfoEnabled()) {
-            refused(caller, operation, type, prefix + "*");
+            logDenial(caller, operation, type, prefix + "*");
         }
         return allowed;
     }
 
     @Override
     public boolean allowsOnSome(Caller caller, AclOperation operation, ResourceType type) {
-        boolean allowed = decisions.allowsOnSome(caller, operation, type);
+        boolean allowed = delegate.allowsOnSome(caller, operation, type);
         if (!allowed && AuditLog.LOG.isInfoEnabled()) {
-            refused(caller, operation, type, "*");
+            logDenial(caller, operation, type, "*");
         }
         return allowed;
     }
 
-    private void refused(Caller caller, AclOperation operation, ResourceType type, String name) {
+    private void logDenial(Caller caller, AclOperation operation, ResourceType type, String name) {
         String kind = "principal=" + AuditLog.quoted(caller.principal().toString()) + " address="
                 + caller.remoteAddress().getAddress().getHostAddress() + " operation=" + operation + " resource=" + type
                 + " name=" + AuditLog.quoted(name);
-        if (refusals.isFirst(kind)) {
+        if (denials.isFirst(kind)) {
             AuditLog.LOG.info("event=refused {} client={}", kind, AuditLog.quoted(caller.clientId()));
         }
     }
 
     public void schedule(Scheduler scheduler) {
-        scheduler.every(INTERVAL_MS, this::tellRepetitions);
+        scheduler.every(INTERVAL_MS, this::logRepeatedDenials);
     }
 
     /** Logs how often each denial was repeated since the last call. */
-    public void tellRepetitions() {
-        refusals.end((kind, more) -> AuditLog.LOG.info("event=refused_again {} times={}", kind, more));
+    public void logRepeatedDenials() {
+        denials.end((kind, more) -> AuditLog.LOG.info("event=refused_again {} times={}", kind, more));
     }
 }

@@ -42,22 +42,23 @@ public final class ChangeAudit implements RequestHandler {
     @Override
     public void handle(RequestContext request) {
         if (CHANGES.contains(request.apiKey()) && AuditLog.LOG.isInfoEnabled()) {
-            String what = ChangeText.of(request.body()); // The request's buffer is released when the response is sent.
-            request.beforeAnswer(answer -> write(request, what, answer));
+            String description =
+                    ChangeSummary.of(request.body()); // The request's buffer is released when the response is sent.
+            request.beforeResponse(response -> write(request, description, response));
         }
         next.handle(request);
     }
 
-    private static void write(RequestContext request, String what, ApiMessage answer) {
+    private static void write(RequestContext request, String description, ApiMessage response) {
         Map<Errors, Integer> results = new EnumMap<>(Errors.class);
-        results.putAll(ChangeText.results(answer));
+        results.putAll(ChangeSummary.results(response));
         AuditLog.LOG.info(
                 "event=change principal={} address={} client={} request={} what={} results={}",
                 AuditLog.quoted(request.principal().toString()),
                 request.remoteAddress().getAddress().getHostAddress(),
                 AuditLog.quoted(request.clientId()),
                 nameOf(request.apiKey()),
-                AuditLog.quoted(what),
+                AuditLog.quoted(description),
                 results);
     }
 

@@ -2,8 +2,8 @@ package io.braid.broker.authentication;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import java.security.GeneralSecurityException;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  * ZooKeeper-based Kafka brokers allowed and as Kafka's documentation shows.
  */
 final class AlterUserScramCredentialsHandler
-        implements AnsweringHandler<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {
+        implements RespondingHandler<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -42,7 +42,7 @@ final class AlterUserScramCredentialsHandler
     }
 
     @Override
-    public CompletableFuture<AlterUserScramCredentialsResponseData> answer(
+    public CompletableFuture<AlterUserScramCredentialsResponseData> respond(
             Caller caller, short version, AlterUserScramCredentialsRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
@@ -51,10 +51,10 @@ final class AlterUserScramCredentialsHandler
         Map<String, Map<ScramMechanism, Optional<ScramCredential>>> changes = new LinkedHashMap<>();
         ClusterImage image = metadata.image();
         for (ScramCredentialDeletion deletion : request.deletions()) {
-            take(deletion.name(), results, changes, () -> deleted(image, deletion));
+            addChange(deletion.name(), results, changes, () -> deleted(image, deletion));
         }
         for (ScramCredentialUpsertion upsertion : request.upsertions()) {
-            take(upsertion.name(), results, changes, () -> set(upsertion));
+            addChange(upsertion.name(), results, changes, () -> set(upsertion));
         }
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(response(results));
@@ -87,20 +87,20 @@ final class AlterUserScramCredentialsHandler
 
     /** Computes the new credential for one mechanism of a user; an empty credential means deletion. */
     private interface Change {
-        Map.Entry<ScramMechanism, Optional<ScramCredential>> make() throws RefusedException;
+        Map.Entry<ScramMechanism, Optional<ScramCredential>> make() throws RejectedChangeException;
     }
 
-    private static final class RefusedException extends Exception {
+    private static final class RejectedChangeException extends Exception {
         private static final long serialVersionUID = 1L;
         private final transient ApiError error;
 
-        RefusedException(Errors error, String message) {
+        RejectedChangeException(Errors error, String message) {
             super(message);
             this.error = new ApiError(error, message);
         }
     }
 
-    private static void take(
+    private static void addChange(
             String user,
             Map<String, ApiError> results,
             Map<String, Map<ScramMechanism, Optional<ScramCredential>>> changes,
@@ -109,35 +109,35 @@ final class AlterUserScramCredentialsHandler
             return; // An earlier change for this user was invalid.
         }
         try {
-            Map.Entry<ScramMechanism, Optional<ScramCredential>> made = change.make();
+            Map.Entry<ScramMechanism, Optional<ScramCredential>> created = change.make();
             if (changes.computeIfAbsent(user, name -> new EnumMap<>(ScramMechanism.class))
-                            .putIfAbsent(made.getKey(), made.getValue())
+                            .putIfAbsent(created.getKey(), created.getValue())
                     != null) {
-                throw new RefusedException(
+                throw new RejectedChangeException(
                         Errors.DUPLICATE_RESOURCE, "A user credential cannot be altered twice in the same request");
             }
             results.put(user, ApiError.NONE);
-        } catch (RefusedException e) {
+        } catch (RejectedChangeException e) {
             changes.remove(user);
             results.put(user, e.error);
         }
     }
 
     private static Map.Entry<ScramMechanism, Optional<ScramCredential>> deleted(
-            ClusterImage image, ScramCredentialDeletion deletion) throws RefusedException {
+            ClusterImage image, ScramCredentialDeletion deletion) throws RejectedChangeException {
         ScramMechanism mechanism = mechanism(deletion.name(), deletion.mechanism());
         if (ScramUsers.credential(image, deletion.name(), mechanism).isEmpty()) {
-            throw new RefusedException(
+            throw new RejectedChangeException(
                     Errors.RESOURCE_NOT_FOUND, "Attempt to delete a user credential that does not exist");
         }
         return Map.entry(mechanism, Optional.empty());
     }
 
     private static Map.Entry<ScramMechanism, Optional<ScramCredential>> set(ScramCredentialUpsertion upsertion)
-            throws RefusedException {
+            throws RejectedChangeException {
         ScramMechanism mechanism = mechanism(upsertion.name(), upsertion.mechanism());
         if (upsertion.iterations() < mechanism.minIterations()) {
-            throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, "Too few iterations");
+            throw new RejectedChangeException(Errors.UNACCEPTABLE_CREDENTIAL, "Too few iterations");
         }
         try {
             SaslLimits.checkUser(upsertion.name());
@@ -152,18 +152,19 @@ final class AlterUserScramCredentialsHandler
                             formatter.serverKey(upsertion.saltedPassword()),
                             upsertion.iterations())));
         } catch (ExplainedFailureException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, String.valueOf(e.getMessage()));
+            throw new RejectedChangeException(Errors.UNACCEPTABLE_CREDENTIAL, String.valueOf(e.getMessage()));
         }
     }
 
-    private static ScramMechanism mechanism(String user, byte type) throws RefusedException {
+    private static ScramMechanism mechanism(String user, byte type) throws RejectedChangeException {
         if (user.isEmpty()) {
-            throw new RefusedException(Errors.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
+            throw new RejectedChangeException(Errors.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
         }
         return Stream.of(ScramMechanism.values())
                 .filter(mechanism -> mechanism.type() == type)
                 .findFirst()
-                .orElseThrow(() -> new RefusedException(Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism"));
+                .orElseThrow(() ->
+                        new RejectedChangeException(Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism"));
     }
 
     private static AlterUserScramCredentialsResponseData response(Map<String, ApiError> results) {

@@ -65,7 +65,7 @@ final class Credentials implements AuthenticateCallbackHandler {
                 SaslLimits.checkUser(user);
                 unchanged = ScramUsers.unchanged(image, user);
             } else if (callback instanceof PlainAuthenticateCallback plain) {
-                plain.authenticated(isRight(plain.password()));
+                plain.authenticated(isCorrect(plain.password()));
             } else if (callback instanceof ScramCredentialCallback scram) {
                 scram.scramCredential(credential(image.get(), mechanism));
             } else {
@@ -77,14 +77,14 @@ final class Credentials implements AuthenticateCallbackHandler {
     @Override
     public void close() {}
 
-    private boolean isRight(char[] password) {
+    private boolean isCorrect(char[] password) {
         byte[] given = new String(password).getBytes(StandardCharsets.UTF_8);
         if (options.get(USER_OPTION + user) instanceof String expected) {
             return MessageDigest.isEqual(given, expected.getBytes(StandardCharsets.UTF_8));
         }
         ClusterImage current = image.get();
         ScramMechanism latest = ScramUsers.latest(current, user);
-        return fits(password, latest, credential(current, latest));
+        return matches(password, latest, credential(current, latest));
     }
 
     private ScramCredential credential(ClusterImage current, ScramMechanism wanted) {
@@ -93,7 +93,7 @@ final class Credentials implements AuthenticateCallbackHandler {
         return ScramUsers.credential(current, user, wanted).orElse(decoy);
     }
 
-    private static boolean fits(char[] password, ScramMechanism mechanism, ScramCredential credential) {
+    private static boolean matches(char[] password, ScramMechanism mechanism, ScramCredential credential) {
         try {
             ScramFormatter formatter = new ScramFormatter(mechanism);
             byte[] salted = formatter.saltedPassword(new String(password), credential.salt(), credential.iterations());

@@ -2,8 +2,8 @@ package io.braid.broker.authentication;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +21,8 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /** Handles DescribeUserScramCredentials, which lists the users and their SCRAM mechanisms. */
 final class DescribeUserScramCredentialsHandler
-        implements AnsweringHandler<DescribeUserScramCredentialsRequestData, DescribeUserScramCredentialsResponseData> {
+        implements RespondingHandler<
+                DescribeUserScramCredentialsRequestData, DescribeUserScramCredentialsResponseData> {
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -32,7 +33,7 @@ final class DescribeUserScramCredentialsHandler
     }
 
     @Override
-    public CompletableFuture<DescribeUserScramCredentialsResponseData> answer(
+    public CompletableFuture<DescribeUserScramCredentialsResponseData> respond(
             Caller caller, short version, DescribeUserScramCredentialsRequestData request) {
         if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));

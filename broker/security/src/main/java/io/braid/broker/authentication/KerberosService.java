@@ -84,8 +84,8 @@ final class KerberosService implements AutoCloseable {
 
     /** Creates the SASL server for one client. */
     SaslServer newServer() throws SaslException {
-        SaslServerCallbackHandler answers = new SaslServerCallbackHandler();
-        answers.configure(configs, SaslConfigs.GSSAPI_MECHANISM, List.of());
+        SaslServerCallbackHandler responses = new SaslServerCallbackHandler();
+        responses.configure(configs, SaslConfigs.GSSAPI_MECHANISM, List.of());
         try {
             SaslServer server = SecurityManagerCompatibility.get()
                     .callAs(
@@ -95,8 +95,8 @@ final class KerberosService implements AutoCloseable {
                                     name.serviceName(),
                                     name.hostName(),
                                     configs,
-                                    answers));
-            return new Named(server);
+                                    responses));
+            return new UserMappingServer(server);
         } catch (CompletionException e) {
             throw new SaslException("cannot create a SASL server for " + name + ": " + e.getCause(), e.getCause());
         }
@@ -108,10 +108,10 @@ final class KerberosService implements AutoCloseable {
     }
 
     /** Wraps a SASL server and maps the client's Kerberos principal to a user name. */
-    private final class Named implements SaslServer {
+    private final class UserMappingServer implements SaslServer {
         private final SaslServer server;
 
-        Named(SaslServer server) {
+        UserMappingServer(SaslServer server) {
             this.server = server;
         }
 
@@ -122,11 +122,11 @@ final class KerberosService implements AutoCloseable {
 
         @Override
         public byte[] evaluateResponse(byte[] response) throws SaslException {
-            byte[] answer = server.evaluateResponse(response);
+            byte[] reply = server.evaluateResponse(response);
             if (server.isComplete()) {
                 user();
             }
-            return answer;
+            return reply;
         }
 
         private String user() throws SaslException {

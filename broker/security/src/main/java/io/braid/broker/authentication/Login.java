@@ -56,9 +56,9 @@ final class Login {
         failed = true;
         try {
             SaslLimits.checkMessage(mechanism, token);
-            byte[] answer = attempt.server().evaluateResponse(token);
+            byte[] response = attempt.server().evaluateResponse(token);
             failed = false;
-            return answer == null ? new byte[0] : answer;
+            return response == null ? new byte[0] : response;
         } catch (KeysPendingException e) {
             failed = false;
             throw e;

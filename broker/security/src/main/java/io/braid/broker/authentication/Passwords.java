@@ -138,8 +138,8 @@ public final class Passwords {
             LOG.warn(
                     "event=login_failed listener=HTTP from={} mechanism=PLAIN user=\"{}\" reason=\"{}\"",
                     from.getHostAddress(),
-                    SaslHandlers.shown(user),
-                    SaslHandlers.shown(String.valueOf(e.getMessage())));
+                    SaslHandlers.sanitize(user),
+                    SaslHandlers.sanitize(String.valueOf(e.getMessage())));
             return Optional.empty();
         }
         Identity identity =

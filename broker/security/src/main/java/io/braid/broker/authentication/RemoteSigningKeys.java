@@ -116,7 +116,7 @@ public final class RemoteSigningKeys implements SigningKeys {
                 LOG.warn(
                         "event=signing_keys_unavailable source={} reason=\"{}\"",
                         url.getHost(),
-                        SaslHandlers.shown(e.toString()));
+                        SaslHandlers.sanitize(e.toString()));
             }
             backoffMs = Math.min(schedule.maxBackoffMs(), Math.max(schedule.backoffMs(), 2 * backoffMs));
             return backoffMs;

@@ -130,7 +130,7 @@ public final class SaslHandlers implements AutoCloseable {
                     request.listener(),
                     request.remoteAddress().getAddress().getHostAddress(),
                     logins.offered());
-            request.connection().closeWhenAnswered();
+            request.connection().closeAfterResponses();
             request.reply(response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()));
             return;
         }
@@ -155,7 +155,7 @@ public final class SaslHandlers implements AutoCloseable {
     private void authenticate(RequestContext request) {
         Optional<Login> login = request.connection().get(Login.class);
         if (login.isEmpty()) {
-            request.connection().closeWhenAnswered();
+            request.connection().closeAfterResponses();
             request.reply(new SaslAuthenticateResponseData()
                     .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
                     .setErrorMessage("SaslAuthenticate must be preceded by SaslHandshake"));
@@ -166,7 +166,7 @@ public final class SaslHandlers implements AutoCloseable {
         if (token.length > maxBytes) { // an authenticated connection accepts much larger requests
             String problem = "the SASL message has " + token.length + " bytes, which exceeds "
                     + SaslKeys.MAX_RECEIVE_SIZE.name() + "=" + maxBytes;
-            refuse(request, login.get(), new ExplainedFailureException(problem), System.nanoTime());
+            reject(request, login.get(), new ExplainedFailureException(problem), System.nanoTime());
             return;
         }
         checkAfter(CompletableFuture.completedFuture(null), request, login.get(), token);
@@ -189,8 +189,8 @@ public final class SaslHandlers implements AutoCloseable {
         }
         long startNs = System.nanoTime();
         try {
-            byte[] answer = login.evaluate(token);
-            SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(answer);
+            byte[] reply = login.evaluate(token);
+            SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(reply);
             if (!login.isComplete()) {
                 request.reply(response);
                 return;
@@ -200,7 +200,7 @@ public final class SaslHandlers implements AutoCloseable {
         } catch (KeysPendingException e) {
             checkAfter(e.refreshed(), request, login, token);
         } catch (SaslException | AuthenticationException e) {
-            refuse(request, login, e, startNs);
+            reject(request, login, e, startNs);
         } catch (RuntimeException | StackOverflowError e) {
             LOG.error("event=login_failed {} mechanism={}", connection, login.mechanism(), e);
             request.close("authentication failed because of an internal broker error");
@@ -220,26 +220,26 @@ public final class SaslHandlers implements AutoCloseable {
     }
 
     /** Rejects the client. The cause is only logged, so that the response does not help password guessing. */
-    private void refuse(RequestContext request, Login login, Exception cause, long startNs) {
+    private void reject(RequestContext request, Login login, Exception cause, long startNs) {
         LOG.warn(
                 "event=login_failed listener={} from={} mechanism={} user=\"{}\" reason=\"{}\"",
                 request.listener(),
                 request.remoteAddress().getAddress().getHostAddress(),
                 login.mechanism(),
-                shown(login.user()),
-                shown(String.valueOf(cause.getMessage())));
+                sanitize(login.user()),
+                sanitize(String.valueOf(cause.getMessage())));
         afterDelay(request, login, false, startNs, () -> {
-            request.connection().closeWhenAnswered();
+            request.connection().closeAfterResponses();
             request.reply(new SaslAuthenticateResponseData()
                     .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
-                    .setErrorMessage(told(login, cause)));
+                    .setErrorMessage(clientMessage(login, cause)));
         });
     }
 
-    private static String told(Login login, Exception cause) {
+    private static String clientMessage(Login login, Exception cause) {
         // The PLAIN server wraps the exceptions from its callback.
         if (cause.getCause() instanceof ExplainedFailureException wrapped) {
-            return told(login, wrapped);
+            return clientMessage(login, wrapped);
         }
         if (cause instanceof ExplainedFailureException) {
             return "Authentication failed: " + cause.getMessage();
@@ -272,7 +272,7 @@ public final class SaslHandlers implements AutoCloseable {
         }
     }
 
-    static String shown(String text) {
+    static String sanitize(String text) {
         String line = text.replaceAll("[\\p{Cntrl}\"]", "?");
         return line.length() <= 200 ? line : line.substring(0, 200) + "...";
     }

@@ -122,9 +122,9 @@ public final class SaslLimits {
      *
      * @throws ExplainedFailureException if the value exceeds the limit
      */
-    static void require(String what, long value, int limit) {
+    static void require(String description, long value, int limit) {
         if (value > limit) {
-            throw new ExplainedFailureException(what + " is " + value + ", which exceeds the limit of " + limit);
+            throw new ExplainedFailureException(description + " is " + value + ", which exceeds the limit of " + limit);
         }
     }
 }

@@ -35,12 +35,12 @@ public final class CertificateFiles implements AutoCloseable {
         T read() throws IOException;
     }
 
-    private final ScheduledExecutorService looks;
+    private final ScheduledExecutorService scheduler;
     private final Duration interval;
 
     public CertificateFiles(Duration interval) {
         this.interval = interval;
-        this.looks = Executors.newSingleThreadScheduledExecutor(runnable -> {
+        this.scheduler = Executors.newSingleThreadScheduledExecutor(runnable -> {
             Thread thread = new Thread(runnable, "braid-certificates");
             thread.setDaemon(true);
             return thread;
@@ -51,22 +51,22 @@ public final class CertificateFiles implements AutoCloseable {
      * Loads files now, and again whenever one of them changes. If a reload fails, the error is logged and the previous
      * value is kept.
      *
-     * @param what a description for the log
+     * @param description a description for the log
      * @return a supplier of the latest value
      * @throws IOException if the initial load fails
      */
-    public <T> Supplier<T> follow(String what, List<Path> files, Reader<T> reader) throws IOException {
-        Followed<T> followed = new Followed<>(what, files, reader);
+    public <T> Supplier<T> follow(String description, List<Path> files, Reader<T> reader) throws IOException {
+        Followed<T> followed = new Followed<>(description, files, reader);
         if (!files.isEmpty()) {
-            var unused = looks.scheduleWithFixedDelay(
-                    followed::look, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+            var unused = scheduler.scheduleWithFixedDelay(
+                    followed::poll, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
         }
         return followed;
     }
 
     @Override
     public void close() {
-        looks.shutdownNow();
+        scheduler.shutdownNow();
     }
 
     /** The attributes that identify one version of a file. */
@@ -87,19 +87,19 @@ public final class CertificateFiles implements AutoCloseable {
     }
 
     private static final class Followed<T> implements Supplier<T> {
-        private final String what;
+        private final String description;
         private final List<Path> files;
         private final Reader<T> reader;
         private volatile T newest;
-        private List<Stamp> taken; // At the last load attempt.
+        private List<Stamp> loaded; // At the last load attempt.
         private List<Stamp> seen; // At the last poll.
 
-        Followed(String what, List<Path> files, Reader<T> reader) throws IOException {
-            this.what = what;
+        Followed(String description, List<Path> files, Reader<T> reader) throws IOException {
+            this.description = description;
             this.files = List.copyOf(files);
             this.reader = reader;
-            this.taken = stamps();
-            this.seen = taken;
+            this.loaded = stamps();
+            this.seen = loaded;
             this.newest = reader.read();
         }
 
@@ -108,19 +108,19 @@ public final class CertificateFiles implements AutoCloseable {
             return newest;
         }
 
-        private void look() {
+        private void poll() {
             List<Stamp> now = stamps();
             boolean settled = now.equals(seen);
             seen = now;
-            if (!settled || now.equals(taken)) {
+            if (!settled || now.equals(loaded)) {
                 return;
             }
-            taken = now;
+            loaded = now;
             try {
                 newest = reader.read();
-                LOG.info("event=certificates_renewed what=\"{}\"", what);
+                LOG.info("event=certificates_renewed what=\"{}\"", description);
             } catch (IOException | RuntimeException e) {
-                LOG.warn("event=certificates_not_renewed what=\"{}\" reason=\"{}\"", what, e.getMessage());
+                LOG.warn("event=certificates_not_renewed what=\"{}\" reason=\"{}\"", description, e.getMessage());
             }
         }
 

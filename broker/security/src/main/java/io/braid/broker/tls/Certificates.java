@@ -57,7 +57,7 @@ final class Certificates {
     }
 
     /** Returns the reason why a file is unreadable or empty, if it is. */
-    static Optional<String> flaw(Path file) {
+    static Optional<String> readProblem(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return in.read() < 0 ? Optional.of("the file is empty") : Optional.empty();
         } catch (NoSuchFileException e) {

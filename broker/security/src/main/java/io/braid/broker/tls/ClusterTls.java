@@ -79,7 +79,7 @@ public final class ClusterTls {
     }
 
     private static <T> T read(String key, Path file, Part<T> part) throws IOException {
-        Optional<String> flaw = Certificates.flaw(file);
+        Optional<String> flaw = Certificates.readProblem(file);
         if (flaw.isPresent()) {
             throw problem(key, file, flaw.get());
         }

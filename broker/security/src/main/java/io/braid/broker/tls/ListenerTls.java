@@ -86,7 +86,7 @@ public final class ListenerTls {
 
     private static SslContext context(ListenerConfig config) throws IOException {
         KeyStore keys = StoredKeys.keys(config);
-        Optional<KeyStore> authorities = StoredKeys.authorities(config);
+        Optional<KeyStore> authorities = StoredKeys.trustStore(config);
         TlsProfile profile = TlsProfile.of(config, keys);
         KeyManagerFactory managers = keyManagers(config, keys);
         TrustManagerFactory trust = authorities.isPresent() ? trustManagers(config, authorities.get()) : null;

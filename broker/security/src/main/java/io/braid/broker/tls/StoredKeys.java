@@ -53,7 +53,7 @@ final class StoredKeys {
     }
 
     /** Loads the CA certificates for client authentication. Returns empty if the JVM's trust store applies. */
-    static Optional<KeyStore> authorities(ListenerConfig config) throws IOException {
+    static Optional<KeyStore> trustStore(ListenerConfig config) throws IOException {
         boolean inline = !config.get(SslKeys.TRUSTSTORE_CERTIFICATES).isEmpty();
         if (!inline && config.get(SslKeys.TRUSTSTORE_LOCATION).isEmpty()) {
             return Optional.empty();
@@ -187,7 +187,7 @@ final class StoredKeys {
     private static void requireReadable(ListenerConfig config, ConfigKey<String> location, ConfigKey<String> type)
             throws IOException {
         Path file = Path.of(config.get(location));
-        Optional<String> flaw = Certificates.flaw(file);
+        Optional<String> flaw = Certificates.readProblem(file);
         if (flaw.isPresent()) {
             throw problem(config, location, flaw.get());
         }

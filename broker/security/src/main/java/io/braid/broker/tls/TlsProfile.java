@@ -73,7 +73,7 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
                         suites.stream().filter(OpenSsl::isCipherSuiteAvailable).toList();
                 return new TlsProfile(Optional.empty(), "", protocols, available);
             }
-            if (asksForBoringSsl(config)) {
+            if (requestsBoringSsl(config)) {
                 throw StoredKeys.problem(config, SslKeys.PROVIDER, "cannot be used because " + obstacle.get());
             }
             return new TlsProfile(Optional.of(context.getProvider()), obstacle.get(), protocols, suites);
@@ -91,7 +91,7 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
         if (!config.get(SslKeys.CIPHERS).isEmpty()) {
             return Optional.of(SslKeys.CIPHERS + " is set");
         }
-        if (!config.get(SslKeys.CLIENT_AUTH).equals("none") && !asksForBoringSsl(config)) {
+        if (!config.get(SslKeys.CLIENT_AUTH).equals("none") && !requestsBoringSsl(config)) {
             return Optional.of(SslKeys.CLIENT_AUTH + " is set, and BoringSSL rejects some client key types");
         }
         if (!BORING_SSL_PROTOCOLS.containsAll(protocols)) {
@@ -129,12 +129,12 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
         return usable;
     }
 
-    private static boolean asksForBoringSsl(ListenerConfig config) {
+    private static boolean requestsBoringSsl(ListenerConfig config) {
         return config.get(SslKeys.PROVIDER).equalsIgnoreCase(BORING_SSL);
     }
 
     private static boolean namesJdkProvider(ListenerConfig config) {
-        return !config.get(SslKeys.PROVIDER).isEmpty() && !asksForBoringSsl(config);
+        return !config.get(SslKeys.PROVIDER).isEmpty() && !requestsBoringSsl(config);
     }
 
     private static SSLContext context(ListenerConfig config) throws IOException, GeneralSecurityException {

@@ -60,13 +60,13 @@ class AuditTest {
             assertThat(authorizer.quietly().allowsOnTopic(CALLER, AclOperation.WRITE, "c"))
                     .isFalse();
         }
-        authorizer.tellRepetitions();
-        authorizer.tellRepetitions();
+        authorizer.logRepeatedDenials();
+        authorizer.logRepeatedDenials();
 
-        String refused = " principal=\"User:eve\" address=127.0.0.1 operation=WRITE resource=TOPIC name=\"a?\\\"b\"";
+        String rejected = " principal=\"User:eve\" address=127.0.0.1 operation=WRITE resource=TOPIC name=\"a?\\\"b\"";
         assertThat(lines())
                 .containsExactly(
-                        "event=refused" + refused + " client=\"app\"", "event=refused_again" + refused + " times=4");
+                        "event=refused" + rejected + " client=\"app\"", "event=refused_again" + rejected + " times=4");
     }
 
     @Test
@@ -75,10 +75,10 @@ class AuditTest {
         for (int i = 0; i < 100_000; i++) {
             authorizer.allowsOnTopic(CALLER, AclOperation.READ, "guess-" + i);
         }
-        authorizer.tellRepetitions();
+        authorizer.logRepeatedDenials();
 
-        assertThat(lines()).hasSize(Refusals.MAX_KINDS + 1);
-        assertThat(lines().get(Refusals.MAX_KINDS)).isEqualTo("event=refused_again others times=99000");
+        assertThat(lines()).hasSize(DenialCounter.MAX_KINDS + 1);
+        assertThat(lines().get(DenialCounter.MAX_KINDS)).isEqualTo("event=refused_again others times=99000");
     }
 
     @Test

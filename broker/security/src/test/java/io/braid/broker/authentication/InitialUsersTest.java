@@ -31,12 +31,12 @@ class InitialUsersTest {
         String stored = ScramCredentialUtils.credentialToString(
                 new ScramFormatter(ScramMechanism.SCRAM_SHA_512).generateCredential("secret", 8192));
 
-        Command made = read("alice=SCRAM-SHA-512=[" + stored
+        Command created = read("alice=SCRAM-SHA-512=[" + stored
                         + "]\nbob=SCRAM-SHA-256=[iterations=5000,password=a=b,c]\n")
                 .missing(ClusterImage.EMPTY)
                 .orElseThrow();
 
-        assertThat(((Command.AlterConfigs) made).changes())
+        assertThat(((Command.AlterConfigs) created).changes())
                 .filteredOn(change -> change.resourceType() == ScramUsers.RESOURCE)
                 .satisfiesExactly(
                         alice -> {

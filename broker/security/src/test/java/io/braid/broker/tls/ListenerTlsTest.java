@@ -72,8 +72,8 @@ class ListenerTlsTest {
     @ValueSource(strings = {"rsa-pkcs1", "ec-sec1", "rsa-encrypted", "rsa-encrypted-old", "ec-encrypted-des3"})
     void acceptsPrivateKeysFromCommonTools(String name) throws Exception {
         Path file = directory.resolve(name + ".pem");
-        try (InputStream made = getClass().getResourceAsStream(name + ".pem")) {
-            Files.copy(made, file);
+        try (InputStream created = getClass().getResourceAsStream(name + ".pem")) {
+            Files.copy(created, file);
         }
         assertThat(problem(LOCATION, file, TYPE, "PEM", "ssl.key.password", "right"))
                 .isEmpty();

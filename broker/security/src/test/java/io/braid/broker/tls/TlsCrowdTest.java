@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class TlsCrowdTest {
     private static final int CROWD = 400;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
@@ -59,7 +59,7 @@ class TlsCrowdTest {
                 .build();
         ConnectOptions options = new ConnectOptions(
                 "crowd",
-                PATIENCE,
+                TIMEOUT,
                 Optional.of(SslContextBuilder.forClient()
                         .trustManager(stores.authority().toFile())
                         .build()),
@@ -74,18 +74,18 @@ class TlsCrowdTest {
                 request -> request.reply(HighWatermarksResponse.failed(Errors.NONE)),
                 NetworkListener.NONE)) {
             int port = server.localAddress().getPort();
-            AtomicInteger answers = new AtomicInteger();
-            goOn(connect(port, connected, options).get(), answers);
+            AtomicInteger responses = new AtomicInteger();
+            goOn(connect(port, connected, options).get(), responses);
             List<CompletableFuture<Integer>> crowd = new ArrayList<>();
             for (int i = 0; i < CROWD; i++) {
-                crowd.add(connect(port, connecting, options).thenApply(client -> answers.get()));
+                crowd.add(connect(port, connecting, options).thenApply(client -> responses.get()));
             }
             int least = Integer.MAX_VALUE;
             int most = 0;
             for (CompletableFuture<Integer> one : crowd) {
-                int answered = one.get(); // No request has failed.
-                least = Math.min(least, answered);
-                most = Math.max(most, answered);
+                int responded = one.get(); // No request has failed.
+                least = Math.min(least, responded);
+                most = Math.max(most, responded);
             }
             assertThat(most - least).isGreaterThan(CROWD / 10);
             assertThat(server.connectionCount()).isEqualTo(1 + CROWD);
@@ -98,15 +98,15 @@ class TlsCrowdTest {
     }
 
     /** Sends another request after each response. */
-    private static void goOn(ProtocolClient client, AtomicInteger answers) {
+    private static void goOn(ProtocolClient client, AtomicInteger responses) {
         var unused = client.send(
                         ReplicationApis.HIGH_WATERMARKS,
                         (short) 0,
                         new HighWatermarksRequest("any", List.of()),
-                        PATIENCE)
-                .thenAccept(answer -> {
-                    answers.incrementAndGet();
-                    goOn(client, answers);
+                        TIMEOUT)
+                .thenAccept(response -> {
+                    responses.incrementAndGet();
+                    goOn(client, responses);
                 });
     }
 }

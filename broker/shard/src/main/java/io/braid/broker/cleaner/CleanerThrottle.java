@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * thread may change the rate.
  */
 final class CleanerThrottle implements CompactionBudget {
-    private static final long LEAST_PAUSE_NANOS = 5_000_000;
+    private static final long MIN_PAUSE_NANOS = 5_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
 
     private volatile double bytesPerSecond;
@@ -41,7 +41,7 @@ final class CleanerThrottle implements CompactionBudget {
         long now = nanoTime.getAsLong();
         paidNanos = Math.max(paidNanos, now) + (long) (bytes / bytesPerSecond * NANOS_PER_SECOND);
         try {
-            if (!pause.nanos(paidNanos - now >= LEAST_PAUSE_NANOS ? paidNanos - now : 0)) {
+            if (!pause.nanos(paidNanos - now >= MIN_PAUSE_NANOS ? paidNanos - now : 0)) {
                 return;
             }
         } catch (InterruptedException e) {

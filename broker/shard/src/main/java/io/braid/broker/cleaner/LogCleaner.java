@@ -4,7 +4,7 @@ import io.braid.broker.shard.Shards;
 import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
@@ -26,12 +26,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogCleaner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
-    private static final long ANSWER_TIMEOUT_MS = 5000;
+    private static final long SNAPSHOT_TIMEOUT_MS = 5000;
 
     /** The initial backoff before shards with pending work are scanned again. It doubles with each retry. */
-    private static final long AGAIN_MS = 50;
+    private static final long RESCAN_BACKOFF_MS = 50;
 
-    private static final long AGAIN_MAX_MS = 1000;
+    private static final long RESCAN_BACKOFF_MAX_MS = 1000;
     private static final long STOP_TIMEOUT_MS = 30_000;
 
     private volatile CleanerConfig config;
@@ -78,9 +78,9 @@ public final class LogCleaner implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                Lap lap = lap(shards.ids());
+                ScanResult lap = scanShards(shards.ids());
                 events.onRound(lap.maxDirtyRatio(), System.currentTimeMillis());
-                goOn(lap.left());
+                awaitNextRound(lap.left());
             }
         } catch (InterruptedException e) {
             // close() has stopped the cleaner.
@@ -91,14 +91,14 @@ public final class LogCleaner implements AutoCloseable {
      * Waits for the next round, and meanwhile rescans the shards with pending work. Data that is old enough to compact
      * may have to be sealed or committed first, and should not have to wait for another round after that.
      */
-    private void goOn(List<Integer> shardsLeft) throws InterruptedException {
+    private void awaitNextRound(List<Integer> shardsLeft) throws InterruptedException {
         long endedNs = System.nanoTime();
         List<Integer> left = shardsLeft;
-        long pauseMs = AGAIN_MS;
+        long pauseMs = RESCAN_BACKOFF_MS;
         while (!left.isEmpty() && millisSince(endedNs) + pauseMs < config.backoffMs()) {
             pause(pauseMs);
-            left = lap(left).left();
-            pauseMs = Math.min(AGAIN_MAX_MS, 2 * pauseMs);
+            left = scanShards(left).left();
+            pauseMs = Math.min(RESCAN_BACKOFF_MAX_MS, 2 * pauseMs);
         }
         pause(Math.max(1, config.backoffMs() - millisSince(endedNs)));
     }
@@ -119,10 +119,10 @@ public final class LogCleaner implements AutoCloseable {
      *
      * @param left the shards with pending work
      */
-    private record Lap(double maxDirtyRatio, List<Integer> left) {}
+    private record ScanResult(double maxDirtyRatio, List<Integer> left) {}
 
     /** Scans each shard once and compacts its eligible partitions. */
-    private Lap lap(List<Integer> of) throws InterruptedException {
+    private ScanResult scanShards(List<Integer> of) throws InterruptedException {
         CompactionPolicy policy = policies.get();
         double maxDirtyRatio = 0;
         List<Integer> left = new ArrayList<>();
@@ -141,16 +141,16 @@ public final class LogCleaner implements AutoCloseable {
                 }
             }
         }
-        return new Lap(maxDirtyRatio, left);
+        return new ScanResult(maxDirtyRatio, left);
     }
 
     /** Returns a snapshot of the shard's log, or empty if the shard is not on this node or is not fully committed. */
     private Optional<CompactionScan> scan(int shard) throws InterruptedException {
-        BlockingQueue<Optional<CompactionScan>> answer = new ArrayBlockingQueue<>(1);
-        if (!shards.compactionScan(shard, answer::add)) {
+        BlockingQueue<Optional<CompactionScan>> response = new ArrayBlockingQueue<>(1);
+        if (!shards.compactionScan(shard, response::add)) {
             return Optional.empty();
         }
-        Optional<CompactionScan> scan = answer.poll(ANSWER_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        Optional<CompactionScan> scan = response.poll(SNAPSHOT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         return scan == null ? Optional.empty() : scan;
     }
 
@@ -179,7 +179,7 @@ public final class LogCleaner implements AutoCloseable {
             return Optional.of(result);
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
-        } catch (SegmentGoneException
+        } catch (SegmentDeletedException
                 | ClosedChannelException e) { // Retention or truncation removed the segment first.
             LOG.debug("event=compaction_deferred shard={} reason=\"{}\"", shard, e.getMessage());
         } catch (IOException | RuntimeException e) {

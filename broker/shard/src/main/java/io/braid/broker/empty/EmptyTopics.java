@@ -3,7 +3,7 @@ package io.braid.broker.empty;
 import io.braid.broker.config.RuleKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
-import io.braid.broker.peer.Decider;
+import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.peer.EmptyTopicsRequest;
 import io.braid.broker.peer.EmptyTopicsRequest.Part;
 import io.braid.broker.peer.EmptyTopicsResponse;
@@ -52,11 +52,11 @@ public final class EmptyTopics implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmptyTopics.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final long LONGEST_INTERVAL_MS = 300_000;
+    private static final long MAX_INTERVAL_MS = 300_000;
     /** The number of topics that a shard thread checks in one task. */
-    private static final int LOOK = 1000;
+    private static final int SCAN_BATCH_SIZE = 1000;
     /** The number of topics that are deleted in one command. */
-    private static final int BATCH = 1000;
+    private static final int DELETE_BATCH_SIZE = 1000;
 
     private final int brokerId;
     private final MetadataSource metadata;
@@ -70,9 +70,9 @@ public final class EmptyTopics implements AutoCloseable {
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             runnable -> {
-                Thread made = new Thread(runnable, "braid-empty-topics");
-                made.setDaemon(true);
-                return made;
+                Thread created = new Thread(runnable, "braid-empty-topics");
+                created.setDaemon(true);
+                return created;
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
@@ -160,14 +160,14 @@ public final class EmptyTopics implements AutoCloseable {
     private void round() {
         try {
             ClusterImage image = metadata.image();
-            settle(image);
+            finishPendingWork(image);
             long nowMs = clockMs.getAsLong();
             if (nowMs >= nextRoundMs) {
                 long shortestMs = shortestMs(image.prefixRules());
-                nextRoundMs = nowMs + Math.min(LONGEST_INTERVAL_MS, shortestMs / 8);
-                List<Due> due = shortestMs == Long.MAX_VALUE ? forget() : look(image, nowMs);
-                for (int from = 0; from < due.size(); from += BATCH) {
-                    delete(image, due.subList(from, Math.min(due.size(), from + BATCH)));
+                nextRoundMs = nowMs + Math.min(MAX_INTERVAL_MS, shortestMs / 8);
+                List<Due> due = shortestMs == Long.MAX_VALUE ? forget() : scan(image, nowMs);
+                for (int from = 0; from < due.size(); from += DELETE_BATCH_SIZE) {
+                    delete(image, due.subList(from, Math.min(due.size(), from + DELETE_BATCH_SIZE)));
                 }
             }
         } catch (InterruptedException e) {
@@ -183,7 +183,7 @@ public final class EmptyTopics implements AutoCloseable {
     }
 
     /** Completes the work that earlier rounds left unfinished. */
-    private void settle(ClusterImage image) throws InterruptedException {
+    private void finishPendingWork(ClusterImage image) throws InterruptedException {
         if (closedSome) {
             closedSome = false;
             closedSome |= shards.sweepClosed(image)
@@ -198,7 +198,7 @@ public final class EmptyTopics implements AutoCloseable {
         Map<Integer, List<Part>> untold = new HashMap<>(toOpen);
         toOpen.clear();
         for (Map.Entry<Integer, List<Part>> each : untold.entrySet()) {
-            openAgain(
+            reopen(
                     each.getKey(),
                     each.getValue().stream()
                             .filter(part -> image.shard(part.shardId())
@@ -211,8 +211,8 @@ public final class EmptyTopics implements AutoCloseable {
     // ---- finding empty topics
 
     /** Scans all topics that have a rule and returns the ones that this broker must delete. */
-    private List<Due> look(ClusterImage image, long nowMs) {
-        Look look = new Look(image, nowMs);
+    private List<Due> scan(ClusterImage image, long nowMs) {
+        Scan look = new Scan(image, nowMs);
         image.forEachTopic(topic -> {
             if (retentionMs(image, topic) < Long.MAX_VALUE) {
                 look.add(topic);
@@ -231,15 +231,15 @@ public final class EmptyTopics implements AutoCloseable {
     private record Due(TopicImage topic, long key) {}
 
     /** One scan of all topics. */
-    private final class Look {
+    private final class Scan {
         private final ClusterImage image;
         private final long nowMs;
         private final EmptySince before = seen;
         private final EmptySince now = new EmptySince();
-        private final Map<Integer, List<TopicImage>> toAsk = new HashMap<>();
+        private final Map<Integer, List<TopicImage>> toQuery = new HashMap<>();
         private final List<Due> due = new ArrayList<>();
 
-        Look(ClusterImage image, long nowMs) {
+        Scan(ClusterImage image, long nowMs) {
             this.image = image;
             this.nowMs = nowMs;
         }
@@ -247,10 +247,10 @@ public final class EmptyTopics implements AutoCloseable {
         void add(TopicImage topic) {
             for (int shardId : topic.shardIds()) {
                 if (image.shard(shardId).orElseThrow().replicas().contains(brokerId)) {
-                    List<TopicImage> some = toAsk.computeIfAbsent(shardId, id -> new ArrayList<>());
+                    List<TopicImage> some = toQuery.computeIfAbsent(shardId, id -> new ArrayList<>());
                     some.add(topic);
-                    if (some.size() == LOOK) {
-                        ask(shardId, some);
+                    if (some.size() == SCAN_BATCH_SIZE) {
+                        request(shardId, some);
                         some.clear();
                     }
                 }
@@ -258,10 +258,10 @@ public final class EmptyTopics implements AutoCloseable {
         }
 
         void finish() {
-            toAsk.forEach(this::ask);
+            toQuery.forEach(this::request);
         }
 
-        private void ask(int shardId, List<TopicImage> topics) {
+        private void request(int shardId, List<TopicImage> topics) {
             long[] ends = shards.ends(
                             shardId, topics.stream().map(TopicImage::id).toList())
                     .completeOnTimeout(new long[0], TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -310,7 +310,7 @@ public final class EmptyTopics implements AutoCloseable {
                 continue; // a failed attempt would reopen the topic while its deletion can still be applied
             }
             ShardImage first = image.shardOf(topic, 0);
-            Decider decider = new Decider(first.id(), first.leaderEpoch(), attempts);
+            DeletionOwner decider = new DeletionOwner(first.id(), first.leaderEpoch(), attempts);
             Map<Integer, List<Part>> parts = new HashMap<>();
             for (int shardId : topic.shardIds()) {
                 parts.computeIfAbsent(image.shard(shardId).orElseThrow().leader(), id -> new ArrayList<>())
@@ -324,7 +324,7 @@ public final class EmptyTopics implements AutoCloseable {
         }
         for (Map.Entry<Integer, List<Part>> each : byLeader.entrySet()) {
             List<Part> parts = each.getValue();
-            List<Integer> epochs = ask(each.getKey(), true, parts);
+            List<Integer> epochs = send(each.getKey(), true, parts);
             for (int i = 0; i < epochs.size(); i++) {
                 Part part = parts.get(i);
                 Closing topic = closing.get(part.topicId());
@@ -339,7 +339,7 @@ public final class EmptyTopics implements AutoCloseable {
                 closing.values().stream().filter(Closing::complete).toList();
         for (Closing each : closing.values()) {
             if (!each.complete()) {
-                stays(each);
+                cancelDeletion(each);
             }
         }
         submit(complete);
@@ -363,7 +363,7 @@ public final class EmptyTopics implements AutoCloseable {
                 deleted.add(topics.get(i).topic().name());
             } else if (result.items().get(i).error() != Errors.UNKNOWN_TOPIC_ID) {
                 // A topic that is already deleted must stay closed on leaders whose metadata still shows it.
-                stays(topics.get(i));
+                cancelDeletion(topics.get(i));
             }
         }
         if (!deleted.isEmpty()) {
@@ -383,15 +383,15 @@ public final class EmptyTopics implements AutoCloseable {
     }
 
     /** Cancels the deletion. The topic must be empty for another full retention period before the next attempt. */
-    private void stays(Closing topic) throws InterruptedException {
+    private void cancelDeletion(Closing topic) throws InterruptedException {
         seen.restart(topic.key(), clockMs.getAsLong());
         for (Map.Entry<Integer, List<Part>> each : topic.parts().entrySet()) {
-            openAgain(each.getKey(), each.getValue());
+            reopen(each.getKey(), each.getValue());
         }
     }
 
-    private void openAgain(int leader, List<Part> parts) throws InterruptedException {
-        List<Integer> told = parts.isEmpty() ? List.of() : ask(leader, false, parts);
+    private void reopen(int leader, List<Part> parts) throws InterruptedException {
+        List<Integer> told = parts.isEmpty() ? List.of() : send(leader, false, parts);
         for (int i = 0; i < parts.size(); i++) {
             if (i >= told.size() || told.get(i) < 0) {
                 toOpen.computeIfAbsent(leader, id -> new ArrayList<>()).add(parts.get(i));
@@ -401,12 +401,12 @@ public final class EmptyTopics implements AutoCloseable {
     }
 
     /** Returns the result for each part, or an empty list if the broker is unreachable. */
-    private List<Integer> ask(int leader, boolean close, List<Part> parts) throws InterruptedException {
+    private List<Integer> send(int leader, boolean close, List<Part> parts) throws InterruptedException {
         EmptyTopicsRequest request = new EmptyTopicsRequest(metadata.image().clusterId(), close, parts);
         try {
             return (leader == brokerId
-                            ? answer(request)
-                            : peers.ask(leader, request.apiKey(), request, TIMEOUT)
+                            ? process(request)
+                            : peers.send(leader, request.apiKey(), request, TIMEOUT)
                                     .thenApply(EmptyTopicsResponse.class::cast))
                     .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .epochs();
@@ -420,30 +420,30 @@ public final class EmptyTopics implements AutoCloseable {
 
     /** Handles an {@link EmptyTopicsRequest} from another broker. */
     public void handle(RequestContext context) {
-        var unused = answer((EmptyTopicsRequest) context.body()).thenAccept(context::reply);
+        var unused = process((EmptyTopicsRequest) context.body()).thenAccept(context::reply);
     }
 
-    private CompletableFuture<EmptyTopicsResponse> answer(EmptyTopicsRequest request) {
+    private CompletableFuture<EmptyTopicsResponse> process(EmptyTopicsRequest request) {
         List<CompletableFuture<Integer>> epochs = new ArrayList<>();
         boolean ours = request.clusterId().equals(metadata.image().clusterId());
         for (Part part : request.parts()) {
-            epochs.add(ours ? answer(part, request.close()) : CompletableFuture.completedFuture(-1));
+            epochs.add(ours ? process(part, request.close()) : CompletableFuture.completedFuture(-1));
         }
         return CompletableFuture.allOf(epochs.toArray(CompletableFuture[]::new))
                 .thenApply(done -> new EmptyTopicsResponse(
                         epochs.stream().map(CompletableFuture::join).toList()));
     }
 
-    private CompletableFuture<Integer> answer(Part part, boolean close) {
+    private CompletableFuture<Integer> process(Part part, boolean close) {
         if (!close) {
             return CompletableFuture.completedFuture(
-                    shards.openAgain(part.shardId(), part.topicId(), part.decider()) ? 0 : -1);
+                    shards.reopen(part.shardId(), part.topicId(), part.owner()) ? 0 : -1);
         }
         closedSome = true;
         return shards.closeEmpty(
                 part.shardId(),
                 part.topicId(),
-                part.decider(),
+                part.owner(),
                 ends -> isDue(part.topicId(), part.shardId(), ends),
                 metadata::image);
     }

@@ -4,12 +4,12 @@ import io.braid.broker.peer.ReplicaFetchRequest;
 import io.braid.broker.peer.ReplicaFetchRequest.Follower;
 import io.braid.broker.peer.ReplicaFetchRequest.Position;
 import io.braid.broker.peer.ReplicaFetchResponse;
-import io.braid.broker.peer.ReplicaFetchResponse.ShardNews;
+import io.braid.broker.peer.ReplicaFetchResponse.ShardUpdate;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.ReplicationLane;
 import io.braid.broker.replication.FollowedShard.State;
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.image.Endpoint;
 import io.braid.log.entry.EntryRun;
 import io.braid.protocol.network.LeasedResponse;
@@ -42,13 +42,13 @@ final class FetchLane {
     private static final short VERSION = 0;
     private static final int MAX_OUTSTANDING =
             4; // The leader parks at most two, so a slot for an ack is always free soon.
-    private static final long FIRST_BACKOFF_MS = 20;
-    private static final long LONGEST_BACKOFF_MS = 1000;
-    private static final long REFUSED_RETRY_MS = 100;
+    private static final long INITIAL_BACKOFF_MS = 20;
+    private static final long MAX_BACKOFF_MS = 1000;
+    private static final long REJECTED_RETRY_MS = 100;
     private static final long UNUSABLE_RETRY_MS = 2000;
 
     /** The maximum wait before the throttle is checked again, because its rate may have changed. */
-    private static final long LONGEST_THROTTLE_NS = 100_000_000;
+    private static final long MAX_THROTTLE_NS = 100_000_000;
 
     /** The time after which the other shards of a response are acknowledged without waiting for a slow one. */
     private static final long SLOW_SHARD_MS = 2;
@@ -115,7 +115,7 @@ final class FetchLane {
         this.loop = loop;
         this.throttle = throttle;
         this.host = host;
-        this.backoff = new LeaderBackoff(FIRST_BACKOFF_MS, LONGEST_BACKOFF_MS, random);
+        this.backoff = new LeaderBackoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS, random);
     }
 
     // ---- followed shards
@@ -130,11 +130,11 @@ final class FetchLane {
     }
 
     void unfollow(int shardId) {
-        FollowedShard gone = followed.remove(shardId);
-        if (gone == null) {
+        FollowedShard removed = followed.remove(shardId);
+        if (removed == null) {
             return;
         }
-        dirty.remove(gone);
+        dirty.remove(removed);
         if (followed.isEmpty()) {
             disconnect();
         } else if (client.isPresent()) {
@@ -194,7 +194,7 @@ final class FetchLane {
         } else {
             // Retry soon after corruption in transit or a full disk. If the shard is offline or no longer followed, a
             // new call to follow() usually comes first.
-            retryLater(shard, position.error() == Errors.UNKNOWN_SERVER_ERROR ? REFUSED_RETRY_MS : UNUSABLE_RETRY_MS);
+            retryLater(shard, position.error() == Errors.UNKNOWN_SERVER_ERROR ? REJECTED_RETRY_MS : UNUSABLE_RETRY_MS);
         }
     }
 
@@ -240,13 +240,13 @@ final class FetchLane {
         int mine = ++connection;
         Endpoint at = endpoint.get();
         ProtocolClient.connect(at.host(), at.port(), ReplicationApis.CATALOG, loop, settings.connect())
-                .whenComplete((made, failure) -> loop.execute(() -> onConnected(mine, made, failure)));
+                .whenComplete((created, failure) -> loop.execute(() -> onConnected(mine, created, failure)));
     }
 
-    private void onConnected(int mine, ProtocolClient made, Throwable failure) {
+    private void onConnected(int mine, ProtocolClient created, Throwable failure) {
         if (mine != connection) {
-            if (made != null) {
-                made.close();
+            if (created != null) {
+                created.close();
             }
             return;
         }
@@ -257,8 +257,8 @@ final class FetchLane {
             retryConnection();
             return;
         }
-        client = Optional.of(made);
-        made.onClose(() -> loop.execute(() -> onConnectionLost(mine, "closed")));
+        client = Optional.of(created);
+        created.onClose(() -> loop.execute(() -> onConnectionLost(mine, "closed")));
         follower = new Follower(
                 membership.image().clusterId(), leaderId, settings.brokerId(), membership.brokerEpoch(), lane);
         nextNumber = 0;
@@ -317,11 +317,11 @@ final class FetchLane {
     }
 
     private void send() {
-        boolean news = !dirty.isEmpty() || !forgotten.isEmpty();
+        boolean updates = !dirty.isEmpty() || !forgotten.isEmpty();
         boolean nothingYet = nextNumber == 0 && dirty.isEmpty();
         if (client.isEmpty()
                 || nothingYet
-                || (!news && outstanding > 0)
+                || (!updates && outstanding > 0)
                 || outstanding >= MAX_OUTSTANDING
                 || unappliedBytes > settings.maxUnappliedBytes()
                 || isThrottled()) {
@@ -340,7 +340,7 @@ final class FetchLane {
                 nextNumber++,
                 membership.image().version(),
                 settings.maxWaitMs(),
-                lane == ReplicationLane.CATCHING_UP ? throttle.atOnce(settings.maxBytes()) : settings.maxBytes(),
+                lane == ReplicationLane.CATCHING_UP ? throttle.chunkBytes(settings.maxBytes()) : settings.maxBytes(),
                 positions,
                 forgotten);
         forgotten.clear();
@@ -348,7 +348,7 @@ final class FetchLane {
         int mine = connection;
         client.get()
                 .sendLeased(ReplicationApis.REPLICA_FETCH, VERSION, request, settings.requestTimeout())
-                .whenComplete((response, failure) -> onAnswer(mine, response, failure));
+                .whenComplete((response, failure) -> onResponse(mine, response, failure));
     }
 
     private boolean isThrottled() {
@@ -360,7 +360,7 @@ final class FetchLane {
                         throttled = false;
                         send();
                     },
-                    Math.min(delayNs, LONGEST_THROTTLE_NS),
+                    Math.min(delayNs, MAX_THROTTLE_NS),
                     TimeUnit.NANOSECONDS);
         }
         return delayNs > 0;
@@ -368,7 +368,7 @@ final class FetchLane {
 
     // ---- responses
 
-    private void onAnswer(int mine, LeasedResponse response, Throwable failure) {
+    private void onResponse(int mine, LeasedResponse response, Throwable failure) {
         if (!loop.inEventLoop()) { // This happens only while the loop shuts down.
             if (response != null) {
                 response.release();
@@ -403,10 +403,10 @@ final class FetchLane {
         }
         throttle.add(lane == ReplicationLane.CATCHING_UP ? response.entriesBytes() : 0, System.nanoTime());
         Applying applying = new Applying();
-        for (ShardNews news : response.news()) {
-            FollowedShard shard = followed.get(news.shardId());
-            if (shard != null && shard.attempt == news.attempt() && shard.state == State.FETCHING) {
-                onNews(shard, news, frame, applying);
+        for (ShardUpdate updates : response.updates()) {
+            FollowedShard shard = followed.get(updates.shardId());
+            if (shard != null && shard.attempt == updates.attempt() && shard.state == State.FETCHING) {
+                onUpdate(shard, updates, frame, applying);
             }
         }
         if (outstanding == 0) {
@@ -414,43 +414,43 @@ final class FetchLane {
         }
     }
 
-    private void onNews(FollowedShard shard, ShardNews news, FrameUse frame, Applying applying) {
-        if (news.error() == Errors.OFFSET_OUT_OF_RANGE) {
+    private void onUpdate(FollowedShard shard, ShardUpdate updates, FrameUse frame, Applying applying) {
+        if (updates.error() == Errors.OFFSET_OUT_OF_RANGE) {
             copy(shard);
-        } else if (news.error() != Errors.NONE) {
-            LOG.debug("event=replica_refused shard={} leader={} error={}", shard.shardId, leaderId, news.error());
-            retryLater(shard, REFUSED_RETRY_MS);
+        } else if (updates.error() != Errors.NONE) {
+            LOG.debug("event=replica_refused shard={} leader={} error={}", shard.shardId, leaderId, updates.error());
+            retryLater(shard, REJECTED_RETRY_MS);
         } else {
-            apply(shard, news, frame, applying);
+            apply(shard, updates, frame, applying);
         }
     }
 
-    private void apply(FollowedShard shard, ShardNews news, FrameUse frame, Applying applying) {
+    private void apply(FollowedShard shard, ShardUpdate updates, FrameUse frame, Applying applying) {
         applying.left++;
         int attempt = shard.attempt;
-        int bytes = news.entries().sizeInBytes();
+        int bytes = updates.entries().sizeInBytes();
         unappliedBytes += bytes;
         frame.addUser();
-        ReplicaAnswer answer = new ReplicaAnswer(
-                news.shardId(),
-                news.error(),
-                news.leaderId(),
-                news.leaderEpoch(),
-                news.commitLsn(),
-                news.startLsn(),
-                news.endLsn(),
-                news.divergence(),
-                new EntryRun(news.firstLsn(), news.endLsn(), news.entries()));
-        shards.apply(answer, position -> {
+        FetchResult response = new FetchResult(
+                updates.shardId(),
+                updates.error(),
+                updates.leaderId(),
+                updates.leaderEpoch(),
+                updates.commitLsn(),
+                updates.startLsn(),
+                updates.endLsn(),
+                updates.divergence(),
+                new EntryRun(updates.firstLsn(), updates.endLsn(), updates.entries()));
+        shards.apply(response, position -> {
             frame.userDone();
-            loop.execute(() -> onApplied(shard, attempt, answer, bytes, position, applying));
+            loop.execute(() -> onApplied(shard, attempt, response, bytes, position, applying));
         });
     }
 
     private void onApplied(
             FollowedShard shard,
             int attempt,
-            ReplicaAnswer answer,
+            FetchResult response,
             int bytes,
             FollowerPosition position,
             Applying applying) {
@@ -458,11 +458,11 @@ final class FetchLane {
         if (isCurrent(shard, attempt) && shard.state == State.FETCHING) {
             boolean fits = position.follows()
                     && position.leaderEpoch() == shard.leaderEpoch
-                    && answer.divergence().isEmpty()
-                    && position.fetchLsn() >= answer.entries().endLsn();
+                    && response.divergence().isEmpty()
+                    && position.fetchLsn() >= response.entries().endLsn();
             if (!fits) {
                 resume(shard, position);
-            } else if (note(position)) {
+            } else if (recordAck(position)) {
                 applying.acked = true;
             }
         }
@@ -476,13 +476,13 @@ final class FetchLane {
 
     /** Reports a higher acknowledged LSN to the leader. */
     void acked(FollowerPosition position) {
-        if (note(position)) {
+        if (recordAck(position)) {
             scheduleSend();
         }
     }
 
     /** Records a higher acknowledged LSN for the next request. Returns false if the LSN has not advanced. */
-    private boolean note(FollowerPosition position) {
+    private boolean recordAck(FollowerPosition position) {
         FollowedShard shard = followed.get(position.shardId());
         if (shard != null
                 && shard.state == State.FETCHING

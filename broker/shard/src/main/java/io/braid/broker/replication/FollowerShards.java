@@ -1,7 +1,7 @@
 package io.braid.broker.replication;
 
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import java.util.function.Consumer;
 
 /** The follower side of this broker's shards. Thread-safe. Callbacks are always invoked, on any thread. */
@@ -14,5 +14,5 @@ public interface FollowerShards {
      * response was stale and was dropped. Takes ownership of the response's entries, whose memory must stay valid until
      * the callback.
      */
-    void apply(ReplicaAnswer answer, Consumer<FollowerPosition> position);
+    void apply(FetchResult response, Consumer<FollowerPosition> position);
 }

@@ -14,5 +14,5 @@ public interface HighWatermarks {
      * @return one result per partition, in order, which may be {@link PartitionEnd#UNKNOWN}; fails with an
      *     IOException or a TimeoutException if the broker is unreachable
      */
-    CompletableFuture<List<PartitionEnd>> ask(int brokerId, List<Partition> partitions);
+    CompletableFuture<List<PartitionEnd>> fetch(int brokerId, List<Partition> partitions);
 }

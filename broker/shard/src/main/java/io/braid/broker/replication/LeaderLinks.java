@@ -26,7 +26,7 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
     private final EventLoopGroup group;
     private final Throttle throttle;
     private final SnapshotCopier copier;
-    private final Arrivals arrivals;
+    private final IncomingMoveQueue incomingMoves;
     private final int self;
     private final Map<Integer, LeaderLink> links = new ConcurrentHashMap<>();
     private ClusterImage image = ClusterImage.EMPTY;
@@ -44,36 +44,36 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
         this.group = group;
         this.self = settings.brokerId();
         this.throttle = new Throttle(settings.copying().bytesPerSecond());
-        this.arrivals = new Arrivals(settings.copying().arrivals());
+        this.incomingMoves = new IncomingMoveQueue(settings.copying().concurrentMoves());
         this.copier = new SnapshotCopier(settings, target, membership, throttle, group);
     }
 
     /** Changes the limits on the rate and concurrency of copies. */
-    public void copy(CopyLimits limits) {
+    public void setCopyLimits(CopyLimits limits) {
         throttle.rate(limits.bytesPerSecond(), System.nanoTime());
-        arrivals.limit(limits.arrivals());
-        startArrivals();
+        incomingMoves.limit(limits.concurrentMoves());
+        startQueuedMoves();
     }
 
     @Override
     public void follow(int shardId, int leaderId, int leaderEpoch, boolean inSync) {
-        if (inSync || !arrives(shardId)) {
-            arrivals.leave(shardId);
+        if (inSync || !isIncoming(shardId)) {
+            incomingMoves.leave(shardId);
             start(shardId, leaderId, leaderEpoch, inSync);
-            startArrivals();
-        } else if (arrivals.enter(new Arrivals.Waiting(shardId, leaderId, leaderEpoch))) {
+            startQueuedMoves();
+        } else if (incomingMoves.enter(new IncomingMoveQueue.Waiting(shardId, leaderId, leaderEpoch))) {
             start(shardId, leaderId, leaderEpoch, false);
         }
     }
 
-    private boolean arrives(int shardId) {
+    private boolean isIncoming(int shardId) {
         return image.shard(shardId)
                 .filter(shard -> shard.adding().contains(self))
                 .isPresent();
     }
 
-    private void startArrivals() {
-        arrivals.next().forEach(shard -> start(shard.shardId(), shard.leaderId(), shard.leaderEpoch(), false));
+    private void startQueuedMoves() {
+        incomingMoves.next().forEach(shard -> start(shard.shardId(), shard.leaderId(), shard.leaderEpoch(), false));
     }
 
     private void start(int shardId, int leaderId, int leaderEpoch, boolean inSync) {
@@ -90,8 +90,8 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
         if (before != null) {
             links.get(before).unfollow(shardId);
         }
-        arrivals.leave(shardId);
-        startArrivals();
+        incomingMoves.leave(shardId);
+        startQueuedMoves();
     }
 
     @Override
@@ -117,10 +117,10 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
 
     private LeaderLink link(int leaderId) {
         EventLoop loop = group.next();
-        LeaderLink made =
+        LeaderLink created =
                 new LeaderLink(leaderId, settings, shards, membership, loop, throttle, copier, new SplittableRandom());
-        connect(made, membership.image().broker(leaderId));
-        return made;
+        connect(created, membership.image().broker(leaderId));
+        return created;
     }
 
     private static void connect(LeaderLink link, Optional<BrokerImage> broker) {

@@ -4,8 +4,8 @@ import io.braid.broker.peer.ReplicaFetchRequest;
 import io.braid.broker.peer.ReplicaFetchRequest.Follower;
 import io.braid.broker.peer.ReplicaFetchRequest.Position;
 import io.braid.broker.peer.ReplicaFetchResponse;
-import io.braid.broker.peer.ReplicaFetchResponse.ShardNews;
-import io.braid.broker.shard.replica.ReplicaAnswer;
+import io.braid.broker.peer.ReplicaFetchResponse.ShardUpdate;
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.util.concurrent.EventExecutor;
@@ -49,15 +49,15 @@ final class LeaderSession {
      * The size of one read from a shard. All reads together may exceed the request's limit; the excess waits for the
      * next request.
      */
-    private static final int MIN_LOOK_BYTES = 64 << 10;
+    private static final int MIN_READ_BYTES = 64 << 10;
 
-    private static final int MAX_LOOK_BYTES = 1 << 20;
+    private static final int MAX_READ_BYTES = 1 << 20;
     private static final long COMMIT_NOTICE_DELAY_MS = 5;
 
     /** Smaller amounts of entries are held briefly while earlier entries are unacknowledged. */
-    private static final int WORTH_AN_ANSWER_BYTES = 64 << 10;
+    private static final int MIN_RESPONSE_BYTES = 64 << 10;
 
-    private static final long LONGEST_HOLD_MS = 1;
+    private static final long MAX_HOLD_MS = 1;
     private static final long BUSY_RETRY_MS = 1;
 
     private final Follower follower;
@@ -68,7 +68,7 @@ final class LeaderSession {
     private final Map<Integer, ServedShard> served = new HashMap<>();
     private final ArrayDeque<Parked> parked = new ArrayDeque<>();
     private final ArrayDeque<ServedShard> ready = new ArrayDeque<>();
-    private final ArrayDeque<ShardNews> pending = new ArrayDeque<>();
+    private final ArrayDeque<ShardUpdate> pending = new ArrayDeque<>();
     private final List<ServedShard> commits = new ArrayList<>();
     private int nextNumber;
     private long pendingBytes;
@@ -129,9 +129,9 @@ final class LeaderSession {
             enqueue(shard);
         }
         parked.add(new Parked(context, request.maxBytes(), nowNs + TimeUnit.MILLISECONDS.toNanos(request.maxWaitMs())));
-        look();
+        read();
         if (parked.size() > MAX_PARKED) {
-            answer(parked.poll());
+            complete(parked.poll());
         }
         respond();
     }
@@ -153,7 +153,7 @@ final class LeaderSession {
 
     private void release() {
         ended = true;
-        pending.forEach(news -> news.entries().release());
+        pending.forEach(updates -> updates.entries().release());
         pending.clear();
         served.values().forEach(shard -> shards.forget(shard.shardId, shard.interest));
         served.clear();
@@ -165,10 +165,10 @@ final class LeaderSession {
     }
 
     private void forget(int shardId) {
-        ServedShard gone = served.remove(shardId);
-        if (gone != null) {
-            gone.forgotten = true;
-            shards.forget(shardId, gone.interest);
+        ServedShard removed = served.remove(shardId);
+        if (removed != null) {
+            removed.forgotten = true;
+            shards.forget(shardId, removed.interest);
         }
     }
 
@@ -182,37 +182,37 @@ final class LeaderSession {
     }
 
     /** Reads from the shards that have updates, as long as the oldest request has room for their entries. */
-    private void look() {
+    private void read() {
         long room = parked.isEmpty() ? 0 : parked.peek().maxBytes() - pendingBytes;
-        int each = (int) Math.max(MIN_LOOK_BYTES, Math.min(room / Math.max(1, ready.size()), MAX_LOOK_BYTES));
+        int each = (int) Math.max(MIN_READ_BYTES, Math.min(room / Math.max(1, ready.size()), MAX_READ_BYTES));
         for (int left = ready.size(); left > 0; left--) {
             ServedShard shard = ready.poll();
             shard.queued = false;
             if (shard.stopped || shard.forgotten) {
                 continue;
             }
-            if (!shard.looking && room > 0) {
-                look(shard, each);
+            if (!shard.reading && room > 0) {
+                read(shard, each);
             } else {
                 if (shard.ackPending) {
                     acknowledge(shard);
                 }
-                if (!shard.looking) {
+                if (!shard.reading) {
                     enqueue(shard);
                 }
             }
         }
     }
 
-    private void look(ServedShard shard, int bytes) {
-        int look = ++shard.look;
-        shard.looking = true;
+    private void read(ServedShard shard, int bytes) {
+        int look = ++shard.readId;
+        shard.reading = true;
         shard.ackPending = false;
         shards.serve(
                 shard.fetch(follower.brokerId(), follower.brokerEpoch(), bytes),
                 shard.interest,
-                shard.behind ? readers : loop,
-                answer -> loop.execute(() -> onAnswer(shard, look, bytes, answer)));
+                shard.lagging ? readers : loop,
+                response -> loop.execute(() -> onRead(shard, look, bytes, response)));
     }
 
     private void acknowledge(ServedShard shard) {
@@ -226,7 +226,7 @@ final class LeaderSession {
         if (!ended) {
             shard.ackPending = true;
             enqueue(shard);
-            look();
+            read();
         }
     }
 
@@ -240,41 +240,41 @@ final class LeaderSession {
         }
     }
 
-    private void onAnswer(ServedShard shard, int look, int bytes, ReplicaAnswer answer) {
-        if (ended || shard.forgotten || shard.look != look || !shard.looking) {
-            answer.entries().release();
+    private void onRead(ServedShard shard, int look, int bytes, FetchResult response) {
+        if (ended || shard.forgotten || shard.readId != look || !shard.reading) {
+            response.entries().release();
             return;
         }
-        shard.looking = false;
-        shard.startLsn = answer.startLsn();
-        if (answer.matches()) {
-            shard.sentTo(answer.entries().endLsn());
-            shard.commitLsn = answer.commitLsn();
-            shard.toldCommitLsn = answer.commitLsn();
-            shard.behind = answer.entries().sizeInBytes() > bytes / 2;
+        shard.reading = false;
+        shard.startLsn = response.startLsn();
+        if (response.matches()) {
+            shard.sentTo(response.entries().endLsn());
+            shard.commitLsn = response.commitLsn();
+            shard.sentCommitLsn = response.commitLsn();
+            shard.lagging = response.entries().sizeInBytes() > bytes / 2;
             enqueue(shard);
         } else {
             shard.stopped = true;
         }
-        add(shard, answer);
-        look();
+        add(shard, response);
+        read();
         scheduleRespond();
     }
 
-    private void add(ServedShard shard, ReplicaAnswer answer) {
-        pendingBytes += answer.entries().sizeInBytes();
-        pending.add(new ShardNews(
+    private void add(ServedShard shard, FetchResult response) {
+        pendingBytes += response.entries().sizeInBytes();
+        pending.add(new ShardUpdate(
                 shard.shardId,
                 shard.attempt,
-                answer.error(),
-                answer.leaderId(),
-                answer.leaderEpoch(),
-                answer.commitLsn(),
-                answer.startLsn(),
-                answer.divergence(),
-                answer.entries().firstLsn(),
-                answer.entries().endLsn(),
-                answer.entries().entries()));
+                response.error(),
+                response.leaderId(),
+                response.leaderEpoch(),
+                response.commitLsn(),
+                response.startLsn(),
+                response.divergence(),
+                response.entries().firstLsn(),
+                response.entries().endLsn(),
+                response.entries().entries()));
     }
 
     private void onCommitsDue() {
@@ -292,7 +292,7 @@ final class LeaderSession {
             respondScheduled = true;
             loop.execute(() -> {
                 respondScheduled = false;
-                if (unacknowledged && pendingBytes < WORTH_AN_ANSWER_BYTES) {
+                if (unacknowledged && pendingBytes < MIN_RESPONSE_BYTES) {
                     hold();
                 } else {
                     respond();
@@ -311,21 +311,21 @@ final class LeaderSession {
                             respond();
                         }
                     },
-                    LONGEST_HOLD_MS,
+                    MAX_HOLD_MS,
                     TimeUnit.MILLISECONDS);
         }
     }
 
     private void respond() {
         while (!parked.isEmpty() && (!pending.isEmpty() || commitsDue)) {
-            answer(parked.poll());
+            complete(parked.poll());
         }
-        look();
+        read();
         armTimer();
     }
 
-    private void answer(Parked request) {
-        List<ShardNews> news = new ArrayList<>(Math.min(pending.size() + commits.size(), 64));
+    private void complete(Parked request) {
+        List<ShardUpdate> updates = new ArrayList<>(Math.min(pending.size() + commits.size(), 64));
         long bytes = 0;
         while (!pending.isEmpty()) {
             int size = pending.peek().entries().sizeInBytes();
@@ -333,26 +333,26 @@ final class LeaderSession {
                 break;
             }
             bytes += size;
-            news.add(pending.poll());
+            updates.add(pending.poll());
         }
         pendingBytes -= bytes;
         unacknowledged |= bytes > 0;
         for (ServedShard shard : commits) {
             shard.commitPending = false;
             shard.takeCommit();
-            if (shard.commitLsn > shard.toldCommitLsn && !shard.forgotten && !shard.stopped) {
-                shard.toldCommitLsn = shard.commitLsn;
-                news.add(commitOnly(shard));
+            if (shard.commitLsn > shard.sentCommitLsn && !shard.forgotten && !shard.stopped) {
+                shard.sentCommitLsn = shard.commitLsn;
+                updates.add(commitOnly(shard));
             }
         }
         commits.clear();
         commitsDue = false;
-        LOG.trace("event=replica_fetch_answered follower={} shards={} bytes={}", follower, news.size(), bytes);
-        request.context().reply(ReplicaFetchResponse.of(metadataVersion.getAsLong(), news));
+        LOG.trace("event=replica_fetch_answered follower={} shards={} bytes={}", follower, updates.size(), bytes);
+        request.context().reply(ReplicaFetchResponse.of(metadataVersion.getAsLong(), updates));
     }
 
-    private ShardNews commitOnly(ServedShard shard) {
-        return new ShardNews(
+    private ShardUpdate commitOnly(ServedShard shard) {
+        return new ShardUpdate(
                 shard.shardId,
                 shard.attempt,
                 Errors.NONE,
@@ -376,7 +376,7 @@ final class LeaderSession {
     private void onTimer() {
         timer = null;
         if (!parked.isEmpty() && parked.peek().deadlineNs() - System.nanoTime() <= 0) {
-            answer(parked.poll());
+            complete(parked.poll());
         }
         armTimer();
     }

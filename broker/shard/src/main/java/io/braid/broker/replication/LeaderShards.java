@@ -1,7 +1,7 @@
 package io.braid.broker.replication;
 
 import io.braid.broker.shard.ReplicaInterest;
-import io.braid.broker.shard.replica.ReplicaAnswer;
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -14,9 +14,9 @@ public interface LeaderShards {
      * @param interest is notified of commits while the fetch waits; a later fetch with the same interest replaces
      *     this one
      * @param reads runs the read, which blocks on disk I/O if the entries are cold
-     * @param answer receives the response, on any thread, and takes ownership of its entries
+     * @param response receives the response, on any thread, and takes ownership of its entries
      */
-    void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer);
+    void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response);
 
     /**
      * Records the follower's position without responding.

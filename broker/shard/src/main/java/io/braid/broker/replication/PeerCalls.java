@@ -14,5 +14,5 @@ public interface PeerCalls {
      * @return a future that completes on any thread; it fails if the broker is unknown, unreachable or too slow, in
      *     which case the broker may still have processed the request
      */
-    CompletableFuture<ApiMessage> ask(int brokerId, short apiKey, ApiMessage request, Duration timeout);
+    CompletableFuture<ApiMessage> send(int brokerId, short apiKey, ApiMessage request, Duration timeout);
 }

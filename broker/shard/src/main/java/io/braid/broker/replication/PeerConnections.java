@@ -47,7 +47,7 @@ public final class PeerConnections implements PeerCalls, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<ApiMessage> ask(int brokerId, short apiKey, ApiMessage request, Duration timeout) {
+    public CompletableFuture<ApiMessage> send(int brokerId, short apiKey, ApiMessage request, Duration timeout) {
         Optional<Endpoint> at =
                 membership.image().broker(brokerId).flatMap(broker -> broker.endpoint(ReplicationApis.LISTENER));
         if (at.isEmpty() || closed) {

@@ -36,7 +36,7 @@ public final class PeerHighWatermarks implements HighWatermarks {
     }
 
     @Override
-    public CompletableFuture<List<PartitionEnd>> ask(int brokerId, List<Partition> partitions) {
+    public CompletableFuture<List<PartitionEnd>> fetch(int brokerId, List<Partition> partitions) {
         ClusterImage image = membership.image();
         Optional<Endpoint> at = image.broker(brokerId).flatMap(broker -> broker.endpoint(ReplicationApis.LISTENER));
         if (at.isEmpty()) {
@@ -48,15 +48,16 @@ public final class PeerHighWatermarks implements HighWatermarks {
                                 VERSION,
                                 new HighWatermarksRequest(image.clusterId(), partitions),
                                 TIMEOUT)
-                        .whenComplete((answer, failure) -> client.close()))
-                .thenCompose(answer -> taken((HighWatermarksResponse) answer, partitions.size()));
+                        .whenComplete((response, failure) -> client.close()))
+                .thenCompose(response -> validated((HighWatermarksResponse) response, partitions.size()));
     }
 
-    private static CompletableFuture<List<PartitionEnd>> taken(HighWatermarksResponse answer, int count) {
-        boolean whole = answer.error() == Errors.NONE && answer.highWatermarks().size() == count;
+    private static CompletableFuture<List<PartitionEnd>> validated(HighWatermarksResponse response, int count) {
+        boolean whole =
+                response.error() == Errors.NONE && response.highWatermarks().size() == count;
         return whole
-                ? CompletableFuture.completedFuture(answer.highWatermarks())
+                ? CompletableFuture.completedFuture(response.highWatermarks())
                 : CompletableFuture.failedFuture(
-                        new IOException("the high watermark request failed: " + answer.error()));
+                        new IOException("the high watermark request failed: " + response.error()));
     }
 }

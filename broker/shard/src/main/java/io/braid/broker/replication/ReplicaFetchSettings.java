@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param brokerId the id of this broker
  * @param maxBytes the maximum size of the entries in a response
  * @param maxWaitMs the time for which a leader parks a request without updates
- * @param copying the initial limits on catch-up replication, which {@link LeaderLinks#copy} can change
+ * @param copying the initial limits on catch-up replication, which {@link LeaderLinks#setCopyLimits} can change
  * @param connect the options for connections to leaders
  */
 public record ReplicaFetchSettings(

@@ -94,7 +94,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
                     .state
                     .eventLoop()
                     .execute(() -> connection.session.ifPresent(session -> {
-                        if (refusal(session.follower(), image) != Errors.NONE) {
+                        if (admissionError(session.follower(), image) != Errors.NONE) {
                             session.end(Errors.STALE_BROKER_EPOCH, "the broker has re-registered");
                         }
                     }));
@@ -138,22 +138,22 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
     }
 
     private Connection open(ConnectionState state) {
-        Connection made = new Connection(state);
-        state.put(made);
-        connections.add(made);
+        Connection created = new Connection(state);
+        state.put(created);
+        connections.add(created);
         state.onClose(() -> {
-            connections.remove(made);
-            made.session.ifPresent(LeaderSession::onClosed);
-            answerEarly(made, Errors.NETWORK_EXCEPTION);
+            connections.remove(created);
+            created.session.ifPresent(LeaderSession::onClosed);
+            failEarlyRequests(created, Errors.NETWORK_EXCEPTION);
         });
-        return made;
+        return created;
     }
 
     private void admit(Connection connection, Follower follower) {
         connection.admitting = false;
-        Errors refusal = refusal(follower, membership.image());
-        if (refusal != Errors.NONE) {
-            answerEarly(connection, refusal);
+        Errors rejection = admissionError(follower, membership.image());
+        if (rejection != Errors.NONE) {
+            failEarlyRequests(connection, rejection);
         } else if (!connection.state.closed()) {
             LeaderSession session = new LeaderSession(
                     follower, shards, () -> membership.image().version(), connection.state.eventLoop(), readers);
@@ -164,7 +164,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    private void answerEarly(Connection connection, Errors error) {
+    private void failEarlyRequests(Connection connection, Errors error) {
         for (RequestContext early = connection.early.poll(); early != null; early = connection.early.poll()) {
             Follower follower = ((ReplicaFetchRequest) early.body()).follower();
             early.reply(ReplicaFetchResponse.failed(
@@ -180,10 +180,10 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
         whenKnown(context, request.follower(), 0, () -> {
             ClusterImage image = membership.image();
-            Errors refusal = refusal(request.follower(), image);
+            Errors rejection = admissionError(request.follower(), image);
             Optional<ShardImage> shard = image.shard(request.shardId());
-            if (refusal != Errors.NONE) {
-                context.reply(ReplicaSnapshotResponse.failed(refusal, "unknown follower"));
+            if (rejection != Errors.NONE) {
+                context.reply(ReplicaSnapshotResponse.failed(rejection, "unknown follower"));
             } else if (shard.isEmpty()
                     || shard.get().leader() != brokerId
                     || shard.get().leaderEpoch() != request.leaderEpoch()) {
@@ -205,7 +205,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
             context.reply(HighWatermarksResponse.failed(Errors.INVALID_REQUEST));
         } else {
             var unused = highWatermarks
-                    .ask(brokerId, request.partitions())
+                    .fetch(brokerId, request.partitions())
                     .whenComplete((found, failure) -> context.reply(
                             failure == null
                                     ? HighWatermarksResponse.of(found)
@@ -221,7 +221,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
      */
     private void whenKnown(RequestContext context, Follower follower, long version, Runnable action) {
         membership.onVersionSeen(version);
-        if (refusal(follower, membership.image()) == Errors.NONE
+        if (admissionError(follower, membership.image()) == Errors.NONE
                 || membership.image().version() >= version) {
             action.run();
             return;
@@ -233,7 +233,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
                         (done, failure) -> context.connection().eventLoop().execute(action));
     }
 
-    private Errors refusal(Follower follower, ClusterImage image) {
+    private Errors admissionError(Follower follower, ClusterImage image) {
         if (!follower.clusterId().equals(image.clusterId())) {
             return Errors.INCONSISTENT_CLUSTER_ID;
         }

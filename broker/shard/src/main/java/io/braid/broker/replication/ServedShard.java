@@ -20,7 +20,7 @@ final class ServedShard {
     long ackLsn;
 
     /** The commit LSN last sent to the follower. {@code commitLsn} is the latest one that the session knows. */
-    volatile long toldCommitLsn = NONE; // read by the shard thread
+    volatile long sentCommitLsn = NONE; // read by the shard thread
 
     long commitLsn = NONE;
 
@@ -31,10 +31,10 @@ final class ServedShard {
     boolean queued;
 
     /** Whether a fetch is waiting at the shard or its result is in flight. */
-    boolean looking;
+    boolean reading;
 
     /** The id of that fetch. Results of earlier fetches are discarded. */
-    int look;
+    int readId;
 
     /** Whether the follower has acknowledged entries that the shard does not know about yet. */
     boolean ackPending;
@@ -46,7 +46,7 @@ final class ServedShard {
     boolean commitPending;
 
     /** Whether the last read filled its limit, which means that the follower is lagging and its reads may be cold. */
-    boolean behind;
+    boolean lagging;
 
     boolean forgotten;
 
@@ -64,7 +64,7 @@ final class ServedShard {
     ServedShard(int shardId, Consumer<ServedShard> onCommit) {
         this.shardId = shardId;
         this.interest = (shard, epoch, lsn) -> {
-            if (lsn > toldCommitLsn) {
+            if (lsn > sentCommitLsn) {
                 newest = new Commit(epoch, lsn);
                 if (commitSignalled.compareAndSet(false, true)) {
                     onCommit.accept(this);
@@ -84,21 +84,21 @@ final class ServedShard {
 
     /** Applies a position from the follower and returns whether it starts a new attempt. */
     boolean update(Position position) {
-        boolean anew = position.attempt() != attempt || position.leaderEpoch() != leaderEpoch;
-        if (anew) {
+        boolean again = position.attempt() != attempt || position.leaderEpoch() != leaderEpoch;
+        if (again) {
             attempt = position.attempt();
             leaderEpoch = position.leaderEpoch();
             nextLsn = position.fetchLsn();
             lastEpoch = position.lastEpoch();
-            toldCommitLsn = NONE;
+            sentCommitLsn = NONE;
             commitLsn = NONE;
             stopped = false;
-            behind = true;
-            looking = false;
+            lagging = true;
+            reading = false;
         }
         ackLsn = position.ackLsn();
         ackPending = true;
-        return anew;
+        return again;
     }
 
     /** Records that the entries up to {@code endLsn} are in flight to the follower. */

@@ -54,9 +54,9 @@ final class SnapshotCopier implements AutoCloseable {
     private final Throttle throttle;
     private final EventLoopGroup group;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread made = new Thread(task, "braid-replica-copy");
-        made.setDaemon(true);
-        return made;
+        Thread created = new Thread(task, "braid-replica-copy");
+        created.setDaemon(true);
+        return created;
     });
     private volatile boolean closed;
     private volatile Optional<ProtocolClient> client = Optional.empty(); // The connection of the copy in flight.
@@ -220,7 +220,7 @@ final class SnapshotCopier implements AutoCloseable {
                             ReplicationApis.REPLICA_SNAPSHOT_CHUNK,
                             VERSION,
                             new ReplicaSnapshotChunkRequest(
-                                    snapshotId, file.name(), position, throttle.atOnce(CHUNK_BYTES)),
+                                    snapshotId, file.name(), position, throttle.chunkBytes(CHUNK_BYTES)),
                             CHUNK_TIMEOUT),
                     CHUNK_TIMEOUT);
             check(chunk.error(), chunk.message());
@@ -243,9 +243,10 @@ final class SnapshotCopier implements AutoCloseable {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> answer, Duration timeout) throws IOException, InterruptedException {
+    private static <T> T await(CompletableFuture<T> response, Duration timeout)
+            throws IOException, InterruptedException {
         try {
-            return answer.get(timeout.toMillis() + 1000, TimeUnit.MILLISECONDS);
+            return response.get(timeout.toMillis() + 1000, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
         } catch (TimeoutException e) {

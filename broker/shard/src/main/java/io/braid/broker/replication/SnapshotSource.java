@@ -41,11 +41,11 @@ public final class SnapshotSource implements AutoCloseable {
          *
          * @param found receives the snapshot or the failure, on any thread
          */
-        void snapshot(int shardId, Found found);
+        void snapshot(int shardId, SnapshotCallback found);
     }
 
     /** Receives the result of a snapshot request. */
-    public interface Found {
+    public interface SnapshotCallback {
         void found(LogSnapshot snapshot);
 
         void failed(Errors error, String message);
@@ -80,7 +80,7 @@ public final class SnapshotSource implements AutoCloseable {
     void open(RequestContext context) {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
         int brokerId = request.follower().brokerId();
-        logs.snapshot(request.shardId(), new Found() {
+        logs.snapshot(request.shardId(), new SnapshotCallback() {
             @Override
             public void found(LogSnapshot snapshot) {
                 read(context, () -> opened(brokerId, request.shardId(), snapshot), ReplicaSnapshotResponse::failed);
@@ -167,13 +167,13 @@ public final class SnapshotSource implements AutoCloseable {
 
     private void read(RequestContext context, Read read, Failure failure) {
         try {
-            readers.execute(() -> context.reply(answer(context, read, failure)));
+            readers.execute(() -> context.reply(tryRead(context, read, failure)));
         } catch (RejectedExecutionException e) {
             context.reply(failure.of(Errors.KAFKA_STORAGE_ERROR, "the broker is shutting down"));
         }
     }
 
-    private static ApiMessage answer(RequestContext context, Read read, Failure failure) {
+    private static ApiMessage tryRead(RequestContext context, Read read, Failure failure) {
         try {
             return read.run();
         } catch (IOException | RuntimeException e) {

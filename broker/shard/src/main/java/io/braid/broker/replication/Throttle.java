@@ -7,8 +7,8 @@ package io.braid.broker.replication;
 final class Throttle {
     private static final double NS_PER_SECOND = 1e9;
     private static final long AHEAD_NS = 100_000_000;
-    private static final int TURNS_PER_SECOND = 50;
-    private static final int SMALLEST_TURN = 1 << 16;
+    private static final int CHUNKS_PER_SECOND = 50;
+    private static final int MIN_CHUNK_BYTES = 1 << 16;
 
     private double bytesPerSecond;
     private long paidUntilNs;
@@ -36,8 +36,8 @@ final class Throttle {
      * long for other copies. A replica that is about to join the ISR is still throttled, and writes already wait for
      * its acknowledgements.
      */
-    synchronized int atOnce(int mostBytes) {
-        return (int) Math.min(mostBytes, Math.max(SMALLEST_TURN, bytesPerSecond / TURNS_PER_SECOND));
+    synchronized int chunkBytes(int mostBytes) {
+        return (int) Math.min(mostBytes, Math.max(MIN_CHUNK_BYTES, bytesPerSecond / CHUNKS_PER_SECOND));
     }
 
     /** Returns the time to wait before the next request, or 0. */

@@ -34,12 +34,12 @@ final class Acknowledgements {
     /** Completes or parks the queued tasks, after all their batches have been appended or have failed. */
     void onAppended() {
         for (int i = 0; i < pending.size(); i++) {
-            answerOrPark(pending.get(i));
+            completeOrPark(pending.get(i));
         }
         pending.clear();
     }
 
-    private void answerOrPark(AppendTask task) {
+    private void completeOrPark(AppendTask task) {
         long lsn = task.ackLsn();
         if (task.waitForCommit() && lsn > replica.commitLsn()) {
             forCommit.add(lsn, task.deadlineMs(), new TaskAck(task));
@@ -83,7 +83,7 @@ final class Acknowledgements {
         List<AppendTask> all = List.copyOf(pending);
         pending.clear();
         for (AppendTask task : all) {
-            task.appends().forEach(append -> replica.refuse(append, error, null));
+            task.appends().forEach(append -> replica.reject(append, error, null));
             task.onDone().run();
         }
         forCommit.fail(error);

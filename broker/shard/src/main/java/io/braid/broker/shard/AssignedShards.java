@@ -24,7 +24,7 @@ final class AssignedShards {
     private final int brokerId;
     private final LogDirectories directories;
     private final OpenShards shards;
-    private final Following following;
+    private final FollowNotifier following;
     private final OfflineShards offline;
     private final Object opening = new Object(); // Held while a log is replaced, or opened for an image.
     /** The leader epoch in which each shard accepts writes; absent if it does not. */
@@ -33,7 +33,11 @@ final class AssignedShards {
     private final Map<Integer, ShardAssignment> assignments = new ConcurrentHashMap<>();
 
     AssignedShards(
-            int brokerId, LogDirectories directories, OpenShards shards, Following following, OfflineShards offline) {
+            int brokerId,
+            LogDirectories directories,
+            OpenShards shards,
+            FollowNotifier following,
+            OfflineShards offline) {
         this.brokerId = brokerId;
         this.directories = directories;
         this.shards = shards;
@@ -118,7 +122,7 @@ final class AssignedShards {
             assignments.remove(id); // The next image retries.
             return;
         }
-        host.thread().submitSurely(nowMs -> {
+        host.thread().submitBlocking(nowMs -> {
             int epochBefore = host.leaderEpoch();
             assignHost(host, now, nowMs);
             if (host.leaderEpoch() != epochBefore) {
@@ -127,7 +131,7 @@ final class AssignedShards {
                 host.deletions().deleteTopicsMissingIn(image, nowMs);
             }
         });
-        following.tell(before, now);
+        following.onAssignment(before, now);
     }
 
     /** Runs on the shard thread. */
@@ -155,7 +159,7 @@ final class AssignedShards {
                 ShardHost opened = shards.open(shardId);
                 ShardAssignment assignment = assignments.get(shardId);
                 if (assignment != null) {
-                    opened.thread().submitSurely(nowMs -> assignHost(opened, assignment, nowMs));
+                    opened.thread().submitBlocking(nowMs -> assignHost(opened, assignment, nowMs));
                 }
             }
         }

@@ -1,6 +1,6 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.peer.Decider;
+import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
@@ -26,16 +26,16 @@ final class ClosedTopics {
     static final long NOT_EMPTY = -1;
 
     /** An upper bound on how long a request can be delayed past a later one. */
-    private static final long LONGEST_DELAY_MS = 300_000;
+    private static final long MAX_DELAY_MS = 300_000;
 
-    private final Participation.Host host;
+    private final TransactionParticipant.Host host;
     private final ShardStore log;
     private final ShardReplica replica;
     private final Map<Uuid, Closed> closed = new HashMap<>();
     /** Abandoned attempts, whose close requests may still arrive. */
     private final Map<Uuid, GivenUp> givenUp = new HashMap<>();
 
-    ClosedTopics(Participation.Host host, ShardStore log, ShardReplica replica) {
+    ClosedTopics(TransactionParticipant.Host host, ShardStore log, ShardReplica replica) {
         this.host = host;
         this.log = log;
         this.replica = replica;
@@ -46,9 +46,9 @@ final class ClosedTopics {
      *
      * @param leaderEpoch the leader epoch of this shard
      */
-    private record Closed(Decider decider, int leaderEpoch) {}
+    private record Closed(DeletionOwner decider, int leaderEpoch) {}
 
-    private record GivenUp(Decider decider, long atMs) {}
+    private record GivenUp(DeletionOwner decider, long atMs) {}
 
     /**
      * Returns the sum of the end offsets of the topic's partitions in this shard, or {@link #NOT_EMPTY} if any of them
@@ -70,7 +70,7 @@ final class ClosedTopics {
      * @param image supplies the latest metadata image
      * @return the leader epoch in which this broker closed the topic, or -1 if it did not
      */
-    int close(Uuid topic, Decider decider, LongPredicate due, Supplier<ClusterImage> image, long nowMs) {
+    int close(Uuid topic, DeletionOwner decider, LongPredicate due, Supplier<ClusterImage> image, long nowMs) {
         host.appendPending(nowMs);
         int leaderEpoch = host.leaderEpoch();
         if (leaderEpoch < 0 || replica.isDying(topic) || decider.isOver(image.get())) {
@@ -94,7 +94,7 @@ final class ClosedTopics {
     /**
      * Reopens a topic that the owner has decided to keep. The owner's close request may still arrive after this call.
      */
-    void open(Uuid topic, Decider decider, long nowMs) {
+    void open(Uuid topic, DeletionOwner decider, long nowMs) {
         Closed now = closed.get(topic);
         if (now != null && decider.isNotBefore(now.decider())) {
             closed.remove(topic);
@@ -110,7 +110,7 @@ final class ClosedTopics {
                 .removeIf(each -> image.topic(each.getKey()).isEmpty()
                         || each.getValue().leaderEpoch() != host.leaderEpoch()
                         || each.getValue().decider().isOver(image));
-        givenUp.values().removeIf(each -> nowMs - each.atMs() > LONGEST_DELAY_MS);
+        givenUp.values().removeIf(each -> nowMs - each.atMs() > MAX_DELAY_MS);
     }
 
     /** Returns whether there is nothing to sweep. */
@@ -126,7 +126,7 @@ final class ClosedTopics {
         }
         for (PartitionAppend append : appends) {
             if (closed.containsKey(append.topicId())) {
-                replica.refuse(
+                replica.reject(
                         append,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
                         "the topic has exceeded its empty retention time and is being deleted");

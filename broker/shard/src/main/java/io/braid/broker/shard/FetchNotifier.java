@@ -20,7 +20,7 @@ final class FetchNotifier implements CommitListener {
     private final SharedLog log;
     private final FetchInterests interests = new FetchInterests();
     /** The interests in all partitions, with the views that they read. */
-    private final Map<FetchInterest, Uuid> ofAll = new HashMap<>();
+    private final Map<FetchInterest, Uuid> viewInterests = new HashMap<>();
 
     FetchNotifier(SharedLog log) {
         this.log = log;
@@ -33,12 +33,12 @@ final class FetchNotifier implements CommitListener {
 
     /** Registers the interest of a view's fetcher in everything that is committed. */
     void addForAll(Uuid viewId, FetchInterest interest) {
-        ofAll.put(interest, viewId);
+        viewInterests.put(interest, viewId);
     }
 
     /** Removes a fetcher's interest in the partition, or in all partitions if it reads a view. */
     void remove(Uuid topicId, int partition, int row, FetchInterest interest) {
-        if (ofAll.remove(interest) != null) {
+        if (viewInterests.remove(interest) != null) {
             return;
         }
         interests.remove(topicId, partition, row, interest);
@@ -50,12 +50,12 @@ final class FetchNotifier implements CommitListener {
      */
     void onTopicsDeleted(Set<Uuid> topics) {
         interests.topicsDeleted(topics, this::topicOf);
-        ofAll.entrySet().removeIf(each -> {
-            boolean gone = topics.contains(each.getValue());
-            if (gone) {
+        viewInterests.entrySet().removeIf(each -> {
+            boolean removed = topics.contains(each.getValue());
+            if (removed) {
                 each.getKey().onChange();
             }
-            return gone;
+            return removed;
         });
     }
 
@@ -66,7 +66,7 @@ final class FetchNotifier implements CommitListener {
 
     private void changed() {
         interests.forEach(FetchInterest::onChange);
-        ofAll.keySet().forEach(FetchInterest::onChange);
+        viewInterests.keySet().forEach(FetchInterest::onChange);
     }
 
     /** Wakes and forgets all fetchers, because truncation may renumber the rows. */
@@ -77,8 +77,8 @@ final class FetchNotifier implements CommitListener {
 
     @Override
     public void onAdvance(int partitionRow, int bytes) {
-        if (!ofAll.isEmpty()) {
-            ofAll.keySet().forEach(interest -> interest.onData(bytes));
+        if (!viewInterests.isEmpty()) {
+            viewInterests.keySet().forEach(interest -> interest.onData(bytes));
         }
         if (interests.has(partitionRow)) {
             // A transaction marker is small, but it releases all the records that the transaction held back.

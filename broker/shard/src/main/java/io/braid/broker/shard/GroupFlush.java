@@ -38,7 +38,7 @@ final class GroupFlush {
     }
 
     /** Called when the log is durable below {@code lsn}. */
-    void onForced(long lsn) {
+    void onFlushed(long lsn) {
         requested = false;
         if (!host.offline() && log.nextLsn() > lsn) {
             request();

@@ -73,24 +73,24 @@ final class HeldAppends {
     }
 
     /** Rejects all held appends. */
-    void refuse() {
+    void rejectAll() {
         quietUntilMs = 0;
-        refuseUntil(Long.MAX_VALUE);
+        rejectUntil(Long.MAX_VALUE);
     }
 
     /** Releases or rejects the appends that have waited long enough. */
     void tick(long nowMs, Consumer<AppendTask> stage) {
         if (!replica.leads()) {
-            refuseUntil(nowMs);
+            rejectUntil(nowMs);
         } else if (nowMs >= quietUntilMs && !held.isEmpty()) {
             release(stage);
         }
     }
 
-    private void refuseUntil(long nowMs) {
+    private void rejectUntil(long nowMs) {
         while (!held.isEmpty() && held.peek().untilMs() <= nowMs) {
             AppendTask task = held.remove().task();
-            task.appends().forEach(append -> replica.refuse(append, Errors.NOT_LEADER_OR_FOLLOWER, null));
+            task.appends().forEach(append -> replica.reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null));
             task.onDone().run();
         }
     }

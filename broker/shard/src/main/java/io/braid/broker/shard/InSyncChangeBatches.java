@@ -25,35 +25,35 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class InSyncChangeBatches implements InSyncProposer {
     /** Limits a command to a few hundred kilobytes. The remaining changes go in the next round. */
-    private static final int MOST_CHANGES = 5_000;
+    private static final int MAX_CHANGES = 5_000;
 
     private final Function<Command, CompletableFuture<CommandResult>> controllers;
-    private final BooleanSupplier understood;
+    private final BooleanSupplier batchingSupported;
     private final Executor soon;
-    private final Deque<Wanted> waiting = new ArrayDeque<>();
+    private final Deque<PendingChange> waiting = new ArrayDeque<>();
     private boolean busy;
 
-    private record Wanted(AlterShard change, CompletableFuture<CommandResult> result) {}
+    private record PendingChange(AlterShard change, CompletableFuture<CommandResult> result) {}
 
     /**
      * Creates the batcher.
      *
      * @param controllers submits a command; must not block
-     * @param understood whether all controllers support the command for multiple shards
+     * @param batchingSupported whether all controllers support the command for multiple shards
      * @param soon runs a task after a short delay that lets other changes join the round
      */
     public InSyncChangeBatches(
             Function<Command, CompletableFuture<CommandResult>> controllers,
-            BooleanSupplier understood,
+            BooleanSupplier batchingSupported,
             Executor soon) {
         this.controllers = controllers;
-        this.understood = understood;
+        this.batchingSupported = batchingSupported;
         this.soon = soon;
     }
 
     @Override
     public CompletableFuture<CommandResult> propose(AlterShard change) {
-        Wanted wanted = new Wanted(change, new CompletableFuture<>());
+        PendingChange wanted = new PendingChange(change, new CompletableFuture<>());
         boolean first;
         synchronized (this) {
             waiting.add(wanted);
@@ -67,14 +67,15 @@ public final class InSyncChangeBatches implements InSyncProposer {
     }
 
     private void begin() {
-        List<Wanted> round = next();
-        CompletableFuture<?> answered;
-        if (round.size() == 1 || !understood.getAsBoolean()) {
-            answered = CompletableFuture.allOf(round.stream().map(this::alone).toArray(CompletableFuture[]::new));
+        List<PendingChange> round = next();
+        CompletableFuture<?> responded;
+        if (round.size() == 1 || !batchingSupported.getAsBoolean()) {
+            responded = CompletableFuture.allOf(round.stream().map(this::alone).toArray(CompletableFuture[]::new));
         } else {
-            answered = controllers.apply(together(round)).whenComplete((result, failure) -> answer(round, result));
+            responded =
+                    controllers.apply(together(round)).whenComplete((result, failure) -> completeAll(round, result));
         }
-        var unused = answered.whenComplete((done, failure) -> end());
+        var unused = responded.whenComplete((done, failure) -> end());
     }
 
     private void end() {
@@ -88,12 +89,12 @@ public final class InSyncChangeBatches implements InSyncProposer {
     }
 
     /** Takes the pending changes, at most one per shard and all from the same broker epoch. */
-    private synchronized List<Wanted> next() {
-        List<Wanted> round = new ArrayList<>();
+    private synchronized List<PendingChange> next() {
+        List<PendingChange> round = new ArrayList<>();
         Set<Integer> shards = new HashSet<>();
         long epoch = waiting.element().change().brokerEpoch();
-        for (Iterator<Wanted> each = waiting.iterator(); each.hasNext() && round.size() < MOST_CHANGES; ) {
-            Wanted wanted = each.next();
+        for (Iterator<PendingChange> each = waiting.iterator(); each.hasNext() && round.size() < MAX_CHANGES; ) {
+            PendingChange wanted = each.next();
             if (wanted.change().brokerEpoch() == epoch
                     && shards.add(wanted.change().shardId())) {
                 round.add(wanted);
@@ -103,22 +104,22 @@ public final class InSyncChangeBatches implements InSyncProposer {
         return round;
     }
 
-    private CompletableFuture<CommandResult> alone(Wanted wanted) {
+    private CompletableFuture<CommandResult> alone(PendingChange wanted) {
         return controllers.apply(wanted.change()).whenComplete((result, failure) -> complete(wanted, result));
     }
 
-    private static AlterShards together(List<Wanted> round) {
+    private static AlterShards together(List<PendingChange> round) {
         AlterShard first = round.get(0).change();
         return new AlterShards(
                 first.brokerId(),
                 first.brokerEpoch(),
                 round.stream()
-                        .map(Wanted::change)
+                        .map(PendingChange::change)
                         .map(c -> new InSyncChange(c.shardId(), c.leaderEpoch(), c.version(), c.inSync()))
                         .toList());
     }
 
-    private static void answer(List<Wanted> round, CommandResult result) {
+    private static void completeAll(List<PendingChange> round, CommandResult result) {
         boolean each = result != null && result.ok() && result.items().size() == round.size();
         for (int i = 0; i < round.size(); i++) {
             if (each) {
@@ -135,7 +136,7 @@ public final class InSyncChangeBatches implements InSyncProposer {
      *
      * @param result the result, or null if the outcome is unknown
      */
-    private static void complete(Wanted wanted, CommandResult result) {
+    private static void complete(PendingChange wanted, CommandResult result) {
         wanted.result()
                 .complete(
                         result != null

@@ -61,7 +61,7 @@ final class InSyncChanges {
                 command.inSync());
         var unused = proposer.propose(command).whenComplete((result, thrown) -> {
             Errors error = thrown == null ? result.error() : Errors.REQUEST_TIMED_OUT;
-            thread.submitSurely(nowMs -> onResult(command, error, nowMs));
+            thread.submitBlocking(nowMs -> onResult(command, error, nowMs));
         });
     }
 
@@ -81,7 +81,7 @@ final class InSyncChanges {
                 command.version(),
                 command.inSync());
         var unused = proposer.propose(command)
-                .whenComplete((result, thrown) -> thread.submitSurely(nowMs -> {
+                .whenComplete((result, thrown) -> thread.submitBlocking(nowMs -> {
                     if (thrown != null || result.error() != Errors.NONE) {
                         LOG.info(
                                 "event=in_sync_set_not_left shard={} error={}",

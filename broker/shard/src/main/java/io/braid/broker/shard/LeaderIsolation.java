@@ -19,7 +19,7 @@ final class LeaderIsolation {
      * Checks for isolation. Called periodically while the controllers are unreachable. The followers are considered
      * unreachable too if none of the entries that were pending at the last call has been committed.
      */
-    boolean look() {
+    boolean check() {
         long lsn = replica.commitLsn();
         boolean waits = replica.leads() && replica.awaited().length > 1 && lsn < replica.nextLsn();
         found = waits && lsn == commitLsn;
@@ -28,7 +28,7 @@ final class LeaderIsolation {
     }
 
     /** Returns whether the leader was found to be isolated and has committed nothing since. */
-    boolean lasts() {
+    boolean isIsolated() {
         found &= replica.leads() && replica.commitLsn() == commitLsn;
         return found;
     }

@@ -33,8 +33,8 @@ public final class LogDirectories {
     private final List<Path> paths;
     private final Map<Path, Uuid> ids = new LinkedHashMap<>();
     private final Map<Uuid, LogDirectory> usable = new LinkedHashMap<>();
-    private final ShardHomes homes; // guarded by itself
-    private final Set<Uuid> toldFailed = new HashSet<>(); // Owned by the polling thread.
+    private final ShardDirectoryMap homes; // guarded by itself
+    private final Set<Uuid> reportedFailed = new HashSet<>(); // Owned by the polling thread.
 
     /** Creates an instance in which all directories are usable and are given in the order of their paths. */
     public LogDirectories(List<Path> paths, List<LogDirectory> directories) throws IOException {
@@ -51,7 +51,7 @@ public final class LogDirectories {
      */
     public LogDirectories(List<Path> paths, Map<Path, LogDirectory> usable) throws IOException {
         this.paths = List.copyOf(paths);
-        this.homes = paths.size() > 1 ? read(usable.values()) : new ShardHomes();
+        this.homes = paths.size() > 1 ? read(usable.values()) : new ShardDirectoryMap();
         Map<Uuid, String> places = new LinkedHashMap<>();
         for (Path path : paths) {
             LogDirectory directory = usable.get(path);
@@ -94,12 +94,12 @@ public final class LogDirectories {
     }
 
     /** Returns the newest intact copy of the shard mapping in any directory. */
-    private static ShardHomes read(Iterable<LogDirectory> directories) throws IOException {
-        ShardHomes newest = new ShardHomes();
+    private static ShardDirectoryMap read(Iterable<LogDirectory> directories) throws IOException {
+        ShardDirectoryMap newest = new ShardDirectoryMap();
         for (LogDirectory directory : directories) {
             try {
-                ShardHomes read =
-                        directory.note(HOMES_NOTE).map(ShardHomes::parse).orElseGet(ShardHomes::new);
+                ShardDirectoryMap read =
+                        directory.note(HOMES_NOTE).map(ShardDirectoryMap::parse).orElseGet(ShardDirectoryMap::new);
                 newest = read.revision() > newest.revision() ? read : newest;
             } catch (IllegalArgumentException e) {
                 LOG.warn("event=shard_homes_damaged directory={} reason=\"{}\"", directory.path(), e.getMessage());
@@ -167,7 +167,7 @@ public final class LogDirectories {
             if (!directory.failed()) {
                 directory.pollSpace();
             }
-            if (directory.failed() && toldFailed.add(directory.directoryId())) {
+            if (directory.failed() && reportedFailed.add(directory.directoryId())) {
                 synchronized (homes) {
                     homes.all().forEach((shard, id) -> {
                         if (id.equals(directory.directoryId())) {
@@ -197,7 +197,7 @@ public final class LogDirectories {
         for (LogDirectory directory : usable.values()) {
             if (directory.writable()) {
                 try {
-                    directory.rehearseAppend();
+                    directory.warmUpAppend();
                 } catch (IOException | RuntimeException | Error e) {
                     LOG.debug("event=append_not_rehearsed directory={}", directory.path(), e);
                 }

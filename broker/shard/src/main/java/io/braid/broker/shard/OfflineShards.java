@@ -26,9 +26,9 @@ final class OfflineShards {
     /** Applies a newer assignment that names this broker as a replica. */
     synchronized void onImage(ShardAssignment assignment) {
         InSyncWithdrawal withdrawal = withdrawals.computeIfAbsent(assignment.shardId(), id -> {
-            InSyncWithdrawal made = new InSyncWithdrawal(brokerId, false);
-            made.onFailed();
-            return made;
+            InSyncWithdrawal created = new InSyncWithdrawal(brokerId, false);
+            created.onFailed();
+            return created;
         });
         withdrawal.onImage(assignment);
     }

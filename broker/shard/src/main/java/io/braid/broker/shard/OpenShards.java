@@ -34,7 +34,7 @@ final class OpenShards {
     private static final long RETIRE_TIMEOUT_S = 60;
 
     private final LogDirectories directories;
-    private final ShardHost.Surroundings surroundings;
+    private final ShardHost.Context context;
     private final List<ShardThread> threads = new ArrayList<>();
     private final FlushThread flushThread = new FlushThread("braid-flush");
     private final ExecutorService background;
@@ -73,8 +73,8 @@ final class OpenShards {
             thread.setDaemon(true);
             return thread;
         });
-        this.surroundings = new ShardHost.Surroundings(
-                replicaConfig, flushThread, background, proposer, acked, events, transactions);
+        this.context =
+                new ShardHost.Context(replicaConfig, flushThread, background, proposer, acked, events, transactions);
     }
 
     void start() {
@@ -110,9 +110,9 @@ final class OpenShards {
         }
         SharedLog log = directories.open(shardId);
         ShardThread thread = threadOf(shardId);
-        ShardHost host = new ShardHost(shardId, log, thread, surroundings);
+        ShardHost host = new ShardHost(shardId, log, thread, context);
         hosts.put(shardId, host);
-        thread.submitSurely(nowMs -> thread.add(host));
+        thread.submitBlocking(nowMs -> thread.add(host));
         return host;
     }
 
@@ -134,7 +134,7 @@ final class OpenShards {
      * Submits an action to the shard's thread. Returns false, and does not run it, if the shard is not open or the
      * queue is full.
      */
-    boolean tell(int shardId, HostAction action) {
+    boolean submit(int shardId, HostAction action) {
         ShardHost host = hosts.get(shardId);
         return host != null && host.thread().submit(nowMs -> action.run(host, nowMs));
     }
@@ -143,9 +143,9 @@ final class OpenShards {
      * Submits an action for a follower's fetch, and wakes an idle thread only if necessary. See
      * {@link FollowerWakeups}.
      */
-    boolean tell(ReplicaFetch fetch, HostAction action) {
+    boolean submit(ReplicaFetch fetch, HostAction action) {
         ShardHost host = hosts.get(fetch.shardId());
-        if (host == null || !host.thread().leave(nowMs -> action.run(host, nowMs))) {
+        if (host == null || !host.thread().enqueue(nowMs -> action.run(host, nowMs))) {
             return false;
         }
         if (host.wakeups().isUrgent(fetch)) {
@@ -155,9 +155,9 @@ final class OpenShards {
     }
 
     /** Submits an action for every shard, skipping those whose queue is full. */
-    void tellAll(HostAction action) {
+    void submitToAll(HostAction action) {
         for (Integer id : hosts.keySet()) {
-            tell(id, action);
+            submit(id, action);
         }
     }
 
@@ -180,7 +180,7 @@ final class OpenShards {
 
     private static void retire(ShardHost host) throws IOException {
         CompletableFuture<Void> retired = new CompletableFuture<>();
-        host.thread().submitSurely(nowMs -> {
+        host.thread().submitBlocking(nowMs -> {
             host.retire();
             host.thread().remove(host);
             retired.complete(null);
@@ -248,7 +248,7 @@ final class OpenShards {
     /** Waits until every message submitted so far has run. */
     void drain() throws InterruptedException {
         CountDownLatch all = new CountDownLatch(threads.size());
-        threads.forEach(thread -> thread.submitSurely(nowMs -> all.countDown()));
+        threads.forEach(thread -> thread.submitBlocking(nowMs -> all.countDown()));
         all.await();
     }
 }

@@ -30,18 +30,18 @@ final class ProducerJoins {
         void stage(AppendTask task);
 
         /** Fails the task with the error that the producer will see. */
-        void refuse(AppendTask task, Errors error);
+        void reject(AppendTask task, Errors error);
     }
 
     private final Participant shard;
-    private final Consumer<Join> questions;
+    private final Consumer<Join> requests;
     private final Outcome outcome;
     private final Map<Long, Member> members = new HashMap<>();
 
     /** A producer whose transaction the shard has joined or is joining. */
     private static final class Member {
         /** The join in flight, or null. */
-        private Join asked;
+        private Join pendingJoin;
 
         private short epoch;
         private long stamp = NONE;
@@ -51,9 +51,9 @@ final class ProducerJoins {
         private final Queue<AppendTask> held = new ArrayDeque<>();
     }
 
-    ProducerJoins(int shardId, Consumer<Join> questions, Outcome outcome) {
+    ProducerJoins(int shardId, Consumer<Join> requests, Outcome outcome) {
         this.shard = Participant.shard(shardId);
-        this.questions = questions;
+        this.requests = requests;
         this.outcome = outcome;
     }
 
@@ -61,15 +61,15 @@ final class ProducerJoins {
     void add(AppendTask task) {
         TransactionalWriter writer = task.writer().orElseThrow();
         Member member = members.computeIfAbsent(writer.producerId(), id -> new Member());
-        if (member.asked != null) {
+        if (member.pendingJoin != null) {
             member.held.add(task);
         } else if (member.stamp != NONE && writer.producerEpoch() == member.epoch) {
             outcome.stage(task);
         } else if (member.stamp != NONE && writer.producerEpoch() < member.epoch) {
-            outcome.refuse(task, Errors.INVALID_PRODUCER_EPOCH);
+            outcome.reject(task, Errors.INVALID_PRODUCER_EPOCH);
         } else {
             member.held.add(task);
-            ask(
+            sendJoin(
                     member,
                     new Join(
                             writer.transactionalId(),
@@ -80,40 +80,40 @@ final class ProducerJoins {
         }
     }
 
-    private void ask(Member member, Join join) {
-        member.asked = join;
+    private void sendJoin(Member member, Join join) {
+        member.pendingJoin = join;
         member.stamp = NONE;
         member.endedStamp = NONE;
-        questions.accept(join);
+        requests.accept(join);
     }
 
     /** Handles a join response, and ignores it if the request is obsolete. */
     @SuppressWarnings("ReferenceEquality") // A later request may be equal but have a different response.
-    void onJoined(Join join, Joined answer) {
+    void onJoined(Join join, Joined response) {
         Member member = members.get(join.producerId());
-        if (member == null || member.asked != join) {
+        if (member == null || member.pendingJoin != join) {
             return;
         }
-        boolean joined = answer.error() == Errors.NONE;
-        if (joined && answer.stamp() <= member.endedStamp) {
+        boolean joined = response.error() == Errors.NONE;
+        if (joined && response.stamp() <= member.endedStamp) {
             // That transaction has ended, so the batches belong to the next one.
             Join again =
                     new Join(join.transactionalId(), join.producerId(), join.producerEpoch(), shard, join.announced());
-            ask(member, again);
+            sendJoin(member, again);
             return;
         }
-        member.asked = null;
+        member.pendingJoin = null;
         List<AppendTask> held = new ArrayList<>(member.held);
         member.held.clear();
         if (joined) {
             member.epoch = join.producerEpoch();
-            member.stamp = answer.stamp();
+            member.stamp = response.stamp();
         } else {
             members.remove(join.producerId());
         }
         for (AppendTask task : held) {
             if (!joined && task.writer().orElseThrow().producerEpoch() == join.producerEpoch()) {
-                outcome.refuse(task, answer.forProducer());
+                outcome.reject(task, response.forProducer());
             } else {
                 add(task);
             }
@@ -129,7 +129,7 @@ final class ProducerJoins {
         if (member == null) {
             return true;
         }
-        if (member.asked != null) {
+        if (member.pendingJoin != null) {
             if (end.stamp() != TransactionEnd.ANY_STAMP) {
                 member.endedStamp = Math.max(member.endedStamp, end.stamp());
             }
@@ -146,7 +146,7 @@ final class ProducerJoins {
     void onLeadLost(Errors error) {
         List<Member> all = new ArrayList<>(members.values());
         members.clear();
-        all.forEach(member -> member.held.forEach(task -> outcome.refuse(task, error)));
+        all.forEach(member -> member.held.forEach(task -> outcome.reject(task, error)));
     }
 
     /** Fails the held tasks whose deadlines have passed. */
@@ -161,6 +161,6 @@ final class ProducerJoins {
                 }
             }
         }
-        late.forEach(task -> outcome.refuse(task, Errors.REQUEST_TIMED_OUT));
+        late.forEach(task -> outcome.reject(task, Errors.REQUEST_TIMED_OUT));
     }
 }

@@ -1,7 +1,7 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.SharedLog;
 import io.braid.log.disk.LogFullException;
@@ -22,13 +22,13 @@ final class ReplicaFollowing {
     private final ShardHost host;
     private final SharedLog log;
     private final ShardReplica replica;
-    private final FetchNotifier news;
+    private final FetchNotifier notifier;
 
-    ReplicaFollowing(ShardHost host, SharedLog log, ShardReplica replica, FetchNotifier news) {
+    ReplicaFollowing(ShardHost host, SharedLog log, ShardReplica replica, FetchNotifier notifier) {
         this.host = host;
         this.log = log;
         this.replica = replica;
-        this.news = news;
+        this.notifier = notifier;
     }
 
     /** Returns the next fetch position. */
@@ -48,20 +48,20 @@ final class ReplicaFollowing {
      * Applies a leader's response and takes ownership of its entries. Returns the next fetch position, even if the
      * response was dropped.
      */
-    FollowerPosition apply(ReplicaAnswer answer, long nowMs) {
+    FollowerPosition apply(FetchResult response, long nowMs) {
         if (host.offline()) {
-            answer.entries().release();
+            response.entries().release();
             return position();
         }
         boolean fitted = replica.position().error() == Errors.NONE;
         try {
-            if (replica.apply(answer, nowMs)) {
+            if (replica.apply(response, nowMs)) {
                 LOG.info(
                         "event=truncated shard={} to={} epoch={}",
                         host.shardId(),
                         replica.nextLsn(),
-                        answer.leaderEpoch());
-                news.onTruncated();
+                        response.leaderEpoch());
+                notifier.onTruncated();
             }
         } catch (CorruptRunException | LogFullException e) {
             LOG.warn("event=replica_append_refused shard={} reason=\"{}\"", host.shardId(), e.getMessage());
@@ -77,8 +77,8 @@ final class ReplicaFollowing {
             LOG.error(
                     "event=committed_entries_missing_at_leader shard={} leader={} epoch={} committed={} end={}",
                     host.shardId(),
-                    answer.leaderId(),
-                    answer.leaderEpoch(),
+                    response.leaderId(),
+                    response.leaderEpoch(),
                     replica.commitLsn(),
                     replica.nextLsn());
         }

@@ -1,14 +1,14 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ReplicaAnswer;
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.SharedLog;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.read.EntryReader;
 import io.braid.log.read.EntryView;
-import io.braid.log.read.LsnGoneException;
+import io.braid.log.read.LsnDeletedException;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class ReplicaServing {
      * The maximum number of attempts for a read whose segment was deleted, or whose log was truncated, after it
      * started.
      */
-    private static final int READS = 3;
+    private static final int MAX_READ_ATTEMPTS = 3;
 
     private final int shardId;
     private final SharedLog log;
@@ -47,11 +47,11 @@ final class ReplicaServing {
     /** The readers by broker id. Each remembers its position in the log. */
     private final Map<Integer, EntryReader> readers = new HashMap<>();
 
-    private long toldNextLsn = -1;
-    private long toldCommitLsn = -1;
+    private long reportedNextLsn = -1;
+    private long reportedCommitLsn = -1;
 
     private record Served(
-            ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer) {}
+            ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {}
 
     ReplicaServing(int shardId, SharedLog log, ShardReplica replica, ShardThread thread) {
         this.shardId = shardId;
@@ -60,12 +60,12 @@ final class ReplicaServing {
         this.thread = thread;
     }
 
-    void add(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer, long nowMs) {
+    void add(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response, long nowMs) {
         replica.onFetch(fetch, nowMs);
         if (interest != null) {
             forget(interest); // Replaces the earlier fetch, even if this poll appends entries.
         }
-        fetches.add(new Served(fetch, interest, reads, answer));
+        fetches.add(new Served(fetch, interest, reads, response));
     }
 
     /** Records a follower's position without responding. */
@@ -82,15 +82,15 @@ final class ReplicaServing {
     /** Ends a poll: notifies the waiting fetches of any updates and processes the new fetches. */
     void finish() {
         long commitLsn = replica.commitLsn();
-        if (toldNextLsn != replica.nextLsn()) {
-            answerWaiting();
-        } else if (toldCommitLsn != commitLsn) {
+        if (reportedNextLsn != replica.nextLsn()) {
+            serveWaiting();
+        } else if (reportedCommitLsn != commitLsn) {
             waiting.keySet().forEach(interest -> interest.onCommit(shardId, replica.leaderEpoch(), commitLsn));
         }
-        toldNextLsn = replica.nextLsn();
-        toldCommitLsn = commitLsn;
+        reportedNextLsn = replica.nextLsn();
+        reportedCommitLsn = commitLsn;
         for (int i = 0; i < fetches.size(); i++) {
-            answerOrWait(fetches.get(i));
+            serveOrWait(fetches.get(i));
         }
         fetches.clear();
     }
@@ -100,15 +100,15 @@ final class ReplicaServing {
      */
     void onRoleChanged(long nowMs) {
         waiting.values().forEach(served -> replica.onFetch(served.fetch(), nowMs));
-        answerWaiting();
+        serveWaiting();
     }
 
     /** Re-evaluates all waiting fetches after a leader change, an append or a truncation. */
-    void answerWaiting() {
+    void serveWaiting() {
         if (!waiting.isEmpty()) {
             List<Served> all = List.copyOf(waiting.values());
             waiting.clear();
-            all.forEach(this::answerOrWait);
+            all.forEach(this::serveOrWait);
         }
     }
 
@@ -118,42 +118,42 @@ final class ReplicaServing {
         all.addAll(fetches);
         waiting.clear();
         fetches.clear();
-        all.forEach(
-                served -> served.answer().accept(replica.answer(served.fetch()).failed(error)));
+        all.forEach(served ->
+                served.response().accept(replica.respond(served.fetch()).failed(error)));
     }
 
-    private void answerOrWait(Served served) {
-        ReplicaAnswer answer = replica.answer(served.fetch());
-        if (replica.hasEntriesFor(served.fetch(), answer)) {
+    private void serveOrWait(Served served) {
+        FetchResult response = replica.respond(served.fetch());
+        if (replica.hasEntriesFor(served.fetch(), response)) {
             EntryReader reader = readers.computeIfAbsent(served.fetch().brokerId(), id -> new EntryReader());
             EntryView view = log.entries();
-            served.reads().execute(() -> read(served, answer, reader, view, 1));
-        } else if (answer.matches() && served.interest() != null) {
+            served.reads().execute(() -> read(served, response, reader, view, 1));
+        } else if (response.matches() && served.interest() != null) {
             waiting.put(served.interest(), served);
-            served.interest().onCommit(shardId, answer.leaderEpoch(), answer.commitLsn());
+            served.interest().onCommit(shardId, response.leaderEpoch(), response.commitLsn());
         } else if (served.fetch().leaderEpoch() > replica.leaderEpoch() && served.interest() != null) {
             waiting.put(served.interest(), served); // The follower learned of our election before we did.
         } else {
-            served.answer().accept(answer);
+            served.response().accept(response);
         }
     }
 
-    private void read(Served served, ReplicaAnswer answer, EntryReader reader, EntryView view, int attempt) {
-        ReplicaAnswer whole;
+    private void read(Served served, FetchResult response, EntryReader reader, EntryView view, int attempt) {
+        FetchResult whole;
         try {
             EntryRun run;
             synchronized (reader) { // Two reads for one follower would share the reader's position.
                 run = reader.read(
                         view, served.fetch().fetchLsn(), served.fetch().maxBytes(), PooledByteBufAllocator.DEFAULT);
             }
-            whole = answer.with(run);
-        } catch (LsnGoneException e) {
-            whole = answer.failed(Errors.OFFSET_OUT_OF_RANGE);
-        } catch (SegmentGoneException e) {
-            if (attempt < READS && readAgain(served, reader, attempt)) {
+            whole = response.with(run);
+        } catch (LsnDeletedException e) {
+            whole = response.failed(Errors.OFFSET_OUT_OF_RANGE);
+        } catch (SegmentDeletedException e) {
+            if (attempt < MAX_READ_ATTEMPTS && readAgain(served, reader, attempt)) {
                 return;
             }
-            whole = answer.failed(Errors.NOT_LEADER_OR_FOLLOWER);
+            whole = response.failed(Errors.NOT_LEADER_OR_FOLLOWER);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             // A shortage of buffer memory is temporary, and the follower retries.
             LOG.error(
@@ -161,9 +161,9 @@ final class ReplicaServing {
                     shardId,
                     served.fetch().fetchLsn(),
                     e);
-            whole = answer.failed(Errors.KAFKA_STORAGE_ERROR);
+            whole = response.failed(Errors.KAFKA_STORAGE_ERROR);
         }
-        served.answer().accept(whole);
+        served.response().accept(whole);
     }
 
     /**
@@ -171,12 +171,12 @@ final class ReplicaServing {
      */
     private boolean readAgain(Served served, EntryReader reader, int attempt) {
         return thread.submit(nowMs -> {
-            ReplicaAnswer answer = replica.answer(served.fetch());
-            if (replica.hasEntriesFor(served.fetch(), answer)) {
+            FetchResult response = replica.respond(served.fetch());
+            if (replica.hasEntriesFor(served.fetch(), response)) {
                 EntryView view = log.entries();
-                served.reads().execute(() -> read(served, answer, reader, view, attempt + 1));
+                served.reads().execute(() -> read(served, response, reader, view, attempt + 1));
             } else {
-                served.answer().accept(answer);
+                served.response().accept(response);
             }
         });
     }

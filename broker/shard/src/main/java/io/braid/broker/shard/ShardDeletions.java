@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class ShardDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDeletions.class);
 
-    private final Participation.Host host;
+    private final TransactionParticipant.Host host;
     private final ShardStore log;
     private final ShardReplica replica;
     private final Supplier<RetentionScan> scans;
@@ -38,7 +38,7 @@ final class ShardDeletions {
     private boolean retaining;
 
     ShardDeletions(
-            Participation.Host host,
+            TransactionParticipant.Host host,
             ShardStore log,
             ShardReplica replica,
             Supplier<RetentionScan> scans,
@@ -51,34 +51,35 @@ final class ShardDeletions {
     }
 
     /**
-     * Moves a partition's log start offset. {@code answer} receives NONE once the move has taken effect.
+     * Moves a partition's log start offset. {@code response} receives NONE once the move has taken effect.
      *
      * @param newLogStart an offset, or a negative number for the high watermark
      */
-    void moveLogStart(Uuid topicId, int partition, long newLogStart, long nowMs, Shards.LogStartAnswer answer) {
+    void moveLogStart(Uuid topicId, int partition, long newLogStart, long nowMs, Shards.LogStartCallback response) {
         host.appendPending(nowMs);
         int row = replica.find(topicId, partition);
         long target = newLogStart < 0 && row >= 0 ? replica.highWatermark(row) : newLogStart;
         if (host.leaderEpoch() < 0) {
-            answer.answer(Errors.NOT_LEADER_OR_FOLLOWER, -1);
+            response.onComplete(Errors.NOT_LEADER_OR_FOLLOWER, -1);
         } else if (row < 0) {
-            answer.answer(target <= 0 ? Errors.NONE : Errors.OFFSET_OUT_OF_RANGE, target <= 0 ? 0 : -1);
+            response.onComplete(target <= 0 ? Errors.NONE : Errors.OFFSET_OUT_OF_RANGE, target <= 0 ? 0 : -1);
         } else if (!replica.settled()) {
-            answer.answer(Errors.OFFSET_NOT_AVAILABLE, -1);
+            response.onComplete(Errors.OFFSET_NOT_AVAILABLE, -1);
         } else if (target > replica.highWatermark(row)) {
-            answer.answer(Errors.OFFSET_OUT_OF_RANGE, -1);
+            response.onComplete(Errors.OFFSET_OUT_OF_RANGE, -1);
         } else if (target <= replica.logStartOffset(row)) {
-            answer.answer(Errors.NONE, replica.logStartOffset(row));
+            response.onComplete(Errors.NONE, replica.logStartOffset(row));
         } else {
             try {
                 replica.appendLogStart(topicId, partition, target, nowMs);
-                host.whenCommitted(log.nextLsn(), error -> answer.answer(error, error == Errors.NONE ? target : -1));
+                host.whenCommitted(
+                        log.nextLsn(), error -> response.onComplete(error, error == Errors.NONE ? target : -1));
                 host.onControlEntry();
             } catch (LogFullException e) {
-                answer.answer(Errors.KAFKA_STORAGE_ERROR, -1);
+                response.onComplete(Errors.KAFKA_STORAGE_ERROR, -1);
             } catch (IOException | RuntimeException e) {
                 host.goOffline(e);
-                answer.answer(Errors.KAFKA_STORAGE_ERROR, -1);
+                response.onComplete(Errors.KAFKA_STORAGE_ERROR, -1);
             }
         }
     }
@@ -129,7 +130,7 @@ final class ShardDeletions {
         retaining = true;
         int leaderEpoch = host.leaderEpoch();
         background.execute(() -> {
-            List<LogStartAdvance> found = found(scan, policy, nowMs);
+            List<LogStartAdvance> found = runScan(scan, policy, nowMs);
             host.submit(later -> {
                 retaining = false;
                 if (host.leaderEpoch() != leaderEpoch) {
@@ -151,7 +152,7 @@ final class ShardDeletions {
     }
 
     /** Runs on a background thread. */
-    private List<LogStartAdvance> found(RetentionScan scan, RetentionPolicy policy, long nowMs) {
+    private List<LogStartAdvance> runScan(RetentionScan scan, RetentionPolicy policy, long nowMs) {
         try {
             return scan.run(policy, nowMs);
         } catch (ClosedChannelException e) {

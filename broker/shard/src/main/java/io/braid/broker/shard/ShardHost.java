@@ -1,9 +1,9 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.operator.ShardStatus;
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
@@ -38,11 +38,11 @@ import org.slf4j.event.Level;
  * <p>The host and its components are owned by the shard thread; other threads use {@link Shards} and
  * {@link ShardReplication}. A log failure takes only this shard offline.
  */
-final class ShardHost implements Participation.Host {
+final class ShardHost implements TransactionParticipant.Host {
     private static final Logger LOG = LoggerFactory.getLogger(ShardHost.class);
 
     /** The dependencies that all hosts of a thread share. */
-    record Surroundings(
+    record Context(
             ReplicaConfig config,
             FlushThread flushThread,
             Executor background,
@@ -54,14 +54,14 @@ final class ShardHost implements Participation.Host {
     private final int shardId;
     private final SharedLog log;
     private final ShardReplica replica;
-    private final FetchNotifier news;
+    private final FetchNotifier notifier;
     private final ShardReads reads;
     private final ReplicaServing followers;
     private final ReplicaFollowing following;
     private final Acknowledgements acks;
-    private final LeaderIsolation cutOff;
+    private final LeaderIsolation isolation;
     private final HeldAppends held;
-    private final Participation participation;
+    private final TransactionParticipant transactions;
     private final ShardDeletions deletions;
     private final ClosedTopics closed;
     private final InSyncWithdrawal withdrawal;
@@ -70,35 +70,35 @@ final class ShardHost implements Participation.Host {
     private final GroupFlush flush;
     private final FollowerWakeups wakeups;
     private final ShardThread thread;
-    private final Surroundings around;
+    private final Context context;
 
     private boolean dirty;
     private boolean offline;
     private volatile boolean appendDropped;
 
-    ShardHost(int shardId, SharedLog log, ShardThread thread, Surroundings around) {
+    ShardHost(int shardId, SharedLog log, ShardThread thread, Context context) {
         this.shardId = shardId;
         this.log = log;
         this.thread = thread;
-        this.around = around;
-        this.news = new FetchNotifier(log);
+        this.context = context;
+        this.notifier = new FetchNotifier(log);
         SharedLogStore store = new SharedLogStore(log);
-        this.replica = new ShardReplica(shardId, around.config(), store, news);
-        this.reads = new ShardReads(shardId, log, replica, news);
+        this.replica = new ShardReplica(shardId, context.config(), store, notifier);
+        this.reads = new ShardReads(shardId, log, replica, notifier);
         this.followers = new ReplicaServing(shardId, log, replica, thread);
-        this.following = new ReplicaFollowing(this, log, replica, news);
+        this.following = new ReplicaFollowing(this, log, replica, notifier);
         this.acks = new Acknowledgements(replica);
-        this.cutOff = new LeaderIsolation(replica);
+        this.isolation = new LeaderIsolation(replica);
         this.held = new HeldAppends(replica);
-        this.participation = new Participation(this, store, replica, around.transactions());
-        this.deletions = new ShardDeletions(this, store, replica, log::retentionScan, around.background());
+        this.transactions = new TransactionParticipant(this, store, replica, context.transactions());
+        this.deletions = new ShardDeletions(this, store, replica, log::retentionScan, context.background());
         this.closed = new ClosedTopics(this, store, replica);
         this.withdrawal = new InSyncWithdrawal(
-                around.config().brokerId(), log.lostEntries().isPresent());
-        this.inSync = new InSyncChanges(shardId, replica, withdrawal, around.proposer(), thread, this::markDirty);
-        this.maintenance = new LogMaintenance(log, replica, around.background());
-        this.wakeups = new FollowerWakeups(around.config().brokerId());
-        this.flush = new GroupFlush(this, log, around.config().flush(), around.flushThread());
+                context.config().brokerId(), log.lostEntries().isPresent());
+        this.inSync = new InSyncChanges(shardId, replica, withdrawal, context.proposer(), thread, this::markDirty);
+        this.maintenance = new LogMaintenance(log, replica, context.background());
+        this.wakeups = new FollowerWakeups(context.config().brokerId());
+        this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
     }
 
     @Override
@@ -112,7 +112,7 @@ final class ShardHost implements Participation.Host {
 
     @Override
     public void submit(LongConsumer step) {
-        thread.submitSurely(step::accept);
+        thread.submitBlocking(step::accept);
     }
 
     SharedLog log() {
@@ -136,8 +136,8 @@ final class ShardHost implements Participation.Host {
         return following;
     }
 
-    Participation participation() {
-        return participation;
+    TransactionParticipant transactions() {
+        return transactions;
     }
 
     ShardDeletions deletions() {
@@ -150,7 +150,7 @@ final class ShardHost implements Participation.Host {
 
     /** Called when topics are deleted from the metadata. Ends their reads and, on the leader, deletes their data. */
     void onTopicsDeleted(Set<Uuid> topics, long nowMs) {
-        news.onTopicsDeleted(topics);
+        notifier.onTopicsDeleted(topics);
         topics.forEach(topic -> deletions.deleteTopic(topic, nowMs));
     }
 
@@ -170,12 +170,12 @@ final class ShardHost implements Participation.Host {
         }
         int epochBefore = replica.leaderEpoch();
         boolean led = replica.leads();
-        if (assignment.leader() == around.config().brokerId() && withdrawal.refusesToLead()) {
-            logRefusal(assignment);
+        if (assignment.leader() == context.config().brokerId() && withdrawal.refusesToLead()) {
+            logLeadershipRejected(assignment);
             resign();
             return;
         }
-        if (assignment.leader() == around.config().brokerId()) {
+        if (assignment.leader() == context.config().brokerId()) {
             // A leader that continues in a new epoch keeps its log, so pending appends will be committed and still
             // need a response.
             appendPending(nowMs);
@@ -192,12 +192,12 @@ final class ShardHost implements Participation.Host {
         if (led && !replica.leads()) {
             acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
             held.onLeadLost();
-            participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+            transactions.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
         }
         if (replica.leads() != led || replica.leaderEpoch() != epochBefore) {
             settleHeld(nowMs);
             logRole(assignment);
-            news.onRoleChanged();
+            notifier.onRoleChanged();
             followers.onRoleChanged(nowMs);
         }
         flush.requestIfBehind();
@@ -208,7 +208,7 @@ final class ShardHost implements Participation.Host {
         if (replica.leads()) {
             held.release(task -> append(task, nowMs));
         } else {
-            held.refuse();
+            held.rejectAll();
         }
     }
 
@@ -228,16 +228,16 @@ final class ShardHost implements Participation.Host {
     }
 
     @Override
-    public void whenCommitted(long lsn, Consumer<Errors> answer) {
+    public void whenCommitted(long lsn, Consumer<Errors> response) {
         acks.whenCommitted(lsn, new WaitingAcks.Ack() {
             @Override
             public void reached() {
-                answer.accept(Errors.NONE);
+                response.accept(Errors.NONE);
             }
 
             @Override
             public void failed(Errors error) {
-                answer.accept(error);
+                response.accept(error);
             }
         });
     }
@@ -254,7 +254,7 @@ final class ShardHost implements Participation.Host {
      * commit fail with NETWORK_EXCEPTION.
      */
     void onCutOff() {
-        if (!offline && cutOff.look()) {
+        if (!offline && isolation.check()) {
             acks.giveUpOnCommits(Errors.NETWORK_EXCEPTION);
         }
     }
@@ -273,7 +273,7 @@ final class ShardHost implements Participation.Host {
                         replica.commitLsn());
     }
 
-    private void logRefusal(ShardAssignment assignment) {
+    private void logLeadershipRejected(ShardAssignment assignment) {
         LostEntries lost = log.lostEntries().orElseThrow();
         LOG.error(
                 "event=leadership_refused shard={} epoch={} lost_from={} lost_to={} reason=\"{}\"",
@@ -288,10 +288,10 @@ final class ShardHost implements Participation.Host {
         replica.resign();
         wakeups.stopLeading();
         acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
-        held.refuse();
-        participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
-        news.onRoleChanged();
-        followers.answerWaiting();
+        held.rejectAll();
+        transactions.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        notifier.onRoleChanged();
+        followers.serveWaiting();
     }
 
     @Override
@@ -319,7 +319,7 @@ final class ShardHost implements Participation.Host {
             take(task);
         } else if (!held.keep(task, nowMs)) {
             if (leaderEpoch() >= 0 && task.writer().isPresent()) {
-                participation.add(task);
+                transactions.add(task);
             } else {
                 take(task);
             }
@@ -370,7 +370,7 @@ final class ShardHost implements Participation.Host {
         }
         List<PartitionAppend> batches = new ArrayList<>();
         for (AppendTask task : acks.pending()) {
-            addThoseWelcome(task, batches);
+            admit(task, batches);
         }
         if (!batches.isEmpty()) {
             append(batches, nowMs);
@@ -378,10 +378,10 @@ final class ShardHost implements Participation.Host {
         acks.onAppended();
     }
 
-    private void addThoseWelcome(AppendTask task, List<PartitionAppend> batches) {
+    private void admit(AppendTask task, List<PartitionAppend> batches) {
         if (offline) {
             task.fail(Errors.KAFKA_STORAGE_ERROR, "the log of shard " + shardId + " is offline");
-        } else if (task.waitForCommit() && cutOff.lasts()) {
+        } else if (task.waitForCommit() && isolation.isIsolated()) {
             task.fail(Errors.NETWORK_EXCEPTION, "this broker is isolated from the cluster");
             replica.onBatchesDropped();
         } else {
@@ -401,7 +401,7 @@ final class ShardHost implements Participation.Host {
         }
         if (replica.appendedBatches() > countBefore) {
             withdrawal.onAppended();
-            around.events()
+            context.events()
                     .appended(
                             (int) (replica.appendedBatches() - countBefore),
                             replica.appendedRecords() - recordsBefore,
@@ -432,12 +432,12 @@ final class ShardHost implements Participation.Host {
 
     /** Responds to a follower at the end of this poll, or later if the fetch waits for entries. */
     void serveReplica(
-            ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer, long nowMs) {
+            ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response, long nowMs) {
         if (offline) {
-            answer.accept(replica.answer(fetch).failed(Errors.KAFKA_STORAGE_ERROR));
+            response.accept(replica.respond(fetch).failed(Errors.KAFKA_STORAGE_ERROR));
             return;
         }
-        followers.add(fetch, interest, reads, answer, nowMs);
+        followers.add(fetch, interest, reads, response, nowMs);
         markDirty();
     }
 
@@ -470,7 +470,7 @@ final class ShardHost implements Participation.Host {
 
     /** Reports that the log is durable below {@code lsn}. Called on the flush thread. */
     void flushed(long lsn) {
-        thread.submitSurely(nowMs -> onFlushed(lsn));
+        thread.submitBlocking(nowMs -> onFlushed(lsn));
     }
 
     /**
@@ -478,17 +478,17 @@ final class ShardHost implements Participation.Host {
      * thread.
      */
     void flushFailed(Exception e) {
-        thread.submitSurely(nowMs -> goOffline(e));
+        thread.submitBlocking(nowMs -> goOffline(e));
     }
 
     private void onFlushed(long lsn) {
-        flush.onForced(lsn);
+        flush.onFlushed(lsn);
         if (offline) {
             return;
         }
         FollowerPosition position = replica.position();
         if (position.follows()) {
-            around.acked().accept(position);
+            context.acked().accept(position);
         }
         markDirty();
     }
@@ -501,7 +501,7 @@ final class ShardHost implements Participation.Host {
             replica.tick(nowMs);
             inSync.propose(nowMs);
             acks.expire(nowMs);
-            participation.tick(nowMs);
+            transactions.tick(nowMs);
             held.tick(nowMs, task -> append(task, nowMs));
         }
         maintain(nowMs);
@@ -533,8 +533,8 @@ final class ShardHost implements Participation.Host {
 
     void close() throws IOException {
         acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
-        held.refuse();
-        participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        held.rejectAll();
+        transactions.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
         log.close();
     }
 
@@ -561,8 +561,8 @@ final class ShardHost implements Participation.Host {
         wakeups.stopLeading();
         followers.fail(Errors.KAFKA_STORAGE_ERROR);
         acks.fail(Errors.KAFKA_STORAGE_ERROR);
-        held.refuse();
-        participation.onLeadLost(Errors.KAFKA_STORAGE_ERROR);
-        news.onRoleChanged();
+        held.rejectAll();
+        transactions.onLeadLost(Errors.KAFKA_STORAGE_ERROR);
+        notifier.onRoleChanged();
     }
 }

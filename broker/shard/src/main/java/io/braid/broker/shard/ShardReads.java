@@ -27,7 +27,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final int shardId;
     private final SharedLog log;
     private final ShardReplica replica;
-    private final FetchNotifier news;
+    private final FetchNotifier notifier;
 
     /** Held weakly, only while a reader uses it, because it may retain a second copy of the partition table. */
     private WeakReference<LogStarts> starts = new WeakReference<>(null);
@@ -37,11 +37,11 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private ViewMarks marks = new ViewMarks(0);
     private int marksEpoch = -1;
 
-    ShardReads(int shardId, SharedLog log, ShardReplica replica, FetchNotifier news) {
+    ShardReads(int shardId, SharedLog log, ShardReplica replica, FetchNotifier notifier) {
         this.shardId = shardId;
         this.log = log;
         this.replica = replica;
-        this.news = news;
+        this.notifier = notifier;
     }
 
     @Override
@@ -55,38 +55,38 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     }
 
     @Override
-    public PartitionSnapshot whole(
+    public PartitionSnapshot sharedLog(
             Uuid topicId,
             int clientLeaderEpoch,
             long fromOffset,
-            Function<WholeLog, ReadableRecords> reading,
+            Function<SharedLogSnapshot, ReadableRecords> reading,
             FetchInterest interest) {
-        Errors refusal = refusal(clientLeaderEpoch, false);
-        if (refusal != Errors.NONE) {
-            return PartitionSnapshot.failed(refusal, replica.leaderEpoch());
+        Errors rejection = readError(clientLeaderEpoch, false);
+        if (rejection != Errors.NONE) {
+            return PartitionSnapshot.failed(rejection, replica.leaderEpoch());
         }
         if (interest != null) {
-            news.addForAll(topicId, interest);
+            notifier.addForAll(topicId, interest);
         }
         EntryView entries = log.entries();
-        WholeLog whole = new WholeLog(
+        SharedLogSnapshot sharedLog = new SharedLogSnapshot(
                 shardId,
                 entries,
                 log.epochs().copy(),
                 log.transactions().isEmpty(),
                 startsFrom(entries.offsets().lsn(fromOffset)),
                 marks(entries));
-        long committed = whole.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
+        long committed = sharedLog.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
         return new PartitionSnapshot(
                 Errors.NONE,
                 replica.leaderEpoch(),
-                whole.startOffset(),
+                sharedLog.startOffset(),
                 committed,
                 committed,
                 AbortedRanges.NONE,
                 replica.settled(),
                 true,
-                Optional.of(reading.apply(whole)));
+                Optional.of(reading.apply(sharedLog)));
     }
 
     /** Starts over in every leader epoch, because the log may have been truncated in between. */
@@ -135,7 +135,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
 
     @Override
     public void remove(Uuid topicId, int partition, FetchInterest interest) {
-        news.remove(topicId, partition, replica.find(topicId, partition), interest);
+        notifier.remove(topicId, partition, replica.find(topicId, partition), interest);
     }
 
     /**
@@ -148,15 +148,15 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
      */
     private PartitionSnapshot snapshot(
             Uuid topicId, int partition, int clientLeaderEpoch, boolean fromFollower, FetchInterest interest) {
-        Errors refusal = refusal(clientLeaderEpoch, fromFollower);
+        Errors rejection = readError(clientLeaderEpoch, fromFollower);
         int epoch = replica.leaderEpoch();
-        if (refusal != Errors.NONE) {
-            return PartitionSnapshot.failed(refusal, refusal == Errors.NOT_LEADER_OR_FOLLOWER ? -1 : epoch);
+        if (rejection != Errors.NONE) {
+            return PartitionSnapshot.failed(rejection, rejection == Errors.NOT_LEADER_OR_FOLLOWER ? -1 : epoch);
         }
         boolean leads = replica.leads();
         int row = replica.find(topicId, partition);
         if (interest != null) {
-            news.add(topicId, partition, row, interest);
+            notifier.add(topicId, partition, row, interest);
         }
         boolean settled = replica.settled();
         if (row < 0) {
@@ -174,7 +174,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
                 Optional.of(log.view(row)));
     }
 
-    private Errors refusal(int clientLeaderEpoch, boolean fromFollower) {
+    private Errors readError(int clientLeaderEpoch, boolean fromFollower) {
         if (!replica.leads() && !(fromFollower && replica.isFollower())) {
             return Errors.NOT_LEADER_OR_FOLLOWER;
         }

@@ -1,7 +1,7 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.image.ShardImage;
@@ -40,13 +40,13 @@ public final class ShardReplication {
      *     fetch with the same interest replaces the waiting one, which then gets no response. If null, the response is
      *     immediate, even without entries
      * @param reads runs the read of the entries, which blocks if they are cold
-     * @param answer called at most once, on the shard thread or by {@code reads}; takes ownership of the entries
+     * @param response called at most once, on the shard thread or by {@code reads}; takes ownership of the entries
      *     and must not block
      */
-    public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer) {
-        if (!shards.tell(fetch, (host, nowMs) -> host.serveReplica(fetch, interest, reads, answer, nowMs))) {
+    public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {
+        if (!shards.submit(fetch, (host, nowMs) -> host.serveReplica(fetch, interest, reads, response, nowMs))) {
             Optional<ShardAssignment> known = assigned.assignment(fetch.shardId());
-            answer.accept(new ReplicaAnswer(
+            response.accept(new FetchResult(
                     fetch.shardId(),
                     Errors.NOT_LEADER_OR_FOLLOWER,
                     known.map(ShardAssignment::leader).orElse(ShardImage.NO_LEADER),
@@ -65,7 +65,7 @@ public final class ShardReplication {
      * @return false if the shard's queue is full or the shard is not on this broker
      */
     public boolean acknowledge(ReplicaFetch fetch) {
-        return shards.tell(fetch, (host, nowMs) -> host.acknowledge(fetch, nowMs));
+        return shards.submit(fetch, (host, nowMs) -> host.acknowledge(fetch, nowMs));
     }
 
     /**
@@ -73,7 +73,7 @@ public final class ShardReplication {
      * thread.
      */
     public void forget(int shardId, ReplicaInterest interest) {
-        shards.tell(shardId, (host, nowMs) -> host.forget(interest));
+        shards.submit(shardId, (host, nowMs) -> host.forget(interest));
     }
 
     // ---- follower side
@@ -83,7 +83,7 @@ public final class ShardReplication {
      * thread.
      */
     public void position(int shardId, Consumer<FollowerPosition> position) {
-        if (!shards.tell(
+        if (!shards.submit(
                 shardId, (host, nowMs) -> position.accept(host.following().position()))) {
             position.accept(FollowerPosition.failed(shardId, Errors.NOT_LEADER_OR_FOLLOWER));
         }
@@ -96,12 +96,12 @@ public final class ShardReplication {
      * @param position receives the next fetch position, even if the response was dropped; called once, on the shard
      *     thread
      */
-    public void apply(ReplicaAnswer answer, Consumer<FollowerPosition> position) {
-        if (!shards.tell(
-                answer.shardId(),
-                (host, nowMs) -> position.accept(host.following().apply(answer, nowMs)))) {
-            answer.entries().release();
-            position.accept(FollowerPosition.failed(answer.shardId(), Errors.NOT_LEADER_OR_FOLLOWER));
+    public void apply(FetchResult response, Consumer<FollowerPosition> position) {
+        if (!shards.submit(
+                response.shardId(),
+                (host, nowMs) -> position.accept(host.following().apply(response, nowMs)))) {
+            response.entries().release();
+            position.accept(FollowerPosition.failed(response.shardId(), Errors.NOT_LEADER_OR_FOLLOWER));
         }
     }
 

@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
 final class ShardThread implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardThread.class);
     private static final int INBOX_CAPACITY = 1 << 16;
-    private static final int MESSAGES_A_POLL = 512;
+    private static final int MESSAGES_PER_POLL = 512;
     private static final long TICK_MS = 100;
     private static final long FULL_WAIT_NS = 100_000;
 
     private final ManyToOneConcurrentArrayQueue<ShardMessage> inbox =
             new ManyToOneConcurrentArrayQueue<>(INBOX_CAPACITY);
-    private final ArrayDeque<ShardMessage> own =
+    private final ArrayDeque<ShardMessage> overflow =
             new ArrayDeque<>(); // Messages from this thread to itself that overflowed the inbox.
     private final List<ShardHost> hosts = new ArrayList<>();
     private final List<ShardHost> dirty = new ArrayList<>();
@@ -55,7 +55,7 @@ final class ShardThread implements Runnable {
      * stopped.
      */
     boolean submit(ShardMessage message) {
-        if (!leave(message)) {
+        if (!enqueue(message)) {
             return false;
         }
         wake();
@@ -66,7 +66,7 @@ final class ShardThread implements Runnable {
      * Submits a message without waking an idle thread, which runs it with the next message or timer. A caller that then
      * finds the message urgent calls {@link #wake}.
      */
-    boolean leave(ShardMessage message) {
+    boolean enqueue(ShardMessage message) {
         return !ended && inbox.offer(message);
     }
 
@@ -104,10 +104,10 @@ final class ShardThread implements Runnable {
      * an overflow queue. Must not be called on another shard thread. The message does not run if the thread has
      * stopped.
      */
-    void submitSurely(ShardMessage message) {
+    void submitBlocking(ShardMessage message) {
         while (!submit(message) && running) {
             if (Thread.currentThread().equals(thread)) {
-                own.add(message);
+                overflow.add(message);
                 return;
             }
             LockSupport.parkNanos(FULL_WAIT_NS);
@@ -150,7 +150,7 @@ final class ShardThread implements Runnable {
     int poll(long nowMs) {
         int taken = 0;
         ShardMessage message;
-        while (taken < MESSAGES_A_POLL && (message = next()) != null) {
+        while (taken < MESSAGES_PER_POLL && (message = next()) != null) {
             taken++;
             run(message, nowMs);
         }
@@ -168,7 +168,7 @@ final class ShardThread implements Runnable {
     }
 
     private ShardMessage next() {
-        return own.isEmpty() ? inbox.poll() : own.poll();
+        return overflow.isEmpty() ? inbox.poll() : overflow.poll();
     }
 
     /** Stops the loop after the messages that are already queued. Must be called from another thread. */

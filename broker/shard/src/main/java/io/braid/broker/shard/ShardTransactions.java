@@ -26,25 +26,25 @@ public final class ShardTransactions implements TransactionalShards {
     }
 
     @Override
-    public void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> answer) {
-        if (!open.tell(shardId, (host, nowMs) -> host.participation()
-                .end(leaderEpoch, end, minInSyncReplicas, nowMs, answer))) {
-            answer.accept(Errors.NOT_LEADER_OR_FOLLOWER);
+    public void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> response) {
+        if (!open.submit(shardId, (host, nowMs) -> host.transactions()
+                .end(leaderEpoch, end, minInSyncReplicas, nowMs, response))) {
+            response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
         }
     }
 
     @Override
-    public void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> answer) {
-        if (!open.tell(shardId, (host, nowMs) -> host.participation()
-                .endIn(partitions, end, minInSyncReplicas, nowMs, answer))) {
-            answer.accept(Errors.NOT_LEADER_OR_FOLLOWER);
+    public void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> response) {
+        if (!open.submit(shardId, (host, nowMs) -> host.transactions()
+                .endIn(partitions, end, minInSyncReplicas, nowMs, response))) {
+            response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
         }
     }
 
     @Override
-    public void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> answer) {
-        if (!open.tell(shardId, (host, nowMs) -> host.participation().open(producerId, answer))) {
-            answer.accept(Errors.NOT_LEADER_OR_FOLLOWER, List.of());
+    public void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> response) {
+        if (!open.submit(shardId, (host, nowMs) -> host.transactions().open(producerId, response))) {
+            response.accept(Errors.NOT_LEADER_OR_FOLLOWER, List.of());
         }
     }
 }

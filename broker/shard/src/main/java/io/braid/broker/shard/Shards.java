@@ -1,7 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.operator.ShardStatus;
-import io.braid.broker.peer.Decider;
+import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.PartitionBudget;
 import io.braid.broker.shard.replica.ReplicaConfig;
@@ -41,11 +41,11 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Handlers submit work from any thread, and it runs on the thread of its shard. One thread at a time applies the
  * metadata image ({@link #apply}), which opens logs, assigns leadership to hosts and removes deleted topics.
  */
-public final class Shards implements ShardLooks, AutoCloseable {
-    private static final long LONGEST_QUIET_MS = 1000;
+public final class Shards implements ShardAccess, AutoCloseable {
+    private static final long MAX_QUIESCE_MS = 1000;
 
     private final LogDirectories directories;
-    private final Following following;
+    private final FollowNotifier following;
     private final OfflineShards offline;
     private final OpenShards open;
     private final AssignedShards assigned;
@@ -66,7 +66,7 @@ public final class Shards implements ShardLooks, AutoCloseable {
             ShardEvents events) {
         this.directories = directories;
         int brokerId = replicaConfig.brokerId();
-        this.following = new Following(brokerId);
+        this.following = new FollowNotifier(brokerId);
         this.offline = new OfflineShards(brokerId, proposer);
         this.open = new OpenShards(
                 replicaConfig, directories, shardThreads, proposer, following::acked, events, this::join);
@@ -115,7 +115,7 @@ public final class Shards implements ShardLooks, AutoCloseable {
      */
     public void pollDirectories() {
         for (int id : directories.pollSpace()) {
-            open.tell(id, (host, nowMs) -> host.onDirectoryFailed());
+            open.submit(id, (host, nowMs) -> host.onDirectoryFailed());
         }
         offline.tick(System.currentTimeMillis());
     }
@@ -140,7 +140,7 @@ public final class Shards implements ShardLooks, AutoCloseable {
 
     /** Removes the data of deleted topics from all shards, and wakes the fetches that wait for them. */
     public void deleteTopics(Set<Uuid> topicIds) {
-        open.tellAll((host, nowMs) -> host.onTopicsDeleted(topicIds, nowMs));
+        open.submitToAll((host, nowMs) -> host.onTopicsDeleted(topicIds, nowMs));
     }
 
     /** Stops the threads and closes every log cleanly. */
@@ -155,24 +155,24 @@ public final class Shards implements ShardLooks, AutoCloseable {
      * previous scan is still running.
      */
     public void retain(RetentionPolicy policy) {
-        open.tellAll((host, nowMs) -> host.deletions().retain(policy, nowMs));
+        open.submitToAll((host, nowMs) -> host.deletions().retain(policy, nowMs));
     }
 
     /**
      * Requests a compaction scan of a shard; see {@link SharedLog#compactionScan}. Returns false if the shard is not on
      * this broker. Any thread.
      *
-     * @param answer called once, on the shard thread
+     * @param response called once, on the shard thread
      */
-    public boolean compactionScan(int shardId, Consumer<Optional<CompactionScan>> answer) {
-        return open.tell(shardId, (host, nowMs) -> answer.accept(host.compactionScan()));
+    public boolean compactionScan(int shardId, Consumer<Optional<CompactionScan>> response) {
+        return open.submit(shardId, (host, nowMs) -> response.accept(host.compactionScan()));
     }
 
     /** Passes the result of a compaction to its shard. Any thread. */
     public void onCompacted(int shardId, CompactionResult result) {
         ShardHost host = open.find(shardId);
         if (host != null) {
-            host.thread().submitSurely(nowMs -> host.log().onCompacted(result));
+            host.thread().submitBlocking(nowMs -> host.log().onCompacted(result));
         }
     }
 
@@ -184,24 +184,24 @@ public final class Shards implements ShardLooks, AutoCloseable {
      * Any thread.
      */
     public CompletableFuture<long[]> ends(int shardId, List<Uuid> topics) {
-        CompletableFuture<long[]> answer = new CompletableFuture<>();
-        boolean asked = open.tell(
+        CompletableFuture<long[]> response = new CompletableFuture<>();
+        boolean requested = open.submit(
                 shardId,
-                (host, nowMs) -> answer.complete(
+                (host, nowMs) -> response.complete(
                         host.offline()
                                 ? new long[0]
                                 : topics.stream()
                                         .mapToLong(topic ->
                                                 ClosedTopics.ends(host.log().partitions(), topic))
                                         .toArray()));
-        if (!asked) {
-            answer.complete(new long[0]);
+        if (!requested) {
+            response.complete(new long[0]);
         }
-        return answer;
+        return response;
     }
 
     /**
-     * Makes the leader of a shard reject writes for a topic that is empty there, until {@link #openAgain} is called or
+     * Makes the leader of a shard reject writes for a topic that is empty there, until {@link #reopen} is called or
      * the leader of this shard or of the deletion owner's shard changes. Any thread.
      *
      * @param decider the owner of the deletion, which deletes or reopens the topic
@@ -210,19 +210,19 @@ public final class Shards implements ShardLooks, AutoCloseable {
      * @return the leader epoch, or -1 if the topic was not closed
      */
     public CompletableFuture<Integer> closeEmpty(
-            int shardId, Uuid topic, Decider decider, LongPredicate due, Supplier<ClusterImage> image) {
-        CompletableFuture<Integer> answer = new CompletableFuture<>();
-        if (!open.tell(
-                shardId, (host, nowMs) -> answer.complete(host.closed().close(topic, decider, due, image, nowMs)))) {
-            answer.complete(-1);
+            int shardId, Uuid topic, DeletionOwner decider, LongPredicate due, Supplier<ClusterImage> image) {
+        CompletableFuture<Integer> response = new CompletableFuture<>();
+        if (!open.submit(
+                shardId, (host, nowMs) -> response.complete(host.closed().close(topic, decider, due, image, nowMs)))) {
+            response.complete(-1);
         }
-        return answer;
+        return response;
     }
 
     /** Undoes a {@link #closeEmpty} by the same owner. Returns false if the shard's queue is full. Any thread. */
-    public boolean openAgain(int shardId, Uuid topic, Decider decider) {
+    public boolean reopen(int shardId, Uuid topic, DeletionOwner decider) {
         return open.find(shardId) == null
-                || open.tell(shardId, (host, nowMs) -> host.closed().open(topic, decider, nowMs));
+                || open.submit(shardId, (host, nowMs) -> host.closed().open(topic, decider, nowMs));
     }
 
     /**
@@ -234,7 +234,7 @@ public final class Shards implements ShardLooks, AutoCloseable {
         for (int id : ids()) {
             CompletableFuture<Boolean> one = new CompletableFuture<>();
             left.add(one);
-            if (!open.tell(id, (host, nowMs) -> {
+            if (!open.submit(id, (host, nowMs) -> {
                 host.closed().sweep(image, nowMs);
                 one.complete(!host.closed().isEmpty());
             })) {
@@ -256,10 +256,10 @@ public final class Shards implements ShardLooks, AutoCloseable {
     public void append(int shardId, AppendTask task) {
         ShardHost host = open.find(shardId);
         if (host == null) {
-            refuse(task, Errors.NOT_LEADER_OR_FOLLOWER, null);
+            reject(task, Errors.NOT_LEADER_OR_FOLLOWER, null);
         } else if (!host.thread().submit(nowMs -> host.append(task, nowMs))) {
             host.onAppendDropped();
-            refuse(task, Errors.REQUEST_TIMED_OUT, "the shard's queue is full");
+            reject(task, Errors.REQUEST_TIMED_OUT, "the shard's queue is full");
         }
     }
 
@@ -275,7 +275,7 @@ public final class Shards implements ShardLooks, AutoCloseable {
         CompletableFuture<?>[] all = shardIds.stream()
                 .map(id -> {
                     CompletableFuture<Boolean> one = new CompletableFuture<>();
-                    if (!open.tell(id, (host, nowMs) -> host.quiesce(LONGEST_QUIET_MS, one::complete, nowMs))) {
+                    if (!open.submit(id, (host, nowMs) -> host.quiesce(MAX_QUIESCE_MS, one::complete, nowMs))) {
                         one.complete(false);
                     }
                     return one.thenAccept(committed -> {
@@ -296,12 +296,12 @@ public final class Shards implements ShardLooks, AutoCloseable {
      * be committed. Any thread.
      */
     public void onCutOff() {
-        open.tellAll((host, nowMs) -> host.onCutOff());
+        open.submitToAll((host, nowMs) -> host.onCutOff());
     }
 
     /** Resumes appends to the shards. Any thread. */
     public void resume(List<Integer> shardIds) {
-        shardIds.forEach(id -> open.tell(id, (host, nowMs) -> host.resume(nowMs)));
+        shardIds.forEach(id -> open.submit(id, (host, nowMs) -> host.resume(nowMs)));
     }
 
     /**
@@ -311,12 +311,12 @@ public final class Shards implements ShardLooks, AutoCloseable {
      *     full
      */
     @Override
-    public void look(int shardId, ShardLook look, Runnable onDone) {
+    public void read(int shardId, ShardRead look, Runnable onDone) {
         ShardHost host = open.find(shardId);
         boolean submitted = host != null
                 && host.thread().submit(nowMs -> {
                     try {
-                        look.at(host.reads(), host.reads());
+                        look.run(host.reads(), host.reads());
                     } finally {
                         onDone.run();
                     }
@@ -327,27 +327,27 @@ public final class Shards implements ShardLooks, AutoCloseable {
     }
 
     /**
-     * Like {@link #look}, for a small number of partitions. If the shard thread is idle, the read runs on the calling
+     * Like {@link #read}, for a small number of partitions. If the shard thread is idle, the read runs on the calling
      * thread, and {@code onDone} has run when this method returns. Any thread.
      */
     @Override
-    public void glance(int shardId, ShardLook look, Runnable onDone) {
+    public void readInline(int shardId, ShardRead look, Runnable onDone) {
         ShardHost host = open.find(shardId);
-        if (host != null && host.thread().runHere(() -> look.at(host.reads(), host.reads()))) {
+        if (host != null && host.thread().runHere(() -> look.run(host.reads(), host.reads()))) {
             onDone.run();
         } else {
-            look(shardId, look, onDone);
+            read(shardId, look, onDone);
         }
     }
 
     /**
      * Moves a partition's log start offset, for DeleteRecords or retention; -1 means the high watermark. Any thread.
      */
-    public void moveLogStart(int shardId, Uuid topicId, int partition, long newLogStart, LogStartAnswer answer) {
-        boolean submitted = open.tell(shardId, (host, nowMs) -> host.deletions()
-                .moveLogStart(topicId, partition, newLogStart, nowMs, answer));
+    public void moveLogStart(int shardId, Uuid topicId, int partition, long newLogStart, LogStartCallback response) {
+        boolean submitted = open.submit(shardId, (host, nowMs) -> host.deletions()
+                .moveLogStart(topicId, partition, newLogStart, nowMs, response));
         if (!submitted) {
-            answer.answer(Errors.NOT_LEADER_OR_FOLLOWER, -1);
+            response.onComplete(Errors.NOT_LEADER_OR_FOLLOWER, -1);
         }
     }
 
@@ -355,7 +355,7 @@ public final class Shards implements ShardLooks, AutoCloseable {
 
     /** Reads the shard's log on its thread. Returns false if the shard is not on this broker. Any thread. */
     public boolean inspect(int shardId, Consumer<SharedLog> inspection) {
-        return open.tell(shardId, (host, nowMs) -> inspection.accept(host.log()));
+        return open.submit(shardId, (host, nowMs) -> inspection.accept(host.log()));
     }
 
     /**
@@ -363,15 +363,15 @@ public final class Shards implements ShardLooks, AutoCloseable {
      * Returns false if the shard is not on this broker or its queue is full. Any thread.
      */
     public boolean run(int shardId, LongConsumer task) {
-        return open.tell(shardId, (host, nowMs) -> task.accept(nowMs));
+        return open.submit(shardId, (host, nowMs) -> task.accept(nowMs));
     }
 
     /**
      * Runs a task on the shard's thread even if the shard is not on this broker, unless the threads have stopped.
      * Blocks while the queue is full, and must not be called on another shard thread.
      */
-    public void runSurely(int shardId, LongConsumer task) {
-        open.threadOf(shardId).submitSurely(task::accept);
+    public void runBlocking(int shardId, LongConsumer task) {
+        open.threadOf(shardId).submitBlocking(task::accept);
     }
 
     /**
@@ -379,17 +379,17 @@ public final class Shards implements ShardLooks, AutoCloseable {
      * completes on a shard thread or immediately.
      */
     public CompletableFuture<List<ShardStatus>> statuses() {
-        List<CompletableFuture<Optional<ShardStatus>>> asked = new ArrayList<>();
+        List<CompletableFuture<Optional<ShardStatus>>> requested = new ArrayList<>();
         for (int id : ids()) {
             CompletableFuture<Optional<ShardStatus>> one = new CompletableFuture<>();
-            if (!open.tell(id, (host, nowMs) -> one.complete(Optional.of(host.status())))) {
+            if (!open.submit(id, (host, nowMs) -> one.complete(Optional.of(host.status())))) {
                 one.complete(Optional.empty());
             }
-            asked.add(one);
+            requested.add(one);
         }
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
                 .thenApply(done ->
-                        asked.stream().flatMap(one -> one.join().stream()).toList());
+                        requested.stream().flatMap(one -> one.join().stream()).toList());
     }
 
     /** Returns the ids of the shards whose logs are open. Any thread. */
@@ -445,8 +445,8 @@ public final class Shards implements ShardLooks, AutoCloseable {
 
     /** Takes snapshots of partitions on the shard thread. */
     @FunctionalInterface
-    public interface ShardLook {
-        void at(Snapshots snapshots, InterestRemoval removal);
+    public interface ShardRead {
+        void run(Snapshots snapshots, InterestRemoval removal);
     }
 
     /** The state of partitions. */
@@ -468,11 +468,11 @@ public final class Shards implements ShardLooks, AutoCloseable {
          * @param fromOffset the lowest log offset that will be read
          * @param reading creates the readable records from the log
          */
-        PartitionSnapshot whole(
+        PartitionSnapshot sharedLog(
                 Uuid topicId,
                 int clientLeaderEpoch,
                 long fromOffset,
-                Function<WholeLog, ReadableRecords> reading,
+                Function<SharedLogSnapshot, ReadableRecords> reading,
                 FetchInterest interest);
 
         /** Returns all partitions of the shard that an open transaction blocks. */
@@ -490,13 +490,13 @@ public final class Shards implements ShardLooks, AutoCloseable {
 
     /** Receives the new log start offset, or the error that prevented the move. Called on any thread. */
     @FunctionalInterface
-    public interface LogStartAnswer {
-        void answer(Errors error, long logStartOffset);
+    public interface LogStartCallback {
+        void onComplete(Errors error, long logStartOffset);
     }
 
     // ---- helpers
 
-    private static void refuse(AppendTask task, Errors error, String message) {
+    private static void reject(AppendTask task, Errors error, String message) {
         task.appends().forEach(a -> a.fail(error, message));
         task.onDone().run();
     }

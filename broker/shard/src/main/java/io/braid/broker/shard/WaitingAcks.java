@@ -40,16 +40,16 @@ final class WaitingAcks {
     /** Fails the responses whose deadlines have passed. */
     void expire(long nowMs) {
         if (nowMs >= earliestDeadlineMs) {
-            failThoseDue(nowMs, Errors.REQUEST_TIMED_OUT);
+            failExpired(nowMs, Errors.REQUEST_TIMED_OUT);
         }
     }
 
     /** Fails all responses that have a deadline. */
     void giveUp(Errors error) {
-        failThoseDue(Long.MAX_VALUE - 1, error);
+        failExpired(Long.MAX_VALUE - 1, error);
     }
 
-    private void failThoseDue(long nowMs, Errors error) {
+    private void failExpired(long nowMs, Errors error) {
         earliestDeadlineMs = Long.MAX_VALUE;
         for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
             Waiting one = all.next();

@@ -33,7 +33,7 @@ final class BatchPacker {
     private final CRC32C crc = new CRC32C();
 
     /** Null until something is added. */
-    private ByteBuf answer;
+    private ByteBuf response;
     /** The bytes that have not been copied into the response yet. */
     private byte[] block;
 
@@ -62,11 +62,11 @@ final class BatchPacker {
 
     /** Returns whether nothing has been added. */
     boolean isEmpty() {
-        return answer == null;
+        return response == null;
     }
 
     private int size() {
-        return answer == null ? 0 : answer.writerIndex() + filled;
+        return response == null ? 0 : response.writerIndex() + filled;
     }
 
     /**
@@ -162,23 +162,23 @@ final class BatchPacker {
         } else {
             flush();
             crc.update(bytes, from, length);
-            answer.writeBytes(bytes, from, length);
+            response.writeBytes(bytes, from, length);
         }
     }
 
     private void flush() {
         if (filled > 0) {
             crc.update(block, 0, filled);
-            answer.writeBytes(block, 0, filled);
+            response.writeBytes(block, 0, filled);
             filled = 0;
         }
     }
 
-    private ByteBuf answer() {
-        if (answer == null) {
-            answer = alloc.directBuffer(Math.max(BatchHeader.SIZE, Math.min(expectedBytes, FULL_BATCH_BYTES)));
+    private ByteBuf response() {
+        if (response == null) {
+            response = alloc.directBuffer(Math.max(BatchHeader.SIZE, Math.min(expectedBytes, FULL_BATCH_BYTES)));
         }
-        return answer;
+        return response;
     }
 
     private void begin(long offset, int epoch, long timestamp) {
@@ -186,8 +186,8 @@ final class BatchPacker {
         if (block == null) {
             block = new byte[Math.max(2 * ROOM_BYTES, Math.min(expectedBytes, BLOCK_BYTES))];
         }
-        batch = answer().writerIndex();
-        answer.writeZero(BatchHeader.SIZE);
+        batch = response().writerIndex();
+        response.writeZero(BatchHeader.SIZE);
         crc.reset();
         baseOffset = offset;
         leaderEpoch = epoch;
@@ -201,9 +201,9 @@ final class BatchPacker {
         if (batch >= 0) {
             flush();
             BatchHeader.write(
-                    answer.nioBuffer(batch, BatchHeader.SIZE),
+                    response.nioBuffer(batch, BatchHeader.SIZE),
                     0,
-                    answer.writerIndex() - batch,
+                    response.writerIndex() - batch,
                     baseOffset,
                     leaderEpoch,
                     lastOffset,
@@ -220,31 +220,31 @@ final class BatchPacker {
      *
      * @param stored contains the batch at index {@code at}
      */
-    boolean addWhole(long offset, ByteBuffer stored, int at, int length) {
+    boolean addBatch(long offset, ByteBuffer stored, int at, int length) {
         int size = size();
         if (size > 0 && size + length > maxBytes) {
             return false;
         }
         end();
-        int start = answer().writerIndex();
+        int start = response().writerIndex();
         if (stored.hasArray()) {
-            answer.writeBytes(stored.array(), stored.arrayOffset() + at, length);
+            response.writeBytes(stored.array(), stored.arrayOffset() + at, length);
         } else {
-            answer.writeBytes(stored.slice(at, length));
+            response.writeBytes(stored.slice(at, length));
         }
-        BatchHeader.setBaseOffset(answer.nioBuffer(start, Long.BYTES), 0, offset);
+        BatchHeader.setBaseOffset(response.nioBuffer(start, Long.BYTES), 0, offset);
         return true;
     }
 
     /** Adds an empty batch that advances the consumer to {@code endOffset}. */
-    void passTo(long fromOffset, long endOffset, int epoch) {
+    void skipTo(long fromOffset, long endOffset, int epoch) {
         end();
         for (long from = fromOffset; from < endOffset; ) {
             long last = Math.min(endOffset - 1, from + Integer.MAX_VALUE);
-            int start = answer().writerIndex();
-            answer.writeZero(BatchHeader.SIZE);
+            int start = response().writerIndex();
+            response.writeZero(BatchHeader.SIZE);
             BatchHeader.write(
-                    answer.nioBuffer(start, BatchHeader.SIZE), 0, BatchHeader.SIZE, from, epoch, last, -1, -1, 0);
+                    response.nioBuffer(start, BatchHeader.SIZE), 0, BatchHeader.SIZE, from, epoch, last, -1, -1, 0);
             from = last + 1;
         }
     }
@@ -252,18 +252,18 @@ final class BatchPacker {
     /** Returns the batches, which the caller then owns. */
     FetchedRecords finish() {
         end();
-        if (answer == null) {
+        if (response == null) {
             return FetchedRecords.EMPTY;
         }
-        if (answer.capacity() > 2 * answer.writerIndex()) {
-            answer.capacity(answer.writerIndex()); // The response may wait a long time before it is sent.
+        if (response.capacity() > 2 * response.writerIndex()) {
+            response.capacity(response.writerIndex()); // The response may wait a long time before it is sent.
         }
-        return FetchedRecords.of(List.of(new FetchedRecords.Bytes(answer)));
+        return FetchedRecords.of(List.of(new FetchedRecords.Bytes(response)));
     }
 
     void drop() {
-        if (answer != null) {
-            answer.release();
+        if (response != null) {
+            response.release();
         }
     }
 }

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 
 /** The ASCII topic names of a group of batches. Reused for each group; owned by one reader. */
 final class FoundNames {
-    private final byte[][] bytes = new byte[ExpectedBatches.MOST][];
-    private final int[] froms = new int[ExpectedBatches.MOST];
-    private final int[] lengths = new int[ExpectedBatches.MOST];
+    private final byte[][] bytes = new byte[ExpectedBatches.CAPACITY][];
+    private final int[] froms = new int[ExpectedBatches.CAPACITY];
+    private final int[] lengths = new int[ExpectedBatches.CAPACITY];
 
     void set(int i, NameTable table, int entry) {
         bytes[i] = table.bytes();
@@ -31,7 +31,7 @@ final class FoundNames {
     }
 
     /** Returns whether the topic exists and its name starts with the prefix. */
-    boolean beginsWith(int i, byte[] prefix) {
+    boolean startsWith(int i, byte[] prefix) {
         if (lengths[i] == 0 || lengths[i] < prefix.length) {
             return false;
         }
@@ -46,7 +46,7 @@ final class FoundNames {
     }
 
     /** Sets the source headers to the topic and partition of a batch. */
-    void tell(int i, SourceHeaders headers, int partition) {
-        headers.of(bytes[i], froms[i], lengths[i], partition);
+    void setSource(int i, SourceHeaders headers, int partition) {
+        headers.set(bytes[i], froms[i], lengths[i], partition);
     }
 }

@@ -24,8 +24,8 @@ final class SourceHeaders {
     private static final byte[] OFFSET_KEY = key(OFFSET);
 
     /** The precomputed bytes that follow the topic name, for the most common partition numbers. */
-    private static final byte[][] BEHIND_TOPIC =
-            IntStream.range(0, 128).mapToObj(SourceHeaders::behindTopic).toArray(byte[][]::new);
+    private static final byte[][] AFTER_TOPIC =
+            IntStream.range(0, 128).mapToObj(SourceHeaders::afterTopic).toArray(byte[][]::new);
 
     /** Starts with the key of the first header. */
     private final byte[] bytes = Arrays.copyOf(TOPIC_KEY, MAX_NAME + 64);
@@ -39,7 +39,7 @@ final class SourceHeaders {
         return key;
     }
 
-    private static byte[] behindTopic(int partition) {
+    private static byte[] afterTopic(int partition) {
         byte[] number = key(Integer.toString(partition));
         return ByteBuffer.allocate(PARTITION_KEY.length + number.length + OFFSET_KEY.length)
                 .put(PARTITION_KEY)
@@ -52,10 +52,10 @@ final class SourceHeaders {
      * Sets the source to a partition of the topic whose name is in the array. Before the first call, records get no
      * headers.
      */
-    void of(byte[] topic, int from, int length, int partition) {
+    void set(byte[] topic, int from, int length, int partition) {
         int at = RecordNumbers.write(length, bytes, TOPIC_KEY.length);
         System.arraycopy(topic, from, bytes, at, length);
-        byte[] rest = partition < BEHIND_TOPIC.length ? BEHIND_TOPIC[partition] : behindTopic(partition);
+        byte[] rest = partition < AFTER_TOPIC.length ? AFTER_TOPIC[partition] : afterTopic(partition);
         System.arraycopy(rest, 0, bytes, at + length, rest.length);
         size = at + length + rest.length;
     }

@@ -1,6 +1,6 @@
 package io.braid.broker.view;
 
-import io.braid.broker.shard.WholeLog;
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OffsetAndTimestamp;
@@ -14,7 +14,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 /** Searches a view's records in one shard for a timestamp. Used by one thread. */
 final class TimestampSearch implements LogOrderReader.Sink {
     /** Selects the record with the largest timestamp. */
-    static final long GREATEST = Long.MAX_VALUE;
+    static final long MAX_TIMESTAMP = Long.MAX_VALUE;
 
     private static final int PIECE_BYTES = 64 << 20;
 
@@ -28,16 +28,16 @@ final class TimestampSearch implements LogOrderReader.Sink {
         this.wantedMs = wantedMs;
     }
 
-    void run(ViewReader reader, WholeLog whole, long endOffset) throws IOException {
-        ShownTopics topics = reader.topics(whole);
+    void run(ViewReader reader, SharedLogSnapshot whole, long endOffset) throws IOException {
+        ViewTopics topics = reader.topics(whole);
         starts = whole.starts();
-        long offset = wantedMs == GREATEST
+        long offset = wantedMs == MAX_TIMESTAMP
                 ? whole.startOffset()
                 : whole.entries()
                         .find(reader.log(), wantedMs, endOffset, topics)
                         .map(OffsetAndTimestamp::offset)
                         .orElse(endOffset);
-        while (offset < endOffset && (wantedMs == GREATEST || found.isEmpty())) {
+        while (offset < endOffset && (wantedMs == MAX_TIMESTAMP || found.isEmpty())) {
             offset = whole.entries().read(reader.log(), offset, endOffset, PIECE_BYTES, topics, this);
         }
     }
@@ -60,7 +60,7 @@ final class TimestampSearch implements LogOrderReader.Sink {
                             next.offset() + record.offsetDelta(),
                             record.timestamp(),
                             BatchHeader.leaderEpoch(next.bytes(), next.at())));
-                    if (wantedMs != GREATEST) {
+                    if (wantedMs != MAX_TIMESTAMP) {
                         return false;
                     }
                 }
@@ -71,6 +71,8 @@ final class TimestampSearch implements LogOrderReader.Sink {
 
     /** Returns the minimum timestamp of the next matching record. */
     private long atLeast() {
-        return wantedMs == GREATEST ? found.map(OffsetAndTimestamp::timestampMs).orElse(Long.MIN_VALUE) + 1 : wantedMs;
+        return wantedMs == MAX_TIMESTAMP
+                ? found.map(OffsetAndTimestamp::timestampMs).orElse(Long.MIN_VALUE) + 1
+                : wantedMs;
     }
 }

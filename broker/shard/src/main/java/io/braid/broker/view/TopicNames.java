@@ -87,9 +87,9 @@ public final class TopicNames {
         private NameTable table = new NameTable();
 
         // Scratch space for the batches whose topics are not in the table.
-        private final int[] missing = new int[ExpectedBatches.MOST];
-        private final Uuid[] ids = new Uuid[ExpectedBatches.MOST];
-        private final TopicImage[] topics = new TopicImage[ExpectedBatches.MOST];
+        private final int[] missing = new int[ExpectedBatches.CAPACITY];
+        private final Uuid[] ids = new Uuid[ExpectedBatches.CAPACITY];
+        private final TopicImage[] topics = new TopicImage[ExpectedBatches.CAPACITY];
 
         private OfShard(Known all) {
             this.all = all;

@@ -1,7 +1,7 @@
 package io.braid.broker.view;
 
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
-import io.braid.broker.shard.WholeLog;
 import io.braid.log.read.OrderedBatch;
 import io.braid.log.read.SegmentSpan;
 import io.braid.protocol.records.BatchHeader;
@@ -20,9 +20,9 @@ final class ViewCounts {
 
     private static final int MAX_CACHED_COUNTS = 4096;
 
-    private final WholeLog whole;
+    private final SharedLogSnapshot sharedLog;
     private final ViewMark mark;
-    private final ShownTopics topics;
+    private final ViewTopics topics;
     private final ViewTransactions transactions;
     private final ViewScan scan;
 
@@ -34,12 +34,17 @@ final class ViewCounts {
      *
      * @param transactions null to include the records of aborted and open transactions
      */
-    ViewCounts(WholeLog whole, ViewMark mark, ShownTopics topics, ViewTransactions transactions, long budgetBytes) {
-        this.whole = whole;
+    ViewCounts(
+            SharedLogSnapshot sharedLog,
+            ViewMark mark,
+            ViewTopics topics,
+            ViewTransactions transactions,
+            long budgetBytes) {
+        this.sharedLog = sharedLog;
         this.mark = mark;
         this.topics = topics;
         this.transactions = transactions;
-        this.scan = new ViewScan(whole, mark, topics, budgetBytes);
+        this.scan = new ViewScan(sharedLog, mark, topics, budgetBytes);
     }
 
     /** Counts the records in a range. If the budget runs out, the rest of the range is extrapolated. */
@@ -49,7 +54,7 @@ final class ViewCounts {
         long at = from;
         while (true) {
             at = mark.gapEnd(at);
-            Optional<SegmentSpan> next = whole.entries().spanFrom(at);
+            Optional<SegmentSpan> next = sharedLog.entries().spanFrom(at);
             if (next.isEmpty() || Math.max(at, next.get().fromOffset()) >= to) {
                 return records;
             }
@@ -91,7 +96,7 @@ final class ViewCounts {
         scan.forEachPartition(
                 span,
                 (msb, lsb, partition, first, end) -> sum[0] +=
-                        Math.max(0, end - Math.max(first, whole.starts().of(msb, lsb, partition))));
+                        Math.max(0, end - Math.max(first, sharedLog.starts().of(msb, lsb, partition))));
         return sum[0];
     }
 
@@ -149,7 +154,7 @@ final class ViewCounts {
 
     /** Returns how many records between two offsets of a batch a consumer receives. They are the last ones in that range. */
     private long visibleRecords(OrderedBatch batch, long from, long to) throws IOException {
-        long logStart = whole.starts().of(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
+        long logStart = sharedLog.starts().of(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
         long firstKept = batch.offset() + logStart - BatchHeader.baseOffset(batch.bytes(), batch.at());
         long count = to - Math.max(from, firstKept);
         return count > 0 && isCommitted(batch) ? count : 0;

@@ -1,7 +1,7 @@
 package io.braid.broker.view;
 
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
-import io.braid.broker.shard.WholeLog;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOrderReader;
@@ -20,13 +20,13 @@ import java.util.function.Supplier;
 final class ViewEnds {
     private static final long NONE = -1;
 
-    private final WholeLog whole;
+    private final SharedLogSnapshot sharedLog;
     private final ViewMark mark;
-    private final Supplier<ShownTopics> topics;
+    private final Supplier<ViewTopics> topics;
     private final long budgetBytes;
 
-    ViewEnds(WholeLog whole, ViewMark mark, Supplier<ShownTopics> topics, long budgetBytes) {
-        this.whole = whole;
+    ViewEnds(SharedLogSnapshot sharedLog, ViewMark mark, Supplier<ViewTopics> topics, long budgetBytes) {
+        this.sharedLog = sharedLog;
         this.mark = mark;
         this.topics = topics;
         this.budgetBytes = budgetBytes;
@@ -48,20 +48,20 @@ final class ViewEnds {
     }
 
     private long advance(ViewMark.End end, long limit) throws IOException {
-        long found = Math.max(end.advance(limit, this::search), Math.min(limit, whole.startOffset()));
+        long found = Math.max(end.advance(limit, this::search), Math.min(limit, sharedLog.startOffset()));
         mark.addGap(found, limit);
         return found;
     }
 
     private long search(long from, long limit) throws IOException {
-        ShownTopics shown = topics.get();
+        ViewTopics shown = topics.get();
         long known = Math.min(limit, Math.max(from, mark.unknownBelow()));
         try {
             long end = lastEnd(shown, known, limit);
             if (end == NONE) {
                 end = lastEnd(withDeleted(shown), Math.max(0, from), known);
             }
-            long intactFrom = whole.offsets().of(whole.entries().startLsn());
+            long intactFrom = sharedLog.offsets().of(sharedLog.entries().startLsn());
             return end == NONE && from < 0 ? Math.min(intactFrom, known) : end;
         } catch (CorruptBatchException e) {
             return limit; // a fetch that reaches the corrupt batch reports it
@@ -70,7 +70,7 @@ final class ViewEnds {
 
     /** Returns the end of the last batch in a range, an upper bound for it if the budget runs out, or {@link #NONE}. */
     private long lastEnd(LogOrderReader.Topics wanted, long from, long limit) throws IOException {
-        ViewScan scan = new ViewScan(whole, mark, wanted, budgetBytes);
+        ViewScan scan = new ViewScan(sharedLog, mark, wanted, budgetBytes);
         long[] end = {NONE};
         long reached = scan.backwards(limit, from, (low, high) -> {
             scan.read(low, high, (batch, first, last) -> {
@@ -82,7 +82,7 @@ final class ViewEnds {
         return end[0] == NONE && reached > from ? reached : end[0];
     }
 
-    private static LogOrderReader.Topics withDeleted(ShownTopics shown) {
+    private static LogOrderReader.Topics withDeleted(ViewTopics shown) {
         return new LogOrderReader.Topics() {
             @Override
             public boolean contains(long idMsb, long idLsb) {

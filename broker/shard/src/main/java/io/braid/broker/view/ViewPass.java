@@ -15,7 +15,7 @@ final class ViewPass implements LogOrderReader.Sink {
     private static final int FIRST_BUFFER_BYTES = 4096;
 
     private final BatchPacker packer;
-    private final ShownTopics topics;
+    private final ViewTopics topics;
     private final LogStarts starts;
     private final ViewTransactions transactions;
     private final boolean asStored;
@@ -48,7 +48,7 @@ final class ViewPass implements LogOrderReader.Sink {
      */
     ViewPass(
             BatchPacker packer,
-            ShownTopics topics,
+            ViewTopics topics,
             LogStarts starts,
             long fromOffset,
             ViewTransactions transactions,
@@ -104,7 +104,7 @@ final class ViewPass implements LogOrderReader.Sink {
         }
         long behind = next.offset() + BatchHeader.lastOffsetDelta(stored, at) + 1;
         boolean whole = asStored && BatchHeader.baseOffset(stored, at) >= logStart;
-        boolean taken = whole ? packer.addWhole(next.offset(), stored, at, next.sizeBytes()) : takeRecords(next);
+        boolean taken = whole ? packer.addBatch(next.offset(), stored, at, next.sizeBytes()) : takeRecords(next);
         if (!taken) {
             return stop(Math.max(nextOffset, next.offset()));
         }
@@ -123,7 +123,7 @@ final class ViewPass implements LogOrderReader.Sink {
         int at = next.at();
         firstOffset = next.offset();
         if (!asStored) {
-            topics.tell(headers, next.partition());
+            topics.setSource(headers, next.partition());
         }
         leaderEpoch = BatchHeader.leaderEpoch(stored, at);
         baseOffset = BatchHeader.baseOffset(stored, at);
@@ -177,7 +177,7 @@ final class ViewPass implements LogOrderReader.Sink {
         }
         ByteBuffer batch = large.toBatch(next, headers, buffers);
         long offset = firstOffset + large.offsetDelta();
-        packer.addWhole(offset, batch, 0, batch.limit());
+        packer.addBatch(offset, batch, 0, batch.limit());
         nextOffset = offset + 1;
         return false; // a large record ends the response
     }

@@ -2,13 +2,13 @@ package io.braid.broker.view;
 
 import io.braid.broker.config.ViewRecords;
 import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.ShardLooks;
+import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
-import io.braid.broker.shard.WholeLog;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.LogOrderReader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
@@ -21,12 +21,12 @@ import java.util.function.Supplier;
  */
 public final class ViewReader {
     /** The approximate number of log bytes that one call scans at most, regardless of what it finds. */
-    private static final int MOST_SCANNED_BYTES = 16 << 20;
+    private static final int MAX_SCAN_BYTES = 16 << 20;
 
     /** The record size that is used to estimate the size of the next response. */
     private static final int EXPECTED_RECORD_BYTES = 512;
 
-    private final ShardLooks shards;
+    private final ShardAccess shards;
     private final Supplier<ClusterImage> image;
     private final TopicNames names;
     private final TopicImage view;
@@ -39,9 +39,9 @@ public final class ViewReader {
     /** The client's position. */
     private long fromOffset = -1;
     /** The range from the client's position up to this offset has no records for the client. */
-    private long passedTo = -1;
+    private long scannedTo = -1;
 
-    private int epochPassed;
+    private int scannedEpoch;
     private boolean unfinished;
     private boolean held;
 
@@ -55,7 +55,7 @@ public final class ViewReader {
      * @param committed whether the client uses read_committed isolation
      */
     public ViewReader(
-            ShardLooks shards, Supplier<ClusterImage> image, TopicNames names, TopicImage view, boolean committed) {
+            ShardAccess shards, Supplier<ClusterImage> image, TopicNames names, TopicImage view, boolean committed) {
         this.shards = shards;
         this.image = image;
         this.names = names;
@@ -67,15 +67,15 @@ public final class ViewReader {
      * Returns a snapshot of a partition of a view or an ordinary topic, for a one-off read. Must be called on the
      * thread of the partition's shard.
      */
-    public static PartitionSnapshot look(
-            ShardLooks shards,
+    public static PartitionSnapshot snapshot(
+            ShardAccess shards,
             Supplier<ClusterImage> image,
             Shards.Snapshots snapshots,
             TopicImage topic,
             int partition,
             int clientLeaderEpoch) {
         return topic.isView()
-                ? snapshots.whole(
+                ? snapshots.sharedLog(
                         topic.id(),
                         clientLeaderEpoch,
                         0,
@@ -93,8 +93,8 @@ public final class ViewReader {
     }
 
     /** Returns this client's view of a snapshot of the shard's log. */
-    public ViewedLog at(WholeLog whole) {
-        return new ViewedLog(this, whole);
+    public ViewedLog at(SharedLogSnapshot sharedLog) {
+        return new ViewedLog(this, sharedLog);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class ViewReader {
 
     private void restartAt(long offset) {
         fromOffset = offset;
-        passedTo = offset;
+        scannedTo = offset;
         unfinished = false;
         held = false;
     }
@@ -123,7 +123,7 @@ public final class ViewReader {
         return unfinished;
     }
 
-    /** Returns whether an open transaction blocks the client from the records after {@link #passedTo}. */
+    /** Returns whether an open transaction blocks the client from the records after {@link #scannedTo}. */
     public boolean isHeld() {
         return held;
     }
@@ -134,55 +134,56 @@ public final class ViewReader {
     }
 
     /** Returns the offset up to which there are no records for the client, starting from its position. */
-    public long passedTo() {
-        return passedTo;
+    public long scannedTo() {
+        return scannedTo;
     }
 
     /** Returns an empty batch that advances the client past the scanned range, or no batch if that range is empty. */
-    public FetchedRecords moveOn(ByteBufAllocator alloc) {
-        if (passedTo <= fromOffset) {
+    public FetchedRecords skipBatch(ByteBufAllocator alloc) {
+        if (scannedTo <= fromOffset) {
             return FetchedRecords.EMPTY;
         }
         BatchPacker packer = new BatchPacker(alloc, 0, 0);
-        packer.passTo(fromOffset, passedTo, epochPassed);
+        packer.skipTo(fromOffset, scannedTo, scannedEpoch);
         return packer.finish();
     }
 
     /** Returns the next records at or after {@code offset}, or none if the scanned range has none. */
-    FetchedRecords read(WholeLog whole, long offset, int maxBytes, long endOffset, ByteBufAllocator alloc)
+    FetchedRecords read(SharedLogSnapshot sharedLog, long offset, int maxBytes, long endOffset, ByteBufAllocator alloc)
             throws IOException {
         seek(offset, leaderEpoch);
         unfinished = false;
         held = false;
-        if (passedTo >= endOffset) {
+        if (scannedTo >= endOffset) {
             return FetchedRecords.EMPTY;
         }
-        long gapEnd = Math.min(endOffset, mark(whole).gapEnd(passedTo));
-        if (gapEnd > passedTo) {
-            passedTo = gapEnd;
-            epochPassed = whole.epochAt(gapEnd - 1);
+        long gapEnd = Math.min(endOffset, mark(sharedLog).gapEnd(scannedTo));
+        if (gapEnd > scannedTo) {
+            scannedTo = gapEnd;
+            scannedEpoch = sharedLog.epochAt(gapEnd - 1);
         }
-        ShownTopics topics = topics(whole);
-        long records = Math.min(endOffset - passedTo, maxBytes / EXPECTED_RECORD_BYTES + 1);
+        ViewTopics topics = topics(sharedLog);
+        long records = Math.min(endOffset - scannedTo, maxBytes / EXPECTED_RECORD_BYTES + 1);
         BatchPacker packer = new BatchPacker(alloc, maxBytes, (int) records * EXPECTED_RECORD_BYTES);
         boolean done = false;
         try {
-            ViewPass pass = new ViewPass(packer, topics, whole.starts(), passedTo, transactions(whole), isAsStored());
-            long next = readLog(whole, endOffset, topics, pass);
+            ViewPass pass =
+                    new ViewPass(packer, topics, sharedLog.starts(), scannedTo, transactions(sharedLog), isAsStored());
+            long next = readLog(sharedLog, endOffset, topics, pass);
             long behind = pass.isStopped() ? pass.nextOffset() : next;
             if (pass.isHeld()) {
                 // The client waits after the view's last stable record, not at the transaction, so that its lag is 0.
-                stableEnd = Math.max(fromOffset, ends(whole).stableBefore(behind));
+                stableEnd = Math.max(fromOffset, ends(sharedLog).stableBefore(behind));
                 behind = stableEnd;
             }
             held = pass.isHeld();
             unfinished = behind < endOffset && !held;
-            int epoch = whole.epochAt(behind - 1);
+            int epoch = sharedLog.epochAt(behind - 1);
             if (packer.isEmpty()) {
-                passedTo = behind;
-                epochPassed = epoch;
+                scannedTo = behind;
+                scannedEpoch = epoch;
             } else {
-                packer.passTo(pass.nextOffset(), behind, epoch);
+                packer.skipTo(pass.nextOffset(), behind, epoch);
             }
             done = true;
             return packer.finish();
@@ -193,30 +194,31 @@ public final class ViewReader {
         }
     }
 
-    private long readLog(WholeLog whole, long endOffset, ShownTopics topics, ViewPass pass) throws IOException {
+    private long readLog(SharedLogSnapshot sharedLog, long endOffset, ViewTopics topics, ViewPass pass)
+            throws IOException {
         try {
-            return whole.entries().read(log, passedTo, endOffset, MOST_SCANNED_BYTES, topics, pass);
-        } catch (SegmentGoneException e) {
+            return sharedLog.entries().read(log, scannedTo, endOffset, MAX_SCAN_BYTES, topics, pass);
+        } catch (SegmentDeletedException e) {
             return pass.nextOffset(); // The client fetches again and reads the current log.
         }
     }
 
-    private ViewTransactions transactions(WholeLog whole) {
-        return !committed || whole.decided() ? null : new ViewTransactions(shards, whole);
+    private ViewTransactions transactions(SharedLogSnapshot sharedLog) {
+        return !committed || sharedLog.decided() ? null : new ViewTransactions(shards, sharedLog);
     }
 
     /** Returns the view's last stable offset, given the shard's high watermark. */
-    long stableOffset(WholeLog whole, long committedOffset) throws IOException {
-        ViewEnds ends = ends(whole);
+    long stableOffset(SharedLogSnapshot sharedLog, long committedOffset) throws IOException {
+        ViewEnds ends = ends(sharedLog);
         long end = ends.highWatermark(committedOffset);
-        long firstHeld = whole.decided()
+        long firstHeld = sharedLog.decided()
                 ? end
-                : new ViewTransactions(shards, whole).firstHeld(topics(whole), whole.offsets(), end);
+                : new ViewTransactions(shards, sharedLog).firstHeld(topics(sharedLog), sharedLog.offsets(), end);
         return firstHeld < end ? ends.stableBefore(firstHeld) : ends.stableUpTo(end);
     }
 
-    ViewEnds ends(WholeLog whole) {
-        return new ViewEnds(whole, mark(whole), () -> topics(whole), ViewScan.BUDGET_BYTES);
+    ViewEnds ends(SharedLogSnapshot sharedLog) {
+        return new ViewEnds(sharedLog, mark(sharedLog), () -> topics(sharedLog), ViewScan.BUDGET_BYTES);
     }
 
     /**
@@ -224,13 +226,14 @@ public final class ViewReader {
      *
      * @param committedOnly whether to exclude the records of aborted and open transactions
      */
-    ViewCounts counts(WholeLog whole, boolean committedOnly) {
-        ViewTransactions transactions = committedOnly && !whole.decided() ? new ViewTransactions(shards, whole) : null;
-        return new ViewCounts(whole, mark(whole), topics(whole), transactions, ViewScan.BUDGET_BYTES);
+    ViewCounts counts(SharedLogSnapshot sharedLog, boolean committedOnly) {
+        ViewTransactions transactions =
+                committedOnly && !sharedLog.decided() ? new ViewTransactions(shards, sharedLog) : null;
+        return new ViewCounts(sharedLog, mark(sharedLog), topics(sharedLog), transactions, ViewScan.BUDGET_BYTES);
     }
 
-    private ViewMark mark(WholeLog whole) {
-        return whole.marks().of(view.id());
+    private ViewMark mark(SharedLogSnapshot sharedLog) {
+        return sharedLog.marks().of(view.id());
     }
 
     private boolean isAsStored() {
@@ -241,8 +244,8 @@ public final class ViewReader {
         return log;
     }
 
-    ShownTopics topics(WholeLog whole) {
+    ViewTopics topics(SharedLogSnapshot sharedLog) {
         ClusterImage now = image.get();
-        return new ShownTopics(now, names.of(whole.shardId(), now), view);
+        return new ViewTopics(now, names.of(sharedLog.shardId(), now), view);
     }
 }

@@ -1,7 +1,7 @@
 package io.braid.broker.view;
 
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
-import io.braid.broker.shard.WholeLog;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
@@ -42,7 +42,7 @@ final class ViewScan {
         boolean visit(long from, long to) throws IOException;
     }
 
-    private final WholeLog whole;
+    private final SharedLogSnapshot sharedLog;
     private final ViewMark mark;
     private final LogOrderReader.Topics topics;
     private final LogOrderReader log = new LogOrderReader();
@@ -52,8 +52,8 @@ final class ViewScan {
     /** The first offset of the segment whose index was last found to have the view's topics. */
     private long checkedSpan = -1;
 
-    ViewScan(WholeLog whole, ViewMark mark, LogOrderReader.Topics topics, long budgetBytes) {
-        this.whole = whole;
+    ViewScan(SharedLogSnapshot sharedLog, ViewMark mark, LogOrderReader.Topics topics, long budgetBytes) {
+        this.sharedLog = sharedLog;
         this.mark = mark;
         this.topics = topics;
         this.budgetBytes = budgetBytes;
@@ -74,7 +74,7 @@ final class ViewScan {
         long window = FIRST_WINDOW_OFFSETS;
         while (at > floor && hasBudget()) {
             at = mark.gapStart(at);
-            Optional<SegmentSpan> span = whole.entries().spanBefore(at);
+            Optional<SegmentSpan> span = sharedLog.entries().spanBefore(at);
             if (span.isEmpty() || Math.min(at, span.get().endOffset()) <= floor) {
                 return floor;
             }
@@ -106,7 +106,7 @@ final class ViewScan {
         long at = offset;
         while (at < limit && hasBudget()) {
             at = mark.gapEnd(at);
-            Optional<SegmentSpan> span = whole.entries().spanFrom(at);
+            Optional<SegmentSpan> span = sharedLog.entries().spanFrom(at);
             if (span.isEmpty() || Math.max(at, span.get().fromOffset()) >= limit) {
                 return limit;
             }
@@ -165,9 +165,9 @@ final class ViewScan {
 
     /** Visits the batches in about {@code maxBytes} of a window, and returns the offset to continue from. */
     long read(long from, long to, int maxBytes, BatchVisitor visitor) throws IOException {
-        LogOffsets offsets = whole.offsets();
+        LogOffsets offsets = sharedLog.offsets();
         long entryEnd = offsets.of(offsets.lsn(to - 1) + 1); // an old entry spans many offsets
-        long next = whole.entries().read(log, from, entryEnd, maxBytes, topics, batch -> {
+        long next = sharedLog.entries().read(log, from, entryEnd, maxBytes, topics, batch -> {
             if (BatchHeader.isControl(batch.bytes(), batch.at())) {
                 return true;
             }

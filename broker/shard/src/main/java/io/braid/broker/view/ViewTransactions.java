@@ -2,10 +2,10 @@ package io.braid.broker.view;
 
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.ShardLooks;
+import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.WholeLog;
-import io.braid.log.disk.SegmentGoneException;
+import io.braid.broker.shard.SharedLogSnapshot;
+import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.OrderedLog;
@@ -44,28 +44,28 @@ final class ViewTransactions {
 
     private record Partition(Uuid topic, int index) {}
 
-    private final ShardLooks shards;
+    private final ShardAccess shards;
     private final int shardId;
     private final OrderedLog entries;
     private final Map<Partition, PartitionSnapshot> known = new HashMap<>();
 
-    ViewTransactions(ShardLooks shards, WholeLog whole) {
+    ViewTransactions(ShardAccess shards, SharedLogSnapshot sharedLog) {
         this.shards = shards;
-        this.shardId = whole.shardId();
-        this.entries = whole.entries();
+        this.shardId = sharedLog.shardId();
+        this.entries = sharedLog.entries();
     }
 
     /**
      * Returns the outcome for the transactional batch at an index of a buffer.
      *
      * @param expected the upcoming batches, whose partitions are queried in the same call to the shard
-     * @throws SegmentGoneException if the shard cannot respond; retry later
+     * @throws SegmentDeletedException if the shard cannot respond; retry later
      */
     Outcome of(Uuid topic, int partition, ByteBuffer batch, int at, ExpectedBatches expected) throws IOException {
         Partition key = new Partition(topic, partition);
         PartitionSnapshot snapshot = known.get(key);
         if (snapshot == null) {
-            askAbout(key, expected);
+            load(key, expected);
             snapshot = known.get(key);
         }
         // This snapshot is newer than the reader's, and its aborted transactions are complete only from its own log
@@ -81,20 +81,20 @@ final class ViewTransactions {
                 : Outcome.COMMITTED;
     }
 
-    private void askAbout(Partition first, ExpectedBatches expected) throws IOException {
+    private void load(Partition first, ExpectedBatches expected) throws IOException {
         Set<Partition> wanted = new LinkedHashSet<>(Set.of(first));
         for (int i = 0; i < expected.count(); i++) {
             Uuid topic = new Uuid(expected.topicIdMsb(i), expected.topicIdLsb(i));
             wanted.add(new Partition(topic, expected.partition(i)));
         }
         wanted.removeAll(known.keySet());
-        Map<Partition, PartitionSnapshot> found = ask(snapshots -> {
+        Map<Partition, PartitionSnapshot> found = query(snapshots -> {
             Map<Partition, PartitionSnapshot> all = new HashMap<>();
             wanted.forEach(one -> all.put(one, snapshots.of(one.topic(), one.index(), -1, null)));
             return all;
         });
         if (found.values().stream().anyMatch(one -> one.error() != Errors.NONE)) {
-            throw new SegmentGoneException("this broker no longer leads shard " + shardId);
+            throw new SegmentDeletedException("this broker no longer leads shard " + shardId);
         }
         // The reader's segments may still hold aborted records that a later compaction has removed and forgotten.
         entries.checkNotCompacted();
@@ -105,11 +105,11 @@ final class ViewTransactions {
      * Returns the offset of the first batch that an open transaction hides from readers.
      *
      * @param otherwise the result if there is no such batch below this offset
-     * @throws SegmentGoneException if the shard cannot respond; retry later
+     * @throws SegmentDeletedException if the shard cannot respond; retry later
      */
-    long firstHeld(ShownTopics topics, LogOffsets offsets, long otherwise) throws IOException {
+    long firstHeld(ViewTopics topics, LogOffsets offsets, long otherwise) throws IOException {
         long first = otherwise;
-        for (HeldPartition held : ask(Shards.Snapshots::held)) {
+        for (HeldPartition held : query(Shards.Snapshots::held)) {
             if (topics.contains(held.topicIdMsb(), held.topicIdLsb())) {
                 OptionalLong lsn = held.records().lsnOf(held.fromOffset());
                 first = lsn.isEmpty() ? first : Math.min(first, offsets.of(lsn.getAsLong()));
@@ -118,23 +118,23 @@ final class ViewTransactions {
         return first;
     }
 
-    private <T> T ask(Function<Shards.Snapshots, T> question) throws IOException {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        shards.look(
+    private <T> T query(Function<Shards.Snapshots, T> question) throws IOException {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        shards.read(
                 shardId,
-                (snapshots, removal) -> answer.complete(question.apply(snapshots)),
-                () -> answer.complete(null));
+                (snapshots, removal) -> response.complete(question.apply(snapshots)),
+                () -> response.complete(null));
         try {
-            T found = answer.get(MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+            T found = response.get(MAX_WAIT_MS, TimeUnit.MILLISECONDS);
             if (found != null) {
                 return found;
             }
-            throw new SegmentGoneException("shard " + shardId + " is overloaded or no longer on this broker");
+            throw new SegmentDeletedException("shard " + shardId + " is overloaded or no longer on this broker");
         } catch (TimeoutException | ExecutionException e) {
-            throw new SegmentGoneException("shard " + shardId + " did not respond");
+            throw new SegmentDeletedException("shard " + shardId + " did not respond");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SegmentGoneException("the broker is shutting down");
+            throw new SegmentDeletedException("the broker is shutting down");
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.broker.view;
 
-import io.braid.broker.shard.WholeLog;
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.log.read.EpochEnd;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.OffsetAndTimestamp;
@@ -16,22 +16,22 @@ public final class ViewedLog implements ReadableRecords {
     public record Shifted(long offset, long records) {}
 
     private final ViewReader reader;
-    private final WholeLog whole;
+    private final SharedLogSnapshot sharedLog;
 
-    ViewedLog(ViewReader reader, WholeLog whole) {
+    ViewedLog(ViewReader reader, SharedLogSnapshot sharedLog) {
         this.reader = reader;
-        this.whole = whole;
+        this.sharedLog = sharedLog;
     }
 
     /** Returns the offset after the view's last record, given the shard's high watermark. May block. */
     public long highWatermark(long shardHighWatermark) throws IOException {
-        return reader.ends(whole).highWatermark(shardHighWatermark);
+        return reader.ends(sharedLog).highWatermark(shardHighWatermark);
     }
 
     /** Counts the view's records in a range, including those of aborted and open transactions. May block. */
     public long count(long fromOffset, long endOffset) throws IOException {
         long from = Math.max(fromOffset, logStartOffset());
-        return from >= endOffset ? 0 : reader.counts(whole, false).count(from, endOffset, System.nanoTime());
+        return from >= endOffset ? 0 : reader.counts(sharedLog, false).count(from, endOffset, System.nanoTime());
     }
 
     /**
@@ -45,7 +45,7 @@ public final class ViewedLog implements ReadableRecords {
         if (records == 0) {
             return new Shifted(from, 0);
         }
-        ViewCounts counts = reader.counts(whole, committed);
+        ViewCounts counts = reader.counts(sharedLog, committed);
         return records > 0
                 ? counts.forward(from, endOffset, records)
                 : counts.back(from, logStartOffset(), -Math.max(records, -Long.MAX_VALUE));
@@ -53,12 +53,12 @@ public final class ViewedLog implements ReadableRecords {
 
     @Override
     public long logStartOffset() {
-        return whole.startOffset();
+        return sharedLog.startOffset();
     }
 
     @Override
     public long nextOffset() {
-        return whole.endOffset();
+        return sharedLog.endOffset();
     }
 
     /** Always false, because repacking records takes too long for an event loop even if the data is in memory. */
@@ -72,7 +72,7 @@ public final class ViewedLog implements ReadableRecords {
             long offset, int maxBytes, boolean atLeastOneBatch, long endOffset, ByteBufAllocator alloc)
             throws IOException {
         return maxBytes > 0 || atLeastOneBatch
-                ? reader.read(whole, offset, maxBytes, Math.min(endOffset, nextOffset()), alloc)
+                ? reader.read(sharedLog, offset, maxBytes, Math.min(endOffset, nextOffset()), alloc)
                 : FetchedRecords.EMPTY;
     }
 
@@ -90,32 +90,32 @@ public final class ViewedLog implements ReadableRecords {
     @Override
     public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) throws IOException {
         TimestampSearch search = new TimestampSearch(timestampMs);
-        search.run(reader, whole, endOffset);
+        search.run(reader, sharedLog, endOffset);
         return search.found();
     }
 
     @Override
     public Optional<OffsetAndTimestamp> maxTimestamp(long endOffset) throws IOException {
-        TimestampSearch search = new TimestampSearch(TimestampSearch.GREATEST);
-        search.run(reader, whole, endOffset);
+        TimestampSearch search = new TimestampSearch(TimestampSearch.MAX_TIMESTAMP);
+        search.run(reader, sharedLog, endOffset);
         return search.found();
     }
 
     @Override
     public long stableOffset(long known) throws IOException {
-        return reader.stableOffset(whole, known);
+        return reader.stableOffset(sharedLog, known);
     }
 
     @Override
     public EpochEnd endOfEpoch(int leaderEpoch) {
-        long endLsn = whole.epochs().endLsn(leaderEpoch, whole.entries().nextLsn());
-        int floor = whole.epochs().floorEpoch(leaderEpoch);
-        LogOffsets offsets = whole.offsets();
+        long endLsn = sharedLog.epochs().endLsn(leaderEpoch, sharedLog.entries().nextLsn());
+        int floor = sharedLog.epochs().floorEpoch(leaderEpoch);
+        LogOffsets offsets = sharedLog.offsets();
         return new EpochEnd(floor < 0 ? leaderEpoch : floor, offsets.of(endLsn));
     }
 
     @Override
     public int leaderEpochAt(long offset) {
-        return whole.epochAt(offset);
+        return sharedLog.epochAt(offset);
     }
 }

@@ -1,8 +1,8 @@
 package io.braid.broker.replication;
 
 import io.braid.broker.shard.ReplicaInterest;
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.table.EpochEndLsn;
@@ -37,7 +37,7 @@ final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
         int leaderId = -1;
         int epoch;
         long commitLsn;
-        Errors refusal = Errors.NONE;
+        Errors rejection = Errors.NONE;
     }
 
     private final int brokerId;
@@ -90,8 +90,8 @@ final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
         return shard(id).commitLsn;
     }
 
-    synchronized void refuse(int id, Errors error) {
-        shard(id).refusal = error;
+    synchronized void reject(int id, Errors error) {
+        shard(id).rejection = error;
         signal(id);
     }
 
@@ -104,24 +104,24 @@ final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
     // ---- leading
 
     @Override
-    public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer) {
-        thread.execute(() -> answerOrWait(fetch, interest, reads, answer));
+    public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {
+        thread.execute(() -> respondOrWait(fetch, interest, reads, response));
     }
 
-    private synchronized void answerOrWait(
-            ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<ReplicaAnswer> answer) {
-        ReplicaAnswer found = answer(fetch);
+    private synchronized void respondOrWait(
+            ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {
+        FetchResult found = respond(fetch);
         if (found.matches() && found.entries().isEmpty()) {
-            shard(fetch.shardId()).waiting.put(interest, () -> answerOrWait(fetch, interest, reads, answer));
+            shard(fetch.shardId()).waiting.put(interest, () -> respondOrWait(fetch, interest, reads, response));
             interest.onCommit(fetch.shardId(), found.leaderEpoch(), found.commitLsn());
         } else {
-            reads.execute(() -> answer.accept(found));
+            reads.execute(() -> response.accept(found));
         }
     }
 
     @Override
     public boolean acknowledge(ReplicaFetch fetch) {
-        thread.execute(() -> answer(fetch).entries().release());
+        thread.execute(() -> respond(fetch).entries().release());
         return true;
     }
 
@@ -130,18 +130,18 @@ final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
         shard(shardId).waiting.remove(interest);
     }
 
-    private synchronized ReplicaAnswer answer(ReplicaFetch fetch) {
+    private synchronized FetchResult respond(ReplicaFetch fetch) {
         Shard shard = shard(fetch.shardId());
         Errors error = shard.leaderId != brokerId || shard.epoch != fetch.leaderEpoch()
                 ? Errors.NOT_LEADER_OR_FOLLOWER
-                : shard.refusal;
+                : shard.rejection;
         Optional<EpochEndLsn> divergence = error == Errors.NONE ? divergence(shard, fetch) : Optional.empty();
         EntryRun run = EntryRun.empty(fetch.fetchLsn());
         if (error == Errors.NONE && divergence.isEmpty()) {
             shard.acks.merge(fetch.brokerId(), fetch.ackLsn(), Math::max);
             run = run(shard, fetch);
         }
-        return new ReplicaAnswer(
+        return new FetchResult(
                 fetch.shardId(),
                 error,
                 shard.leaderId,
@@ -187,36 +187,36 @@ final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
     }
 
     @Override
-    public void apply(ReplicaAnswer answer, Consumer<FollowerPosition> position) {
+    public void apply(FetchResult response, Consumer<FollowerPosition> position) {
         thread.execute(() -> {
-            if (take(answer)) {
-                position.accept(position(answer.shardId()));
+            if (take(response)) {
+                position.accept(position(response.shardId()));
             }
         });
     }
 
-    private synchronized boolean take(ReplicaAnswer answer) {
-        Shard shard = shard(answer.shardId());
-        if (stuck.contains(answer.shardId())) {
+    private synchronized boolean take(FetchResult response) {
+        Shard shard = shard(response.shardId());
+        if (stuck.contains(response.shardId())) {
             return false;
         }
-        if (answer.divergence().isPresent()) {
-            long end = answer.divergence().get().endLsn();
+        if (response.divergence().isPresent()) {
+            long end = response.divergence().get().endLsn();
             while (shard.entries.size() > end
                     || (!shard.entries.isEmpty()
-                            && last(shard).epoch() > answer.divergence().get().leaderEpoch())) {
+                            && last(shard).epoch() > response.divergence().get().leaderEpoch())) {
                 shard.entries.remove(shard.entries.size() - 1);
             }
-        } else if (answer.entries().firstLsn() == shard.entries.size()) {
-            for (FetchedRecords.Part part : answer.entries().entries().parts()) {
+        } else if (response.entries().firstLsn() == shard.entries.size()) {
+            for (FetchedRecords.Part part : response.entries().entries().parts()) {
                 ByteBuf bytes = ((FetchedRecords.Bytes) part).buffer().duplicate();
                 while (bytes.isReadable()) {
                     shard.entries.add(new Entry(bytes.readInt(), bytes.readInt()));
                 }
             }
         }
-        shard.commitLsn = Math.max(shard.commitLsn, Math.min(answer.commitLsn(), shard.entries.size()));
-        answer.entries().release();
+        shard.commitLsn = Math.max(shard.commitLsn, Math.min(response.commitLsn(), shard.entries.size()));
+        response.entries().release();
         return true;
     }
 

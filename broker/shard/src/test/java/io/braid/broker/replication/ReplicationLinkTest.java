@@ -131,13 +131,14 @@ class ReplicationLinkTest {
         PeerHighWatermarks peers = new PeerHighWatermarks(followerKnows, group, ConnectOptions.DEFAULT);
         Uuid topic = new Uuid(3, 4);
 
-        assertThat(peers.ask(LEADER, List.of(new Partition(topic, 5), new Partition(topic, 2)))
+        assertThat(peers.fetch(LEADER, List.of(new Partition(topic, 5), new Partition(topic, 2)))
                         .get())
                 .containsExactly(PartitionEnd.at(105), PartitionEnd.at(102));
-        assertThat(peers.ask(LEADER, List.of(new Partition(topic, 5), new Partition(topic, 2, 7)))
+        assertThat(peers.fetch(LEADER, List.of(new Partition(topic, 5), new Partition(topic, 2, 7)))
                         .get())
                 .containsExactly(PartitionEnd.at(105), new PartitionEnd(102, 7));
-        assertThatThrownBy(() -> peers.ask(77, List.of(new Partition(topic, 5))).get())
+        assertThatThrownBy(
+                        () -> peers.fetch(77, List.of(new Partition(topic, 5))).get())
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(IOException.class);
     }
@@ -243,20 +244,20 @@ class ReplicationLinkTest {
         follow(LONG_WAIT_MS, 7, 8);
         leader.append(7, 5, 1);
         WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
-        leader.refuse(7, Errors.NOT_LEADER_OR_FOLLOWER);
+        leader.reject(7, Errors.NOT_LEADER_OR_FOLLOWER);
         leader.append(8, 5, 1);
         WAIT.until(() -> leader.acked(8, FOLLOWER) == 1);
-        leader.refuse(7, Errors.NONE);
+        leader.reject(7, Errors.NONE);
         leader.append(7, 5, 2);
         WAIT.until(() -> leader.acked(7, FOLLOWER) == 2);
     }
 
     @Test
     void initiallyRejectedShardIsReplicatedLater() {
-        leader.refuse(7, Errors.UNKNOWN_LEADER_EPOCH);
+        leader.reject(7, Errors.UNKNOWN_LEADER_EPOCH);
         follow(LONG_WAIT_MS, 7);
         WAIT.until(() -> completed.get() >= 2);
-        leader.refuse(7, Errors.NONE);
+        leader.reject(7, Errors.NONE);
         WAIT.until(() -> leader.acked(7, FOLLOWER) == 0);
         for (int i = 0; i < 3; i++) {
             leader.append(7, 5, i);

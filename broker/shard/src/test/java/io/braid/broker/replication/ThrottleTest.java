@@ -33,11 +33,11 @@ class ThrottleTest {
 
     @Test
     void chunkSizeFollowsTheRate() {
-        assertThat(throttle.atOnce(1 << 20)).isEqualTo(1 << 16);
+        assertThat(throttle.chunkBytes(1 << 20)).isEqualTo(1 << 16);
         throttle.rate(20_000_000, 0);
-        assertThat(throttle.atOnce(1 << 20)).isEqualTo(400_000);
+        assertThat(throttle.chunkBytes(1 << 20)).isEqualTo(400_000);
         throttle.rate(Long.MAX_VALUE, 0);
-        assertThat(throttle.atOnce(1 << 20)).isEqualTo(1 << 20);
+        assertThat(throttle.chunkBytes(1 << 20)).isEqualTo(1 << 20);
     }
 
     @Test
@@ -45,11 +45,11 @@ class ThrottleTest {
         long now = -5 * SECOND; // nanoTime can have any value.
         throttle.add(1, now);
         now += 60 * SECOND;
-        long began = now;
+        long started = now;
         for (int i = 0; i < 100; i++) {
             now += throttle.delayNs(now);
             throttle.add(65_536, now);
         }
-        assertThat((now - began) / MS).isBetween(100 * 65_536 / 1_000 - 300L, 100 * 65_536 / 1_000L);
+        assertThat((now - started) / MS).isBetween(100 * 65_536 / 1_000 - 300L, 100 * 65_536 / 1_000L);
     }
 }

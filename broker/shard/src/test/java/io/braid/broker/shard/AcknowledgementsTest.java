@@ -22,14 +22,14 @@ class AcknowledgementsTest {
     void batchesThatArriveJustBeforeLeadershipIsLostAreRejectedOnce() {
         Acknowledgements acks = new Acknowledgements(replica);
         PartitionAppend append = TestBatches.plain(0, 1, 0);
-        AtomicInteger answers = new AtomicInteger();
-        acks.add(new AppendTask(List.of(append), true, answers::incrementAndGet));
+        AtomicInteger responses = new AtomicInteger();
+        acks.add(new AppendTask(List.of(append), true, responses::incrementAndGet));
 
         acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
         acks.onAppended();
 
         assertThat(append.error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(answers).hasValue(1);
+        assertThat(responses).hasValue(1);
         assertThat(acks.pending()).isEmpty();
     }
 }

@@ -2,7 +2,7 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.peer.Decider;
+import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.TestBatches;
@@ -48,15 +48,15 @@ class ClosedTopicsTest {
         return ends >= 0;
     }
 
-    private Decider decider() {
+    private DeletionOwner decider() {
         return decider(5);
     }
 
-    private Decider decider(int attempt) {
-        return new Decider(brokers.shard, shard().leaderEpoch(), attempt);
+    private DeletionOwner decider(int attempt) {
+        return new DeletionOwner(brokers.shard, shard().leaderEpoch(), attempt);
     }
 
-    private int close(Shards at, Decider decider, LongPredicate due) throws Exception {
+    private int close(Shards at, DeletionOwner decider, LongPredicate due) throws Exception {
         return at.closeEmpty(brokers.shard, TestBatches.TOPIC, decider, due, brokers.controller::image)
                 .get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
     }
@@ -83,10 +83,10 @@ class ClosedTopicsTest {
 
         assertThat(close(brokers.leader, decider(), ends -> ends == 1)).isEqualTo(shard().leaderEpoch());
         assertThat(write()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        brokers.leader.openAgain(brokers.shard, TestBatches.TOPIC, decider(4));
+        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(4));
         assertThat(write()).as("an earlier attempt").isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(sweep()).isTrue();
-        brokers.leader.openAgain(brokers.shard, TestBatches.TOPIC, decider());
+        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider());
         assertThat(write()).isEqualTo(Errors.NONE);
         assertThat(close(brokers.leader, decider(), ClosedTopicsTest::forLong))
                 .as("not empty")
@@ -99,12 +99,12 @@ class ClosedTopicsTest {
         CompletableFuture<Errors> moved = new CompletableFuture<>();
         while (!moved.isDone()) {
             brokers.replicate();
-            CompletableFuture<Errors> answer = new CompletableFuture<>();
+            CompletableFuture<Errors> response = new CompletableFuture<>();
             brokers.leader.moveLogStart(
-                    brokers.shard, TestBatches.TOPIC, 0, 1, (outcome, logStart) -> answer.complete(outcome));
-            brokers.replicateUntil(answer);
-            if (answer.get() == Errors.NONE) {
-                moved.complete(answer.get());
+                    brokers.shard, TestBatches.TOPIC, 0, 1, (outcome, logStart) -> response.complete(outcome));
+            brokers.replicateUntil(response);
+            if (response.get() == Errors.NONE) {
+                moved.complete(response.get());
             }
         }
         return error;
@@ -112,10 +112,10 @@ class ClosedTopicsTest {
 
     @Test
     void reopensWhenTheDeletionOwnerLosesItsEpoch() throws Exception {
-        Decider gone = new Decider(brokers.shard, shard().leaderEpoch() - 1, 5);
-        assertThat(close(brokers.leader, gone, ClosedTopicsTest::forLong)).isEqualTo(-1);
+        DeletionOwner removed = new DeletionOwner(brokers.shard, shard().leaderEpoch() - 1, 5);
+        assertThat(close(brokers.leader, removed, ClosedTopicsTest::forLong)).isEqualTo(-1);
 
-        Decider decider = decider();
+        DeletionOwner decider = decider();
         assertThat(close(brokers.leader, decider, ClosedTopicsTest::forLong)).isNotNegative();
         assertThat(sweep()).isTrue();
         brokers.elect(brokers.followerId());
@@ -124,7 +124,7 @@ class ClosedTopicsTest {
 
     @Test
     void lateRequestDoesNotCloseTheTopic() throws Exception {
-        brokers.leader.openAgain(brokers.shard, TestBatches.TOPIC, decider(5));
+        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(5));
         assertThat(close(brokers.leader, decider(5), ClosedTopicsTest::forLong)).isEqualTo(-1);
         assertThat(close(brokers.leader, decider(6), ClosedTopicsTest::forLong)).isNotNegative();
     }
@@ -133,7 +133,7 @@ class ClosedTopicsTest {
     void lateAttemptCannotReopenATopicThatALaterAttemptClosed() throws Exception {
         assertThat(close(brokers.leader, decider(6), ClosedTopicsTest::forLong)).isNotNegative();
         assertThat(close(brokers.leader, decider(5), ClosedTopicsTest::forLong)).isEqualTo(-1);
-        brokers.leader.openAgain(brokers.shard, TestBatches.TOPIC, decider(5));
+        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(5));
         assertThat(write()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 

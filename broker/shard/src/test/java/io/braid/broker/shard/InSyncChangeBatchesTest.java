@@ -24,14 +24,14 @@ class InSyncChangeBatchesTest {
 
     private final Deque<Runnable> soon = new ArrayDeque<>();
     private final List<Command> submitted = new ArrayList<>();
-    private final List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
+    private final List<CompletableFuture<CommandResult>> responses = new ArrayList<>();
     private boolean understood = true;
     private final InSyncChangeBatches rounds = new InSyncChangeBatches(this::submit, () -> understood, soon::add);
 
     private CompletableFuture<CommandResult> submit(Command command) {
         submitted.add(command);
-        answers.add(new CompletableFuture<>());
-        return answers.get(answers.size() - 1);
+        responses.add(new CompletableFuture<>());
+        return responses.get(responses.size() - 1);
     }
 
     private static AlterShard change(int shard, int version) {
@@ -69,7 +69,7 @@ class InSyncChangeBatchesTest {
         Errors[] errors = new Errors[180];
         java.util.Arrays.fill(errors, Errors.NONE);
         errors[4] = Errors.INVALID_UPDATE_VERSION;
-        answers.get(0).complete(done(errors));
+        responses.get(0).complete(done(errors));
         assertThat(results).allMatch(CompletableFuture::isDone);
         assertThat(results.get(3).join().error()).isEqualTo(Errors.NONE);
         assertThat(results.get(4).join().error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
@@ -83,14 +83,14 @@ class InSyncChangeBatchesTest {
         rounds.propose(change(3, 1));
         passTime();
         assertThat(submitted).containsExactly(change(1, 1));
-        answers.get(0).complete(done());
+        responses.get(0).complete(done());
         assertThat(first.join().ok()).isTrue();
         passTime();
         assertThat(submitted).hasSize(2);
         assertThat(((AlterShards) submitted.get(1)).changes())
                 .extracting(InSyncChange::shardId)
                 .containsExactly(2, 3);
-        answers.get(1).complete(done(Errors.NONE, Errors.NONE));
+        responses.get(1).complete(done(Errors.NONE, Errors.NONE));
         rounds.propose(change(4, 1));
         passTime();
         assertThat(submitted).hasSize(3);
@@ -102,7 +102,7 @@ class InSyncChangeBatchesTest {
         rounds.propose(change(2, 1));
         rounds.propose(change(1, 2));
         passTime();
-        answers.get(0).complete(done(Errors.NONE, Errors.NONE));
+        responses.get(0).complete(done(Errors.NONE, Errors.NONE));
         passTime();
         assertThat(submitted.get(1)).isEqualTo(change(1, 2));
     }
@@ -112,11 +112,11 @@ class InSyncChangeBatchesTest {
         var one = rounds.propose(change(1, 1));
         var two = rounds.propose(change(2, 1));
         passTime();
-        answers.get(0).complete(CommandResult.failed(Errors.STALE_BROKER_EPOCH, "another incarnation"));
+        responses.get(0).complete(CommandResult.failed(Errors.STALE_BROKER_EPOCH, "another incarnation"));
         assertThat(List.of(one.join().error(), two.join().error())).containsOnly(Errors.STALE_BROKER_EPOCH);
         var three = rounds.propose(change(3, 1));
         passTime();
-        answers.get(1).completeExceptionally(new IllegalStateException("closed"));
+        responses.get(1).completeExceptionally(new IllegalStateException("closed"));
         assertThat(three.join().error()).isEqualTo(Errors.REQUEST_TIMED_OUT);
         rounds.propose(change(4, 1));
         passTime();
@@ -130,12 +130,12 @@ class InSyncChangeBatchesTest {
         var second = rounds.propose(change(2, 1));
         passTime();
         assertThat(submitted).containsExactly(change(1, 1), change(2, 1));
-        answers.get(1).complete(CommandResult.failed(Errors.INELIGIBLE_REPLICA, "fenced"));
+        responses.get(1).complete(CommandResult.failed(Errors.INELIGIBLE_REPLICA, "fenced"));
         assertThat(second.join().error()).isEqualTo(Errors.INELIGIBLE_REPLICA);
         rounds.propose(change(3, 1));
         passTime();
         assertThat(submitted).hasSize(2);
-        answers.get(0).complete(done());
+        responses.get(0).complete(done());
         passTime();
         assertThat(submitted).hasSize(3);
     }

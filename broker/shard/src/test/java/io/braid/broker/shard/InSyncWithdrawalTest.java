@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class InSyncWithdrawalTest {
     private static final int SELF = 1;
 
-    private final InSyncWithdrawal damaged = new InSyncWithdrawal(SELF, true);
+    private final InSyncWithdrawal corrupted = new InSyncWithdrawal(SELF, true);
 
     /** Returns the shard at a version, with replicas on brokers 1 to 3 whose epochs are ten times their ids. */
     private static ShardAssignment shard(int version, int leader, Integer... inSync) {
@@ -39,17 +39,17 @@ class InSyncWithdrawalTest {
 
     @Test
     void leaderThatLostEntriesProposesAnIsrWithoutItself() {
-        damaged.onImage(shard(4, SELF, 1, 2, 3));
-        assertThat(damaged.refusesToLead()).isTrue();
-        assertThat(damaged.proposal(0))
+        corrupted.onImage(shard(4, SELF, 1, 2, 3));
+        assertThat(corrupted.refusesToLead()).isTrue();
+        assertThat(corrupted.proposal(0))
                 .contains(
                         new AlterShard(SELF, 10, 7, 5, 4, List.of(new InSyncReplica(2, 20), new InSyncReplica(3, 30))));
     }
 
     @Test
     void followerThatLostEntriesAlsoLeavesTheIsr() {
-        damaged.onImage(shard(4, 2, 1, 2));
-        assertThat(damaged.proposal(0)).isPresent();
+        corrupted.onImage(shard(4, 2, 1, 2));
+        assertThat(corrupted.proposal(0)).isPresent();
     }
 
     @Test
@@ -79,34 +79,34 @@ class InSyncWithdrawalTest {
 
     @Test
     void proposalIsRetriedOnlyAfterAResponseAndABackoff() {
-        damaged.onImage(shard(4, SELF, 1, 2));
-        assertThat(damaged.proposal(0)).isPresent();
-        assertThat(damaged.proposal(60_000)).isEmpty();
-        damaged.onResult(60_000);
-        assertThat(damaged.proposal(60_500)).isEmpty();
-        assertThat(damaged.proposal(61_000)).isPresent();
-        damaged.onResult(61_000);
-        damaged.onImage(shard(5, SELF, 1, 2));
-        assertThat(damaged.proposal(61_001)).as("a newer image").isPresent();
+        corrupted.onImage(shard(4, SELF, 1, 2));
+        assertThat(corrupted.proposal(0)).isPresent();
+        assertThat(corrupted.proposal(60_000)).isEmpty();
+        corrupted.onResult(60_000);
+        assertThat(corrupted.proposal(60_500)).isEmpty();
+        assertThat(corrupted.proposal(61_000)).isPresent();
+        corrupted.onResult(61_000);
+        corrupted.onImage(shard(5, SELF, 1, 2));
+        assertThat(corrupted.proposal(61_001)).as("a newer image").isPresent();
     }
 
     @Test
     void replicaMayLeadAgainAfterLeavingTheIsr() {
-        damaged.onImage(shard(4, SELF, 1, 2));
-        damaged.onImage(shard(5, 2, 2));
-        damaged.onImage(shard(4, SELF, 1, 2)); // A late image.
-        assertThat(damaged.refusesToLead()).isFalse();
-        damaged.onImage(shard(6, SELF, 2, 1));
-        assertThat(damaged.refusesToLead()).isFalse();
-        assertThat(damaged.proposal(0)).isEmpty();
+        corrupted.onImage(shard(4, SELF, 1, 2));
+        corrupted.onImage(shard(5, 2, 2));
+        corrupted.onImage(shard(4, SELF, 1, 2)); // A late image.
+        assertThat(corrupted.refusesToLead()).isFalse();
+        corrupted.onImage(shard(6, SELF, 2, 1));
+        assertThat(corrupted.refusesToLead()).isFalse();
+        assertThat(corrupted.proposal(0)).isEmpty();
     }
 
     @Test
     void lastMemberLeavesAnEmptyIsrInsteadOfLeading() {
-        damaged.onImage(shard(4, ShardImage.NO_LEADER, 1));
-        assertThat(damaged.proposal(0)).isEmpty();
-        damaged.onImage(shard(5, SELF, 1));
-        assertThat(damaged.proposal(0).orElseThrow().inSync()).isEmpty();
+        corrupted.onImage(shard(4, ShardImage.NO_LEADER, 1));
+        assertThat(corrupted.proposal(0)).isEmpty();
+        corrupted.onImage(shard(5, SELF, 1));
+        assertThat(corrupted.proposal(0).orElseThrow().inSync()).isEmpty();
     }
 
     @Test

@@ -12,16 +12,16 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class ProducerJoinsTest {
-    private final List<Join> asked = new ArrayList<>();
+    private final List<Join> requested = new ArrayList<>();
     private final List<String> done = new ArrayList<>();
-    private final ProducerJoins joins = new ProducerJoins(3, asked::add, new ProducerJoins.Outcome() {
+    private final ProducerJoins joins = new ProducerJoins(3, requested::add, new ProducerJoins.Outcome() {
         @Override
         public void stage(AppendTask task) {
             done.add("staged " + task.deadlineMs());
         }
 
         @Override
-        public void refuse(AppendTask task, Errors error) {
+        public void reject(AppendTask task, Errors error) {
             done.add(error + " " + task.deadlineMs());
         }
     });
@@ -32,8 +32,8 @@ class ProducerJoinsTest {
         joins.add(new AppendTask(List.of(), true, deadlineMs, Optional.of(writer), () -> {}));
     }
 
-    private void answer(Errors error, long stamp) {
-        joins.onJoined(asked.get(asked.size() - 1), new Joined(error, stamp));
+    private void respond(Errors error, long stamp) {
+        joins.onJoined(requested.get(requested.size() - 1), new Joined(error, stamp));
     }
 
     private static TransactionEnd end(int epoch, long stamp) {
@@ -45,42 +45,42 @@ class ProducerJoinsTest {
         write(0, 1);
         write(0, 2);
         assertThat(done).isEmpty();
-        assertThat(asked).hasSize(1);
+        assertThat(requested).hasSize(1);
 
-        answer(Errors.NONE, 10);
+        respond(Errors.NONE, 10);
         write(0, 3);
 
         assertThat(done).containsExactly("staged 1", "staged 2", "staged 3");
-        assertThat(asked).hasSize(1);
+        assertThat(requested).hasSize(1);
     }
 
     @Test
     void rejectionReachesTheProducerAndTheNextBatchJoinsAgain() {
         write(0, 1);
-        answer(Errors.CONCURRENT_TRANSACTIONS, -1);
+        respond(Errors.CONCURRENT_TRANSACTIONS, -1);
         write(0, 2);
-        answer(Errors.PRODUCER_FENCED, -1);
+        respond(Errors.PRODUCER_FENCED, -1);
 
         assertThat(done).containsExactly("NOT_ENOUGH_REPLICAS 1", "INVALID_PRODUCER_EPOCH 2");
-        assertThat(asked).hasSize(2);
+        assertThat(requested).hasSize(2);
     }
 
     @Test
     void nextTransactionIsJoinedAgain() {
         write(0, 1);
-        answer(Errors.NONE, 10);
+        respond(Errors.NONE, 10);
 
         assertThat(joins.onEnd(end(0, 10))).isTrue();
         write(0, 2);
 
-        assertThat(asked).hasSize(2);
+        assertThat(requested).hasSize(2);
         assertThat(done).containsExactly("staged 1");
     }
 
     @Test
     void endOfAnEarlierTransactionIsIgnored() {
         write(0, 1);
-        answer(Errors.NONE, 11);
+        respond(Errors.NONE, 11);
 
         assertThat(joins.onEnd(end(0, 10))).isFalse();
         assertThat(joins.onEnd(end(0, TransactionEnd.ANY_STAMP))).isTrue();
@@ -91,10 +91,10 @@ class ProducerJoinsTest {
         write(0, 1);
         assertThat(joins.onEnd(end(0, 10))).isTrue();
 
-        answer(Errors.NONE, 10);
+        respond(Errors.NONE, 10);
         assertThat(done).isEmpty();
-        assertThat(asked).hasSize(2);
-        answer(Errors.NONE, 11);
+        assertThat(requested).hasSize(2);
+        respond(Errors.NONE, 11);
 
         assertThat(done).containsExactly("staged 1");
     }
@@ -104,9 +104,9 @@ class ProducerJoinsTest {
         write(1, 1);
         write(2, 2);
         write(0, 3);
-        answer(Errors.NONE, 10);
-        assertThat(asked).extracting(Join::producerEpoch).containsExactly((short) 1, (short) 2);
-        answer(Errors.NONE, 11);
+        respond(Errors.NONE, 10);
+        assertThat(requested).extracting(Join::producerEpoch).containsExactly((short) 1, (short) 2);
+        respond(Errors.NONE, 11);
 
         assertThat(done).containsExactly("staged 1", "staged 2", "INVALID_PRODUCER_EPOCH 3");
     }
@@ -116,12 +116,12 @@ class ProducerJoinsTest {
         write(0, 100);
         write(0, 50);
         joins.tick(60);
-        Join before = asked.get(0);
+        Join before = requested.get(0);
         joins.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
         joins.onJoined(before, new Joined(Errors.NONE, 10));
         write(0, 200);
 
         assertThat(done).containsExactly("REQUEST_TIMED_OUT 50", "NOT_LEADER_OR_FOLLOWER 100");
-        assertThat(asked).hasSize(2);
+        assertThat(requested).hasSize(2);
     }
 }

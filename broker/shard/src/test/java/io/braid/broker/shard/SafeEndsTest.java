@@ -35,16 +35,16 @@ class SafeEndsTest {
     }
 
     private CompletableFuture<Errors> end() {
-        CompletableFuture<Errors> answer = new CompletableFuture<>();
+        CompletableFuture<Errors> response = new CompletableFuture<>();
         int leaderEpoch =
                 brokers.controller.image().shard(brokers.shard).orElseThrow().leaderEpoch();
         TransactionEnd end = new TransactionEnd(TestBatches.PRODUCER, (short) 0, true, TransactionEnd.ANY_STAMP);
-        transactions.end(brokers.shard, leaderEpoch, end, answer::complete);
-        return answer;
+        transactions.end(brokers.shard, leaderEpoch, end, response::complete);
+        return response;
     }
 
-    private static Errors of(CompletableFuture<Errors> answer) throws Exception {
-        return answer.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
+    private static Errors of(CompletableFuture<Errors> response) throws Exception {
+        return response.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
     }
 
     private long endOffset() throws Exception {
@@ -59,9 +59,9 @@ class SafeEndsTest {
         assertThat(endOffset()).isEqualTo(3);
 
         brokers.awaitInSync(2);
-        CompletableFuture<Errors> answer = end();
-        brokers.replicateUntil(answer);
-        assertThat(of(answer)).isEqualTo(Errors.NONE);
+        CompletableFuture<Errors> response = end();
+        brokers.replicateUntil(response);
+        assertThat(of(response)).isEqualTo(Errors.NONE);
         assertThat(endOffset()).isEqualTo(4);
     }
 
@@ -73,9 +73,9 @@ class SafeEndsTest {
         assertThat(of(end())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
 
         brokers.awaitInSync(2);
-        CompletableFuture<Errors> answer = end();
-        brokers.replicateUntil(answer);
-        assertThat(of(answer)).isEqualTo(Errors.NONE);
+        CompletableFuture<Errors> response = end();
+        brokers.replicateUntil(response);
+        assertThat(of(response)).isEqualTo(Errors.NONE);
         assertThat(endOffset()).isEqualTo(4);
     }
 

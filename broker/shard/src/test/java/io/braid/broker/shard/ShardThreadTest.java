@@ -38,11 +38,11 @@ class ShardThreadTest {
         int[] filled = new int[1];
         thread.submit(nowMs -> {
             filled[0] = fill();
-            thread.submitSurely(later -> all.countDown());
+            thread.submitBlocking(later -> all.countDown());
         });
         thread.start();
         try {
-            thread.submitSurely(nowMs -> all.countDown());
+            thread.submitBlocking(nowMs -> all.countDown());
 
             assertThat(all.await(60, TimeUnit.SECONDS)).isTrue();
             assertThat(filled[0]).as("messages until the inbox was full").isPositive();

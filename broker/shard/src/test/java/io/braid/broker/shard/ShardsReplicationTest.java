@@ -2,9 +2,9 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.controller.Command;
@@ -68,17 +68,17 @@ class ShardsReplicationTest {
         ReplicaInterest interest = (id, epoch, lsn) -> commits.add(lsn);
         FollowerPosition at = brokers.position();
         ReplicaFetch fetch = at.fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20);
-        CompletableFuture<ReplicaAnswer> replaced = brokers.waitingFetch(fetch, interest);
-        CompletableFuture<ReplicaAnswer> waiting = brokers.waitingFetch(fetch, interest);
+        CompletableFuture<FetchResult> replaced = brokers.waitingFetch(fetch, interest);
+        CompletableFuture<FetchResult> waiting = brokers.waitingFetch(fetch, interest);
         TwoBrokers.WAIT.until(() -> commits.contains(at.fetchLsn()));
         assertThat(waiting).isNotDone();
 
         var unusedToo = brokers.append(TestBatches.plain(0, 3, 2));
 
-        ReplicaAnswer answer = waiting.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
-        assertThat(answer.entries().firstLsn()).isEqualTo(at.fetchLsn());
-        assertThat(answer.entries().endLsn()).isEqualTo(at.fetchLsn() + 3);
-        answer.entries().release();
+        FetchResult response = waiting.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
+        assertThat(response.entries().firstLsn()).isEqualTo(at.fetchLsn());
+        assertThat(response.entries().endLsn()).isEqualTo(at.fetchLsn() + 3);
+        response.entries().release();
         assertThat(replaced).as("a later fetch replaced it").isNotDone();
     }
 
@@ -87,7 +87,7 @@ class ShardsReplicationTest {
         while (brokers.replicate()) {}
         FollowerPosition at = brokers.position();
         BlockingQueue<Runnable> reads = new LinkedBlockingQueue<>();
-        CompletableFuture<ReplicaAnswer> answer = fetch(at, reads);
+        CompletableFuture<FetchResult> response = fetch(at, reads);
         var unused = brokers.append(TestBatches.plain(0, 3, 2));
         Runnable read = reads.take();
         brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
@@ -99,30 +99,30 @@ class ShardsReplicationTest {
         }
 
         read.run();
-        while (!answer.isDone()) {
+        while (!response.isDone()) {
             Runnable again = reads.poll(1, TimeUnit.MILLISECONDS);
             if (again != null) {
                 again.run();
             }
         }
 
-        assertThat(answer.get().error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(answer.get().entries().isEmpty()).isTrue();
+        assertThat(response.get().error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(response.get().entries().isEmpty()).isTrue();
     }
 
     /** Sends a follower fetch whose reads the caller must run. */
-    private CompletableFuture<ReplicaAnswer> fetch(FollowerPosition at, Queue<Runnable> reads) {
-        CompletableFuture<ReplicaAnswer> answer = new CompletableFuture<>();
+    private CompletableFuture<FetchResult> fetch(FollowerPosition at, Queue<Runnable> reads) {
+        CompletableFuture<FetchResult> response = new CompletableFuture<>();
         ReplicaFetch fetch = at.fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20);
-        brokers.leader.replication().serve(fetch, (id, epoch, lsn) -> {}, reads::add, answer::complete);
-        return answer;
+        brokers.leader.replication().serve(fetch, (id, epoch, lsn) -> {}, reads::add, response::complete);
+        return response;
     }
 
     @Test
     void waitingFetchLearnsThatItsAcknowledgementCommitted() throws Exception {
         var unused = brokers.append(TestBatches.plain(0, 3, 2));
         FollowerPosition at = brokers.position();
-        ReplicaAnswer sent = brokers.serve(
+        FetchResult sent = brokers.serve(
                 at.fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20), null);
         long end = sent.entries().endLsn();
         sent.entries().release();
@@ -136,7 +136,7 @@ class ShardsReplicationTest {
                 at.fetchLsn(),
                 1 << 20);
         List<Long> commits = new CopyOnWriteArrayList<>();
-        CompletableFuture<ReplicaAnswer> waiting = brokers.waitingFetch(ahead, (id, epoch, lsn) -> commits.add(lsn));
+        CompletableFuture<FetchResult> waiting = brokers.waitingFetch(ahead, (id, epoch, lsn) -> commits.add(lsn));
 
         brokers.replicate();
         FollowerPosition acked = brokers.position();
@@ -153,10 +153,10 @@ class ShardsReplicationTest {
         while (brokers.replicate()) {}
         ReplicaFetch fetch =
                 brokers.position().fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20);
-        ReplicaInterest gone = (id, epoch, lsn) -> {};
-        CompletableFuture<ReplicaAnswer> forgotten = brokers.waitingFetch(fetch, gone);
-        CompletableFuture<ReplicaAnswer> waiting = brokers.waitingFetch(fetch, (id, epoch, lsn) -> {});
-        brokers.leader.replication().forget(brokers.shard, gone);
+        ReplicaInterest removed = (id, epoch, lsn) -> {};
+        CompletableFuture<FetchResult> forgotten = brokers.waitingFetch(fetch, removed);
+        CompletableFuture<FetchResult> waiting = brokers.waitingFetch(fetch, (id, epoch, lsn) -> {});
+        brokers.leader.replication().forget(brokers.shard, removed);
 
         brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
         brokers.apply();
@@ -239,9 +239,9 @@ class ShardsReplicationTest {
         }
 
         assertThat(waiting.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error()).isEqualTo(Errors.NETWORK_EXCEPTION);
-        CompletableFuture<PartitionAppend> refused = brokers.append(TestBatches.plain(0, 3, 2));
+        CompletableFuture<PartitionAppend> rejected = brokers.append(TestBatches.plain(0, 3, 2));
         brokers.leader.drain();
-        assertThat(refused.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error())
+        assertThat(rejected.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error())
                 .as("a retry does not wait again")
                 .isEqualTo(Errors.NETWORK_EXCEPTION);
 
@@ -262,18 +262,18 @@ class ShardsReplicationTest {
         brokers.swap();
         ReplicaFetch early =
                 brokers.position().fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20);
-        CompletableFuture<ReplicaAnswer> waiting = brokers.waitingFetch(early, (id, epoch, lsn) -> {});
+        CompletableFuture<FetchResult> waiting = brokers.waitingFetch(early, (id, epoch, lsn) -> {});
         brokers.leader.drain();
         assertThat(waiting).isNotDone();
 
         brokers.leader.apply(brokers.controller.image());
         var unused = brokers.append(TestBatches.plain(0, 3, 1));
 
-        ReplicaAnswer answer = waiting.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
-        assertThat(answer.error()).isEqualTo(Errors.NONE);
-        assertThat(answer.entries().isEmpty()).isFalse();
-        long end = answer.entries().endLsn();
-        answer.entries().release();
+        FetchResult response = waiting.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
+        assertThat(response.error()).isEqualTo(Errors.NONE);
+        assertThat(response.entries().isEmpty()).isFalse();
+        long end = response.entries().endLsn();
+        response.entries().release();
         ReplicaFetch next = new ReplicaFetch(
                 brokers.shard,
                 brokers.followerId(),
@@ -288,15 +288,15 @@ class ShardsReplicationTest {
 
     @Test
     void appendsThatPrecedeTheElectionUpdateWaitForItInOrder() throws Exception {
-        CountDownLatch newsArrived = new CountDownLatch(1);
+        CountDownLatch updated = new CountDownLatch(1);
         brokers.follower.run(
                 brokers.shard,
-                nowMs -> TwoBrokers.awaitLatch(newsArrived)); // The remaining messages are processed in one poll.
+                nowMs -> TwoBrokers.awaitLatch(updated)); // The remaining messages are processed in one poll.
         CompletableFuture<PartitionAppend> first = brokers.append(brokers.follower, TestBatches.plain(0, 3, 1));
         CompletableFuture<PartitionAppend> second = brokers.append(brokers.follower, TestBatches.plain(0, 2, 1));
         brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
         brokers.follower.apply(brokers.controller.image());
-        newsArrived.countDown();
+        updated.countDown();
 
         assertThat(first.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error()).isEqualTo(Errors.NONE);
         assertThat(second.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error()).isEqualTo(Errors.NONE);
@@ -337,15 +337,15 @@ class ShardsReplicationTest {
     @Test
     void canceledLeadershipTransferAppendsHeldBatchesInOrder() throws Exception {
         brokers.follower.drain();
-        CountDownLatch asked = new CountDownLatch(1);
+        CountDownLatch requested = new CountDownLatch(1);
         brokers.leader.run(
                 brokers.shard,
-                nowMs -> TwoBrokers.awaitLatch(asked)); // The remaining messages are processed in one poll.
+                nowMs -> TwoBrokers.awaitLatch(requested)); // The remaining messages are processed in one poll.
         var unused = brokers.leader.quiesce(List.of(brokers.shard), TwoBrokers.TIMEOUT_S * 1000);
         CompletableFuture<PartitionAppend> first = brokers.append(TestBatches.plain(0, 3, 1));
         CompletableFuture<PartitionAppend> second = brokers.append(TestBatches.plain(0, 2, 1));
         brokers.leader.resume(List.of(brokers.shard));
-        asked.countDown();
+        requested.countDown();
         brokers.replicateUntil(second);
 
         assertThat(first.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).baseOffset())
@@ -413,9 +413,9 @@ class ShardsReplicationTest {
         // Without fetches, the follower leaves the ISR and the leader's entries are committed.
         brokers.awaitInSync(1);
         assertThat(ack.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS).error()).isEqualTo(Errors.NONE);
-        PartitionAppend refused =
+        PartitionAppend rejected =
                 brokers.append(TestBatches.plain(0, 3, 2)).get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
-        assertThat(refused.error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(rejected.error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(brokers.followed).contains("follow true false");
         brokers.replicate();
         brokers.replicate();
@@ -429,7 +429,7 @@ class ShardsReplicationTest {
         brokers.follower = brokers.reopen(brokers.follower, brokers.followerId(), TwoBrokers.NO_ROOM);
         brokers.apply();
         CompletableFuture<PartitionAppend> ack = brokers.append(TestBatches.plain(0, 3, 1));
-        TwoBrokers.WAIT.until(() -> brokers.fetchIsRefused());
+        TwoBrokers.WAIT.until(() -> brokers.fetchIsRejected());
 
         brokers.awaitInSync(1);
 
@@ -443,10 +443,10 @@ class ShardsReplicationTest {
         brokers.follower = brokers.reopen(brokers.follower, brokers.followerId(), LogConfig.defaults());
         brokers.apply();
 
-        PartitionAppend refused =
+        PartitionAppend rejected =
                 brokers.append(TestBatches.plain(0, 3, 1)).get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
 
-        assertThat(refused.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(rejected.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
         TwoBrokers.WAIT.until(() -> brokers.leaderId() == 3 - full);
     }
 

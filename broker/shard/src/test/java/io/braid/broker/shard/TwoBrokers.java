@@ -3,9 +3,9 @@ package io.braid.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ReplicaAnswer;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.TestBatches;
@@ -123,11 +123,11 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     /** Returns whether the follower rejected entries because its disk is full. */
-    boolean fetchIsRefused() {
+    boolean fetchIsRejected() {
         try {
-            ReplicaAnswer answer = serve(position().fetch(followerId(), brokerEpochs[followerId()], 1 << 20), null);
+            FetchResult response = serve(position().fetch(followerId(), brokerEpochs[followerId()], 1 << 20), null);
             CompletableFuture<FollowerPosition> position = new CompletableFuture<>();
-            follower.replication().apply(answer, position::complete);
+            follower.replication().apply(response, position::complete);
             return position.get(TIMEOUT_S, TimeUnit.SECONDS).error() != Errors.NONE;
         } catch (Exception e) {
             throw new AssertionError(e);
@@ -217,25 +217,25 @@ final class TwoBrokers implements AutoCloseable {
         return position.get(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
-    ReplicaAnswer serve(ReplicaFetch fetch, ReplicaInterest interest) throws Exception {
-        CompletableFuture<ReplicaAnswer> answer = new CompletableFuture<>();
-        leader.replication().serve(fetch, interest, Runnable::run, answer::complete);
-        return answer.get(TIMEOUT_S, TimeUnit.SECONDS);
+    FetchResult serve(ReplicaFetch fetch, ReplicaInterest interest) throws Exception {
+        CompletableFuture<FetchResult> response = new CompletableFuture<>();
+        leader.replication().serve(fetch, interest, Runnable::run, response::complete);
+        return response.get(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
-    CompletableFuture<ReplicaAnswer> waitingFetch(ReplicaFetch fetch, ReplicaInterest interest) {
-        CompletableFuture<ReplicaAnswer> answer = new CompletableFuture<>();
-        leader.replication().serve(fetch, interest, Runnable::run, answer::complete);
-        return answer;
+    CompletableFuture<FetchResult> waitingFetch(ReplicaFetch fetch, ReplicaInterest interest) {
+        CompletableFuture<FetchResult> response = new CompletableFuture<>();
+        leader.replication().serve(fetch, interest, Runnable::run, response::complete);
+        return response;
     }
 
     /** Runs one follower fetch and returns whether it had entries. */
     boolean replicate() throws Exception {
         int id = followerId();
-        ReplicaAnswer answer = serve(position().fetch(id, brokerEpochs[id], 1 << 20), null);
-        boolean entries = !answer.entries().isEmpty();
+        FetchResult response = serve(position().fetch(id, brokerEpochs[id], 1 << 20), null);
+        boolean entries = !response.entries().isEmpty();
         CompletableFuture<FollowerPosition> position = new CompletableFuture<>();
-        follower.replication().apply(answer, position::complete);
+        follower.replication().apply(response, position::complete);
         assertThat(position.get(TIMEOUT_S, TimeUnit.SECONDS).error()).isEqualTo(Errors.NONE);
         return entries;
     }
@@ -248,7 +248,7 @@ final class TwoBrokers implements AutoCloseable {
 
     PartitionSnapshot read(Shards from, boolean anyReplica) throws Exception {
         CompletableFuture<PartitionSnapshot> found = new CompletableFuture<>();
-        from.look(
+        from.read(
                 shard,
                 (snapshots, removal) -> found.complete(
                         anyReplica

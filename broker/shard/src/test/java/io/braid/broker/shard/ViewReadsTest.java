@@ -94,7 +94,7 @@ class ViewReadsTest {
             reader.seek(next[0], (int) next[1]);
 
             assertThat(reader.isHeld()).isFalse();
-            assertThat(reader.passedTo()).isEqualTo(next[0]);
+            assertThat(reader.scannedTo()).isEqualTo(next[0]);
         }
     }
 
@@ -114,9 +114,9 @@ class ViewReadsTest {
 
     private PartitionSnapshot snapshot() throws Exception {
         CompletableFuture<PartitionSnapshot> taken = new CompletableFuture<>();
-        brokers.leader.look(
+        brokers.leader.read(
                 brokers.shard,
-                (snapshots, removal) -> taken.complete(snapshots.whole(VIEW, -1, 0, reader::at, null)),
+                (snapshots, removal) -> taken.complete(snapshots.sharedLog(VIEW, -1, 0, reader::at, null)),
                 () -> {});
         return taken.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
     }

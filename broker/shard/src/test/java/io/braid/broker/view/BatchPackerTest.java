@@ -31,7 +31,7 @@ class BatchPackerTest {
     private static final SourceHeaders HEADERS = new SourceHeaders();
 
     static {
-        HEADERS.of("my.devices.7".getBytes(StandardCharsets.US_ASCII), 3, 9, 3);
+        HEADERS.set("my.devices.7".getBytes(StandardCharsets.US_ASCII), 3, 9, 3);
     }
 
     private static SimpleRecord record(int i) {
@@ -164,7 +164,7 @@ class BatchPackerTest {
     void skippedRangeBecomesAnEmptyBatch() {
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 0, 0);
         long end = 5L + (1L << 32);
-        packer.passTo(5, end, 3);
+        packer.skipTo(5, end, 3);
         List<MutableRecordBatch> passed = batches(packer.finish());
         assertThat(records(passed)).isEmpty();
         assertThat(passed.get(0).baseOffset()).isEqualTo(5);
@@ -175,8 +175,8 @@ class BatchPackerTest {
     void copiedBatchKeepsItsBytes() {
         ByteBuffer stored = batch(CompressionType.ZSTD, 9);
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 10, 10);
-        assertThat(packer.addWhole(77, stored, 0, stored.limit())).isTrue();
-        assertThat(packer.addWhole(99, stored, 0, stored.limit())).isFalse();
+        assertThat(packer.addBatch(77, stored, 0, stored.limit())).isTrue();
+        assertThat(packer.addBatch(99, stored, 0, stored.limit())).isFalse();
         List<MutableRecordBatch> taken = batches(packer.finish());
         assertThat(taken).hasSize(1);
         assertThat(taken.get(0).baseOffset()).isEqualTo(77);

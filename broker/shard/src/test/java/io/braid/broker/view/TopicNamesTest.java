@@ -41,12 +41,12 @@ class TopicNamesTest {
         List<String> all = new ArrayList<>();
         for (int i = 0; i < ids.size(); i++) {
             SourceHeaders headers = new SourceHeaders();
-            found.tell(i, headers, 0);
+            found.setSource(i, headers, 0);
             VarintReader header = new VarintReader(headers.bytes(), 0);
             header.skipBytes();
             int length = header.readInt();
             all.add(new String(headers.bytes(), header.position(), length, StandardCharsets.US_ASCII));
-            assertThat(found.beginsWith(i, new byte[0])).isEqualTo(length > 0);
+            assertThat(found.startsWith(i, new byte[0])).isEqualTo(length > 0);
         }
         return all;
     }
@@ -66,12 +66,12 @@ class TopicNamesTest {
             if (random.nextInt(1_000) < i % 1_000 && image.topic(victim).isPresent()) {
                 apply(new MetadataRecord.TopicDeleted(victim));
             }
-            List<Uuid> asked = random.ints(ExpectedBatches.MOST, 0, Math.min(ids.size(), i + 10))
+            List<Uuid> requested = random.ints(ExpectedBatches.CAPACITY, 0, Math.min(ids.size(), i + 10))
                     .mapToObj(ids::get)
                     .toList();
 
-            assertThat(find(names.of(0, image), asked))
-                    .isEqualTo(asked.stream()
+            assertThat(find(names.of(0, image), requested))
+                    .isEqualTo(requested.stream()
                             .map(id -> image.topic(id).map(TopicImage::name).orElse(""))
                             .toList());
             assertThat(names.of(0, image).heapBytes() / 3).isLessThan(Math.max(1_000, maxBytes));

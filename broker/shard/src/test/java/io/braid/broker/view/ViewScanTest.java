@@ -2,9 +2,9 @@ package io.braid.broker.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
 import io.braid.broker.shard.ViewMarks;
-import io.braid.broker.shard.WholeLog;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
@@ -54,7 +54,7 @@ class ViewScanTest {
     private final List<Long> batchEnds = new ArrayList<>();
     private LogDirectory directory;
     private SharedLog log;
-    private WholeLog whole;
+    private SharedLogSnapshot whole;
 
     @BeforeAll
     void write(@TempDir Path path) throws Exception {
@@ -66,7 +66,7 @@ class ViewScanTest {
             boolean own = i / 250 % 2 == 0 && random.nextInt(3) == 0;
             append(own ? OWN : OTHER, 1 + random.nextInt(5), 1 + random.nextInt(2));
         }
-        whole = new WholeLog(0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
+        whole = new SharedLogSnapshot(0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
     }
 
     /**
@@ -169,8 +169,8 @@ class ViewScanTest {
         return new ViewMarks(0).of(VIEW.id());
     }
 
-    private static ShownTopics topics() {
-        return new ShownTopics(IMAGE, new TopicNames(0).of(0, IMAGE), VIEW);
+    private static ViewTopics topics() {
+        return new ViewTopics(IMAGE, new TopicNames(0).of(0, IMAGE), VIEW);
     }
 
     private ViewEnds ends(ViewMark mark, long budgetBytes) {

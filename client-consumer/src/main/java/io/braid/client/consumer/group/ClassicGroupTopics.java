@@ -68,7 +68,7 @@ final class ClassicGroupTopics {
     // ---- lookups
 
     /** Returns the lookups that are due. */
-    List<MemberEvent> look(long nowNs) {
+    List<MemberEvent> dueLookups(long nowNs) {
         List<MemberEvent> wanted = new ArrayList<>();
         if (nextNs() != Long.MAX_VALUE && nowNs - nextNs >= 0) {
             nextNs = nowNs + ageNs;
@@ -100,7 +100,7 @@ final class ClassicGroupTopics {
     }
 
     /** Notes that a topic exists, and schedules a lookup if the leader's last one did not find it. */
-    void onThere(String topic, long nowNs) {
+    void onTopicExists(String topic, long nowNs) {
         boolean missing = leads
                 && led.contains(topic)
                 && counts.filter(known -> !known.containsKey(topic)).isPresent();

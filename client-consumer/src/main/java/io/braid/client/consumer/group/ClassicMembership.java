@@ -50,7 +50,7 @@ final class ClassicMembership extends MembershipLife {
     private String protocol = "";
     private Optional<MemberCall> inFlight = Optional.empty();
     private long nextHeartbeatNs;
-    private boolean rejoinWhenGiven; // rejoin as soon as no revocation is in progress
+    private boolean rejoinAfterRevocation; // rejoin as soon as no revocation is in progress
     private PartitionSet target = PartitionSet.EMPTY;
     private int rounds; // the number of joins completed
 
@@ -75,7 +75,7 @@ final class ClassicMembership extends MembershipLife {
         topics.follow();
         topics.subscribe(subscription, nowNs);
         inFlight = Optional.empty();
-        rejoinWhenGiven = false;
+        rejoinAfterRevocation = false;
         step = Step.LOOK;
         beginIfReady();
     }
@@ -89,13 +89,13 @@ final class ClassicMembership extends MembershipLife {
             step = Step.LOOK;
             beginIfReady();
         } else {
-            rejoinWhenGiven = true; // finish this round with the old subscription, then rejoin
+            rejoinAfterRevocation = true; // finish this round with the old subscription, then rejoin
         }
     }
 
     /** Rejoins with the owned partitions. */
     private void startRound() {
-        rejoinWhenGiven = false;
+        rejoinAfterRevocation = false;
         rejoin();
         step = Step.LOOK;
         beginIfReady();
@@ -131,7 +131,7 @@ final class ClassicMembership extends MembershipLife {
     }
 
     @Override
-    boolean mustSayGoodbye() {
+    boolean mustSendLeave() {
         boolean inGroup = !memberId.isEmpty() && config.instanceId().isEmpty();
         inFlight = Optional.empty(); // ignore the response to any outstanding request
         generation = NO_GENERATION;
@@ -143,8 +143,8 @@ final class ClassicMembership extends MembershipLife {
     @Override
     public Optional<MemberCall> poll(long nowNs) {
         checkAlive(nowNs);
-        if (minded()) {
-            topics.look(nowNs).forEach(ownership::add);
+        if (active()) {
+            topics.dueLookups(nowNs).forEach(ownership::add);
         }
         if (inFlight.isPresent() || paused(nowNs)) {
             return Optional.empty();
@@ -180,7 +180,7 @@ final class ClassicMembership extends MembershipLife {
 
     @Override
     public long nextNs(long nowNs) {
-        long nextNs = minded() ? Math.min(staleNs(), topics.nextNs()) : Long.MAX_VALUE;
+        long nextNs = active() ? Math.min(staleNs(), topics.nextNs()) : Long.MAX_VALUE;
         if (inFlight.isPresent()) {
             return nextNs;
         }
@@ -198,7 +198,7 @@ final class ClassicMembership extends MembershipLife {
     // ---- responses
 
     @Override
-    public void onNoAnswer(MemberCall call, long nowNs) {
+    public void onNoResponse(MemberCall call, long nowNs) {
         if (!isCurrent(call)) {
             return;
         }
@@ -217,18 +217,18 @@ final class ClassicMembership extends MembershipLife {
     }
 
     @Override
-    public void onAnswer(MemberCall call, ApiMessage answer, long nowNs) {
+    public void onResponse(MemberCall call, ApiMessage response, long nowNs) {
         if (!isCurrent(call)) {
             return;
         }
         inFlight = Optional.empty();
         switch (call.key()) {
-            case JOIN_GROUP -> onJoinAnswer((JoinGroupResponseData) answer, nowNs);
-            case SYNC_GROUP -> onSyncAnswer((SyncGroupResponseData) answer, nowNs);
+            case JOIN_GROUP -> onJoinResponse((JoinGroupResponseData) response, nowNs);
+            case SYNC_GROUP -> onSyncResponse((SyncGroupResponseData) response, nowNs);
             case HEARTBEAT -> {
-                Errors error = Errors.forCode(((HeartbeatResponseData) answer).errorCode());
+                Errors error = Errors.forCode(((HeartbeatResponseData) response).errorCode());
                 if (error == Errors.NONE) {
-                    noPause(nowNs);
+                    resetBackoff(nowNs);
                 } else {
                     onError(call.key(), error, nowNs);
                 }
@@ -240,49 +240,49 @@ final class ClassicMembership extends MembershipLife {
         }
     }
 
-    private void onJoinAnswer(JoinGroupResponseData answer, long nowNs) {
-        Errors error = Errors.forCode(answer.errorCode());
+    private void onJoinResponse(JoinGroupResponseData response, long nowNs) {
+        Errors error = Errors.forCode(response.errorCode());
         if (error == Errors.MEMBER_ID_REQUIRED) {
-            memberId = answer.memberId();
+            memberId = response.memberId();
         } else if (error != Errors.NONE) {
             onError(ApiKeys.JOIN_GROUP, error, nowNs);
         } else if (phase() == Phase.JOINING) {
-            noPause(nowNs);
+            resetBackoff(nowNs);
             rounds++;
-            memberId = answer.memberId();
-            generation = answer.generationId();
-            protocol = answer.protocolName();
+            memberId = response.memberId();
+            generation = response.generationId();
+            protocol = response.protocolName();
             nextHeartbeatNs = nowNs + config.heartbeatInterval().toNanos();
             assigned = List.of();
-            members = answer.members();
+            members = response.members();
             computing = false;
-            if (answer.leader().equals(memberId)) {
+            if (response.leader().equals(memberId)) {
                 // With skipAssignment, the coordinator already has an assignment, but the leader must still monitor
                 // the topics.
-                step = answer.skipAssignment() ? Step.SYNC : Step.ASSIGN;
+                step = response.skipAssignment() ? Step.SYNC : Step.ASSIGN;
                 ownership.add(topics.lead(ClassicAssignment.topics(members), nowNs));
             } else {
                 step = Step.SYNC;
                 topics.follow();
             }
         } else { // the member is leaving and has already revoked its partitions
-            memberId = answer.memberId();
-            generation = answer.generationId();
+            memberId = response.memberId();
+            generation = response.generationId();
         }
     }
 
-    private void onSyncAnswer(SyncGroupResponseData answer, long nowNs) {
-        Errors error = Errors.forCode(answer.errorCode());
+    private void onSyncResponse(SyncGroupResponseData response, long nowNs) {
+        Errors error = Errors.forCode(response.errorCode());
         if (error != Errors.NONE) {
             onError(ApiKeys.SYNC_GROUP, error, nowNs);
             return;
         }
-        noPause(nowNs);
+        resetBackoff(nowNs);
         if (phase() != Phase.JOINING) {
             return; // the member is leaving
         }
         try {
-            target = PartitionSet.of(assignment.accept(protocol, answer.assignment(), identity()));
+            target = PartitionSet.of(assignment.accept(protocol, response.assignment(), identity()));
         } catch (SchemaException e) {
             fail(Errors.INCONSISTENT_GROUP_PROTOCOL, "cannot parse the leader's assignment: " + e.getMessage());
             return;
@@ -292,46 +292,46 @@ final class ClassicMembership extends MembershipLife {
         if (surplus.isEmpty()) {
             take();
         } else {
-            rejoinWhenGiven = true;
+            rejoinAfterRevocation = true;
             ownership.revoke(surplus);
         }
     }
 
     private void take() {
         ownership.assign(target.minus(ownership.owned()));
-        if (rejoinWhenGiven) {
+        if (rejoinAfterRevocation) {
             startRound();
         }
     }
 
     @Override
-    void onGivenUp(long nowNs) {
+    void onRevocationComplete(long nowNs) {
         if (phase() == Phase.MEMBER) {
             take();
-        } else if (rejoinWhenGiven) {
+        } else if (rejoinAfterRevocation) {
             startRound();
         } else if (step == Step.JOIN) {
             prepare();
         }
     }
 
-    private void onError(ApiKeys asked, Errors error, long nowNs) {
+    private void onError(ApiKeys requested, Errors error, long nowNs) {
         switch (error) {
-            case REBALANCE_IN_PROGRESS -> onRebalance(asked, nowNs);
+            case REBALANCE_IN_PROGRESS -> onRebalance(requested, nowNs);
             case UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION -> {
                 if (error == Errors.UNKNOWN_MEMBER_ID) {
                     memberId = "";
                 }
-                onThrownOut(nowNs);
+                onRemoved(nowNs);
                 pause(nowNs);
             }
             case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE -> {
                 ownership.add(new MemberEvent.CoordinatorMoved());
-                tryAgain(asked, nowNs);
+                tryAgain(requested, nowNs);
             }
             default -> {
                 if (error.exception() instanceof RetriableException) {
-                    tryAgain(asked, nowNs);
+                    tryAgain(requested, nowNs);
                 } else {
                     fail(error, error.message());
                 }
@@ -339,23 +339,23 @@ final class ClassicMembership extends MembershipLife {
         }
     }
 
-    private void tryAgain(ApiKeys asked, long nowNs) {
+    private void tryAgain(ApiKeys requested, long nowNs) {
         pause(nowNs);
-        if (asked == ApiKeys.SYNC_GROUP && phase() == Phase.JOINING) {
+        if (requested == ApiKeys.SYNC_GROUP && phase() == Phase.JOINING) {
             startRound();
-        } else if (asked == ApiKeys.HEARTBEAT) {
+        } else if (requested == ApiKeys.HEARTBEAT) {
             nextHeartbeatNs = nowNs;
         }
     }
 
-    private void onRebalance(ApiKeys asked, long nowNs) {
-        if (!minded()) {
+    private void onRebalance(ApiKeys requested, long nowNs) {
+        if (!active()) {
             return; // the member is leaving
         }
-        if (asked == ApiKeys.JOIN_GROUP) {
+        if (requested == ApiKeys.JOIN_GROUP) {
             pause(nowNs);
         } else if (ownership.revoking()) {
-            rejoinWhenGiven = true;
+            rejoinAfterRevocation = true;
         } else {
             startRound();
         }
@@ -368,14 +368,14 @@ final class ClassicMembership extends MembershipLife {
         boolean changed = topics.onAll(found);
         if (phase() == Phase.JOINING && step == Step.LOOK) {
             beginIfReady();
-        } else if (changed && minded()) {
+        } else if (changed && active()) {
             wantRound();
         }
     }
 
     @Override
     public void onRoute(KnownTopic topic, long nowNs) {
-        topics.onThere(topic.name(), nowNs);
+        topics.onTopicExists(topic.name(), nowNs);
     }
 
     @Override
@@ -386,7 +386,7 @@ final class ClassicMembership extends MembershipLife {
             Map<String, KnownTopic> known = new TreeMap<>();
             found.forEach(topic -> known.put(topic.name(), topic));
             ownership.add(new MemberEvent.Compute(rounds, assignment.computation(protocol, members, known)));
-        } else if (changed && minded()) {
+        } else if (changed && active()) {
             wantRound();
         }
     }
@@ -411,7 +411,7 @@ final class ClassicMembership extends MembershipLife {
         if (phase() == Phase.MEMBER && !ownership.revoking()) {
             startRound();
         } else {
-            rejoinWhenGiven = true;
+            rejoinAfterRevocation = true;
         }
     }
 

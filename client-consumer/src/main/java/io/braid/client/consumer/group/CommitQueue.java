@@ -35,7 +35,7 @@ final class CommitQueue {
     private final Set<Commit> open = new LinkedHashSet<>();
     private final List<Commit> finished = new ArrayList<>();
     private Map<TopicPartition, Entry> inFlight = Map.of();
-    private PartitionSet goneInFlight = PartitionSet.EMPTY; // partitions reassigned since the request was sent
+    private PartitionSet revokedInFlight = PartitionSet.EMPTY; // partitions reassigned since the request was sent
     private long notBeforeNs;
     private boolean paused;
 
@@ -75,7 +75,7 @@ final class CommitQueue {
 
     /**
      * Returns the offsets to send now, which may be none. They are in flight until {@link #onOutcomes} or
-     * {@link #onNoAnswer} is called.
+     * {@link #onNoResponse} is called.
      */
     Map<TopicPartition, OffsetAndMetadata> next(long nowNs) {
         if (!inFlight.isEmpty() || waiting.isEmpty() || (paused && nowNs - notBeforeNs < 0)) {
@@ -143,14 +143,14 @@ final class CommitQueue {
             Errors error = outcomes.getOrDefault(one.getKey(), Errors.UNKNOWN_SERVER_ERROR);
             if (error == Errors.NONE) {
                 settle(one.getValue(), Optional.empty());
-            } else if (passes(error, member)) {
+            } else if (isRetriable(error, member)) {
                 again = true;
                 putBack(one.getKey(), one.getValue());
             } else {
                 settle(one.getValue(), Optional.of(failure(error, one.getKey())));
             }
         }
-        goneInFlight = PartitionSet.EMPTY;
+        revokedInFlight = PartitionSet.EMPTY;
         if (again) {
             pause(nowNs);
         } else {
@@ -160,9 +160,9 @@ final class CommitQueue {
     }
 
     /** Requeues the offsets of a request whose outcome is unknown. Repeating a commit is harmless. */
-    void onNoAnswer(long nowNs) {
+    void onNoResponse(long nowNs) {
         takeInFlight().forEach(this::putBack);
-        goneInFlight = PartitionSet.EMPTY;
+        revokedInFlight = PartitionSet.EMPTY;
         pause(nowNs);
     }
 
@@ -179,8 +179,8 @@ final class CommitQueue {
 
     private void putBack(TopicPartition partition, Entry entry) {
         Entry newer = waiting.get(partition);
-        if (goneInFlight.contains(partition.topic(), partition.partition())) {
-            settle(entry, Optional.of(wentAway(partition)));
+        if (revokedInFlight.contains(partition.topic(), partition.partition())) {
+            settle(entry, Optional.of(reassigned(partition)));
         } else if (newer != null) {
             newer.commits().addAll(entry.commits());
         } else if (entry.wanted()) {
@@ -188,7 +188,7 @@ final class CommitQueue {
         }
     }
 
-    private static boolean passes(Errors error, boolean member) {
+    private static boolean isRetriable(Errors error, boolean member) {
         return switch (error) {
             case REBALANCE_IN_PROGRESS, STALE_MEMBER_EPOCH, ILLEGAL_GENERATION -> member;
             default -> error.exception() instanceof RetriableException;
@@ -202,12 +202,12 @@ final class CommitQueue {
                     ILLEGAL_GENERATION,
                     UNKNOWN_MEMBER_ID,
                     FENCED_MEMBER_EPOCH,
-                    FENCED_INSTANCE_ID -> refused(partition, error.message());
+                    FENCED_INSTANCE_ID -> commitFailed(partition, error.message());
             default -> error.exception(error.message() + " group=" + groupId + " partition=" + partition);
         };
     }
 
-    private CommitFailedException refused(TopicPartition partition, String reason) {
+    private CommitFailedException commitFailed(TopicPartition partition, String reason) {
         return new CommitFailedException(
                 "the offset of " + partition + " was not committed for group " + groupId + ": " + reason);
     }
@@ -215,16 +215,16 @@ final class CommitQueue {
     /** Fails the waiting commits of partitions that the member no longer owns, and prevents their retries. */
     void onGone(PartitionSet partitions) {
         if (!inFlight.isEmpty()) {
-            goneInFlight = goneInFlight.union(partitions);
+            revokedInFlight = revokedInFlight.union(partitions);
         }
-        List<TopicPartition> gone = waiting.keySet().stream()
+        List<TopicPartition> removed = waiting.keySet().stream()
                 .filter(partition -> partitions.contains(partition.topic(), partition.partition()))
                 .toList();
-        gone.forEach(partition -> settle(waiting.remove(partition), Optional.of(wentAway(partition))));
+        removed.forEach(partition -> settle(waiting.remove(partition), Optional.of(reassigned(partition))));
     }
 
-    private CommitFailedException wentAway(TopicPartition partition) {
-        return refused(partition, "the partition was assigned to another member");
+    private CommitFailedException reassigned(TopicPartition partition) {
+        return commitFailed(partition, "the partition was assigned to another member");
     }
 
     /** Fails all waiting and in-flight commits. */
@@ -238,7 +238,7 @@ final class CommitQueue {
 
     /** Returns the error for committing a partition that the member does not own. */
     CommitFailedException notOwned(TopicPartition partition) {
-        return refused(partition, "the partition is not assigned to this member");
+        return commitFailed(partition, "the partition is not assigned to this member");
     }
 
     private void settle(Entry entry, Optional<RuntimeException> outcome) {

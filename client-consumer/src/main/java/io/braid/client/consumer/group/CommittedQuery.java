@@ -50,18 +50,19 @@ final class CommittedQuery {
     }
 
     /** Processes the response for one page. Returns true if any partition must be retried after a backoff. */
-    boolean onFound(List<TopicPartition> piece, Errors groupError, Map<TopicPartition, OffsetMessages.Fetched> answer) {
+    boolean onFound(
+            List<TopicPartition> piece, Errors groupError, Map<TopicPartition, OffsetMessages.Fetched> response) {
         if (groupError != Errors.NONE) {
-            return passes(groupError);
+            return isRetriable(groupError);
         }
         left.subList(left.size() - piece.size(), left.size()).clear();
         boolean again = false;
         for (TopicPartition partition : piece) {
-            OffsetMessages.Fetched one = answer.getOrDefault(
+            OffsetMessages.Fetched one = response.getOrDefault(
                     partition, new OffsetMessages.Fetched(Errors.UNKNOWN_SERVER_ERROR, Optional.empty()));
             if (one.error() == Errors.NONE) {
                 one.offset().ifPresent(offset -> found.put(partition, offset));
-            } else if (passes(one.error())) {
+            } else if (isRetriable(one.error())) {
                 again = true;
                 left.add(partition);
             }
@@ -73,7 +74,7 @@ final class CommittedQuery {
      * Returns whether an error is retriable, and otherwise fails the query. A stale member epoch is retriable, because
      * the member updates it.
      */
-    private boolean passes(Errors error) {
+    private boolean isRetriable(Errors error) {
         boolean passes = error == Errors.STALE_MEMBER_EPOCH
                 || error == Errors.UNKNOWN_MEMBER_ID
                 || error.exception() instanceof RetriableException;

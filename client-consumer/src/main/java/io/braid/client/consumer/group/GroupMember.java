@@ -88,29 +88,29 @@ public final class GroupMember {
     private final ProtocolChoice protocol;
     private final Alarm alarm;
     private final MemberEvents events = new Events();
-    private final Queue<MemberEvent> untold = new ArrayDeque<>();
+    private final Queue<MemberEvent> pendingEvents = new ArrayDeque<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
 
     private Optional<Membership> membership = Optional.empty();
     private Subscription subscription = Subscription.NONE;
     private boolean started;
     private boolean leaving;
-    private boolean goodbyeTimed;
-    private boolean telling;
-    private long heardNs;
+    private boolean leaveTimerSet;
+    private boolean dispatching;
+    private long reportedAliveNs;
     private Optional<KafkaException> failure = Optional.empty();
     private volatile long aliveNs = System.nanoTime();
     private volatile MemberState state = MemberState.OUTSIDE;
     private volatile MemberIdentity identity = MemberIdentity.NONE;
     /** Set last, because components created in the constructor may wake the event loop before it finishes. */
-    private volatile boolean made;
+    private volatile boolean constructed;
 
     public GroupMember(ClusterClient cluster, GroupConfig config, Listener listener) {
         this.cluster = cluster;
         this.eventLoop = cluster.eventLoop();
         this.config = config;
         this.listener = listener;
-        this.heardNs = aliveNs;
+        this.reportedAliveNs = aliveNs;
         this.alarm = new Alarm(eventLoop, this::poll);
         this.coordinator = new Coordinator(
                 cluster, Coordinator.Kind.GROUP, config.groupId(), newBackoff(), this::wake, this::onFatal);
@@ -118,7 +118,7 @@ public final class GroupMember {
         this.offsets = new GroupOffsets(cluster, config, this::identity, coordinator, this::newBackoff, this::wake);
         this.protocol =
                 new ProtocolChoice(config, this::newBackoff, cluster.config().metadataMaxAge());
-        this.made = true;
+        this.constructed = true;
         wake();
     }
 
@@ -209,11 +209,11 @@ public final class GroupMember {
      * ApiException from the broker.
      */
     public CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> commit) {
-        Optional<RuntimeException> refusal = refusal(commit.keySet());
-        return refusal.isPresent() ? CompletableFuture.failedFuture(refusal.get()) : offsets.commit(commit);
+        Optional<RuntimeException> rejection = commitRejection(commit.keySet());
+        return rejection.isPresent() ? CompletableFuture.failedFuture(rejection.get()) : offsets.commit(commit);
     }
 
-    private Optional<RuntimeException> refusal(Set<TopicPartition> partitions) {
+    private Optional<RuntimeException> commitRejection(Set<TopicPartition> partitions) {
         if (left.isDone()) {
             return Optional.of(new IllegalStateException("the member has left group " + config.groupId()));
         }
@@ -252,7 +252,7 @@ public final class GroupMember {
             leaving = true;
             if (membership.isPresent() && failure.isEmpty()) {
                 membership.get().leave(System.nanoTime());
-                tell();
+                dispatchEvents();
             } else {
                 offsets.flushed().thenRun(this::end);
             }
@@ -304,20 +304,20 @@ public final class GroupMember {
 
     /** Runs one pass: expires operations, sends requests, and schedules the next pass. */
     private void poll() {
-        if (!made || left.isDone()) {
+        if (!constructed || left.isDone()) {
             return;
         }
         long nowNs = System.nanoTime();
         offsets.expire(nowNs);
-        if (heardNs != aliveNs) {
-            heardNs = aliveNs;
-            membership.ifPresent(member -> member.alive(heardNs));
+        if (reportedAliveNs != aliveNs) {
+            reportedAliveNs = aliveNs;
+            membership.ifPresent(member -> member.alive(reportedAliveNs));
         }
         boolean wantsMember = wantsMember();
         if (wantsMember || offsets.busy()) {
             coordinator.link(nowNs).ifPresent(link -> serve(link, nowNs, wantsMember));
         }
-        tell();
+        dispatchEvents();
         scheduleNext(nowNs);
     }
 
@@ -335,7 +335,7 @@ public final class GroupMember {
             if (reachable) {
                 membership.flatMap(member -> member.poll(nowNs)).ifPresent(call -> send(call, link, nowNs));
             }
-            tell();
+            dispatchEvents();
             topics.poll(link, nowNs, this::onTopics, this::onAllTopics);
         }
         offsets.poll(link, nowNs);
@@ -381,19 +381,19 @@ public final class GroupMember {
         boolean slow = call.extraTimeoutMs() > 0;
         Optional<BrokerLink> over = slow ? coordinator.slowLink(nowNs) : Optional.of(link);
         if (over.isEmpty()) {
-            member.onNoAnswer(call, nowNs);
+            member.onNoResponse(call, nowNs);
             return;
         }
         Duration timeout = cluster.config().requestTimeout().plusMillis(call.extraTimeoutMs());
         try {
             short version = over.get().versions().version(call.key(), call.highestVersion());
-            over.get().send(call.key().id, version, call.request(), timeout).whenComplete((answer, lost) -> {
+            over.get().send(call.key().id, version, call.request(), timeout).whenComplete((response, lost) -> {
                 if (lost != null) {
-                    member.onNoAnswer(call, System.nanoTime());
+                    member.onNoResponse(call, System.nanoTime());
                 } else {
-                    member.onAnswer(call, answer, System.nanoTime());
+                    member.onResponse(call, response, System.nanoTime());
                 }
-                tell();
+                dispatchEvents();
                 wake();
             });
         } catch (UnsupportedVersionException e) {
@@ -403,19 +403,19 @@ public final class GroupMember {
 
     private void onRoute(KnownTopic topic) {
         membership.ifPresent(member -> member.onRoute(topic, System.nanoTime()));
-        tell();
+        dispatchEvents();
         wake();
     }
 
     private void onTopics(Collection<KnownTopic> found) {
         membership.ifPresent(member -> member.onTopics(found, System.nanoTime()));
-        tell();
+        dispatchEvents();
         wake();
     }
 
     private void onAllTopics(Collection<KnownTopic> found) {
         membership.ifPresent(member -> member.onAllTopics(found, System.nanoTime()));
-        tell();
+        dispatchEvents();
         wake();
     }
 
@@ -433,27 +433,27 @@ public final class GroupMember {
     // ---- events
 
     /** Dispatches the membership's events in order, even if the listener causes more. */
-    private void tell() {
+    private void dispatchEvents() {
         membership.ifPresent(member -> {
-            untold.addAll(member.takeEvents());
+            pendingEvents.addAll(member.takeEvents());
             if (failure.isEmpty() && !left.isDone()) {
                 state = member.state();
                 identity = member.identity();
             }
         });
-        if (telling) {
+        if (dispatching) {
             return;
         }
-        telling = true;
+        dispatching = true;
         try {
-            while (!untold.isEmpty()) {
-                untold.remove().tell(events);
+            while (!pendingEvents.isEmpty()) {
+                pendingEvents.remove().dispatch(events);
             }
         } finally {
-            telling = false;
+            dispatching = false;
         }
-        if (leaving && state == MemberState.LEAVING && !goodbyeTimed) {
-            goodbyeTimed = true;
+        if (leaving && state == MemberState.LEAVING && !leaveTimerSet) {
+            leaveTimerSet = true;
             eventLoop.schedule(this::end, config.operationTimeout().toNanos(), TimeUnit.NANOSECONDS);
         }
     }
@@ -476,7 +476,7 @@ public final class GroupMember {
                 onLoop(() -> offsets.flushed().thenRun(() -> {
                     member.onRevoked(revocation, System.nanoTime());
                     offsets.onGone(partitions.minus(member.owned()));
-                    tell();
+                    dispatchEvents();
                     wake();
                 }));
             });
@@ -554,7 +554,7 @@ public final class GroupMember {
                             log.warn("assignment failed group={} cause={}", config.groupId(), failed.toString());
                         }
                         member.onComputed(round, Optional.ofNullable(computed), System.nanoTime());
-                        tell();
+                        dispatchEvents();
                         wake();
                     }));
         }

@@ -148,12 +148,12 @@ final class GroupOffsets {
         if (!batch.isEmpty()) {
             send(link, batch);
         }
-        boolean mayAsk = !querying && !(queriesPaused && nowNs - queriesNotBeforeNs < 0);
-        while (mayAsk && !queries.isEmpty() && queries.peek().query().done()) {
+        boolean mayRequest = !querying && !(queriesPaused && nowNs - queriesNotBeforeNs < 0);
+        while (mayRequest && !queries.isEmpty() && queries.peek().query().done()) {
             finish(queries.peek());
         }
-        if (mayAsk && !queries.isEmpty()) {
-            ask(link, queries.peek());
+        if (mayRequest && !queries.isEmpty()) {
+            sendQuery(link, queries.peek());
         }
     }
 
@@ -171,12 +171,12 @@ final class GroupOffsets {
                             version,
                             request,
                             cluster.config().requestTimeout())
-                    .whenComplete((answer, failure) -> {
+                    .whenComplete((response, failure) -> {
                         long nowNs = System.nanoTime();
                         if (failure != null) {
-                            commits.onNoAnswer(nowNs);
+                            commits.onNoResponse(nowNs);
                         } else {
-                            onCommitted(messages.committed((OffsetCommitResponseData) answer), isMember, nowNs);
+                            onCommitted(messages.committed((OffsetCommitResponseData) response), isMember, nowNs);
                         }
                         completeCommits();
                         wake.run();
@@ -211,7 +211,7 @@ final class GroupOffsets {
 
     // ---- queries
 
-    private void ask(BrokerLink link, Query query) {
+    private void sendQuery(BrokerLink link, Query query) {
         List<TopicPartition> piece = query.query().next();
         querying = true;
         try {
@@ -223,12 +223,12 @@ final class GroupOffsets {
                             version,
                             request,
                             cluster.config().requestTimeout())
-                    .whenComplete((answer, failure) -> {
+                    .whenComplete((response, failure) -> {
                         querying = false;
                         if (failure != null) {
                             pauseQueries();
                         } else if (!query.query().done()) {
-                            onFetched(query, piece, messages, (OffsetFetchResponseData) answer);
+                            onFetched(query, piece, messages, (OffsetFetchResponseData) response);
                         }
                         wake.run();
                     });
@@ -240,10 +240,10 @@ final class GroupOffsets {
     }
 
     private void onFetched(
-            Query query, List<TopicPartition> piece, OffsetMessages messages, OffsetFetchResponseData answer) {
-        Errors groupError = messages.fetchError(answer);
+            Query query, List<TopicPartition> piece, OffsetMessages messages, OffsetFetchResponseData response) {
+        Errors groupError = messages.fetchError(response);
         boolean again = query.query()
-                .onFound(piece, groupError, groupError == Errors.NONE ? messages.fetched(answer) : Map.of());
+                .onFound(piece, groupError, groupError == Errors.NONE ? messages.fetched(response) : Map.of());
         if (movedAway(groupError)) {
             coordinator.moved();
         }

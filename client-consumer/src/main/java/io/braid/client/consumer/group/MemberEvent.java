@@ -9,7 +9,7 @@ import org.apache.kafka.common.Uuid;
 
 /** An event that a membership produces and its owner dispatches. */
 interface MemberEvent {
-    void tell(MemberEvents to);
+    void dispatch(MemberEvents to);
 
     /**
      * Partitions must be revoked.
@@ -18,49 +18,49 @@ interface MemberEvent {
      */
     record Revoke(int revocation, PartitionSet partitions) implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.revoke(revocation, partitions);
         }
     }
 
     record Assign(PartitionSet added, PartitionSet whole) implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.assign(added, whole);
         }
     }
 
     record Lose(PartitionSet partitions) implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.lose(partitions);
         }
     }
 
     record Fail(KafkaException fatal) implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.fail(fatal);
         }
     }
 
     record CoordinatorMoved() implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.coordinatorMoved();
         }
     }
 
     record WantTopics(Set<String> names, Set<Uuid> ids) implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.wantTopics(names, ids);
         }
     }
 
     record WantAllTopics() implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.wantAllTopics();
         }
     }
@@ -72,14 +72,14 @@ interface MemberEvent {
      */
     record Compute(int round, Supplier<Map<String, byte[]>> parts) implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.compute(round, parts);
         }
     }
 
     record Left() implements MemberEvent {
         @Override
-        public void tell(MemberEvents to) {
+        public void dispatch(MemberEvents to) {
             to.left();
         }
     }

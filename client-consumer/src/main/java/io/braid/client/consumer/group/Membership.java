@@ -22,17 +22,17 @@ interface Membership {
     void alive(long nowNs);
 
     /**
-     * Returns the next request to send, if any. Each must be completed with {@link #onAnswer} or {@link #onNoAnswer}.
+     * Returns the next request to send, if any. Each must be completed with {@link #onResponse} or {@link #onNoResponse}.
      */
     Optional<MemberCall> poll(long nowNs);
 
     /** Returns the latest time at which to poll again, or {@code Long.MAX_VALUE} if there is none. */
     long nextNs(long nowNs);
 
-    void onAnswer(MemberCall call, ApiMessage answer, long nowNs);
+    void onResponse(MemberCall call, ApiMessage response, long nowNs);
 
     /** Handles a lost connection or a timeout. The coordinator may or may not have processed the request. */
-    void onNoAnswer(MemberCall call, long nowNs);
+    void onNoResponse(MemberCall call, long nowNs);
 
     /**
      * Completes a revocation, after which its partitions are neither processed nor committed. Obsolete revocations are

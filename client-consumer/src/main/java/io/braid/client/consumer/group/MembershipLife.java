@@ -48,12 +48,12 @@ abstract class MembershipLife implements Membership {
     abstract void onSubscription(long nowNs);
 
     /** Called when a revocation has completed, unless it is part of leaving. */
-    abstract void onGivenUp(long nowNs);
+    abstract void onRevocationComplete(long nowNs);
 
     /**
      * Returns whether the coordinator knows this member, or soon may, and must therefore be notified when it leaves.
      */
-    abstract boolean mustSayGoodbye();
+    abstract boolean mustSendLeave();
 
     // ---- application calls
 
@@ -64,16 +64,16 @@ abstract class MembershipLife implements Membership {
         }
         subscription = next;
         if (next.isEmpty()) {
-            if (minded()) {
+            if (active()) {
                 empty(Phase.OUTSIDE, nowNs);
             } else if (afterLeave == Phase.JOINING) {
                 afterLeave = Phase.OUTSIDE;
             }
         } else if (phase == Phase.OUTSIDE) {
             join(nowNs);
-        } else if (goes() && afterLeave == Phase.OUTSIDE) {
+        } else if (isLeaving() && afterLeave == Phase.OUTSIDE) {
             afterLeave = Phase.JOINING;
-        } else if (minded()) {
+        } else if (active()) {
             onSubscription(nowNs);
         }
     }
@@ -83,16 +83,16 @@ abstract class MembershipLife implements Membership {
         aliveNs = nowNs;
         if (phase == Phase.STALE) {
             join(nowNs);
-        } else if (goes() && afterLeave == Phase.STALE) {
+        } else if (isLeaving() && afterLeave == Phase.STALE) {
             afterLeave = Phase.JOINING;
         }
     }
 
     @Override
     public final void leave(long nowNs) {
-        if (minded()) {
+        if (active()) {
             empty(Phase.ENDED, nowNs);
-        } else if (goes()) {
+        } else if (isLeaving()) {
             afterLeave = Phase.ENDED;
         } else if (phase != Phase.ENDED) {
             end();
@@ -106,11 +106,11 @@ abstract class MembershipLife implements Membership {
     }
 
     /** Returns whether the member is in the group or joining it, so that the poll interval is enforced. */
-    final boolean minded() {
+    final boolean active() {
         return phase == Phase.JOINING || phase == Phase.MEMBER;
     }
 
-    final boolean goes() {
+    final boolean isLeaving() {
         return phase == Phase.EMPTYING || phase == Phase.LEAVING;
     }
 
@@ -150,7 +150,7 @@ abstract class MembershipLife implements Membership {
         boolean silently = afterLeave == Phase.ENDED
                 && !config.leaveOnClose()
                 && config.instanceId().isEmpty();
-        if (silently || !mustSayGoodbye()) {
+        if (silently || !mustSendLeave()) {
             onLeft(nowNs);
         }
     }
@@ -176,9 +176,9 @@ abstract class MembershipLife implements Membership {
      * Handles removal by the coordinator. Other members may already own the partitions, so the member loses them and
      * either rejoins or finishes leaving.
      */
-    final void onThrownOut(long nowNs) {
+    final void onRemoved(long nowNs) {
         ownership.lose();
-        if (goes()) {
+        if (isLeaving()) {
             phase = Phase.LEAVING;
             onLeft(nowNs);
         } else {
@@ -195,7 +195,7 @@ abstract class MembershipLife implements Membership {
 
     /** Leaves the group if the application has exceeded the poll interval. The member rejoins on the next poll. */
     final void checkAlive(long nowNs) {
-        if (minded() && nowNs - staleNs() >= 0) {
+        if (active() && nowNs - staleNs() >= 0) {
             ownership.lose();
             afterLeave = Phase.STALE;
             beginLeave(nowNs);
@@ -213,7 +213,7 @@ abstract class MembershipLife implements Membership {
         notBeforeNs = nowNs + backoff.nextNs();
     }
 
-    final void noPause(long nowNs) {
+    final void resetBackoff(long nowNs) {
         backoff.reset();
         notBeforeNs = nowNs;
     }
@@ -237,7 +237,7 @@ abstract class MembershipLife implements Membership {
         if (phase == Phase.EMPTYING) {
             empty(afterLeave, nowNs);
         } else {
-            onGivenUp(nowNs);
+            onRevocationComplete(nowNs);
         }
     }
 

@@ -90,9 +90,9 @@ final class OffsetMessages {
         return byId() ? wire.setTopicId(id(topic)) : wire.setName(topic);
     }
 
-    Map<TopicPartition, Errors> committed(OffsetCommitResponseData answer) {
+    Map<TopicPartition, Errors> committed(OffsetCommitResponseData response) {
         Map<TopicPartition, Errors> outcomes = new HashMap<>();
-        answer.topics().forEach(topic -> {
+        response.topics().forEach(topic -> {
             String name = name(topic.name(), topic.topicId());
             topic.partitions()
                     .forEach(partition -> outcomes.put(
@@ -132,25 +132,25 @@ final class OffsetMessages {
     }
 
     /** Returns the group-level error of a response. */
-    Errors fetchError(OffsetFetchResponseData answer) {
+    Errors fetchError(OffsetFetchResponseData response) {
         if (version < FIRST_FETCH_WITH_GROUPS) {
-            return Errors.forCode(answer.errorCode());
+            return Errors.forCode(response.errorCode());
         }
-        return answer.groups().isEmpty()
+        return response.groups().isEmpty()
                 ? Errors.UNKNOWN_SERVER_ERROR
-                : Errors.forCode(answer.groups().get(0).errorCode());
+                : Errors.forCode(response.groups().get(0).errorCode());
     }
 
-    Map<TopicPartition, Fetched> fetched(OffsetFetchResponseData answer) {
+    Map<TopicPartition, Fetched> fetched(OffsetFetchResponseData response) {
         Map<TopicPartition, Fetched> found = new HashMap<>();
         if (version < FIRST_FETCH_WITH_GROUPS) {
-            answer.topics().forEach(topic -> topic.partitions()
+            response.topics().forEach(topic -> topic.partitions()
                     .forEach(p -> found.put(
                             new TopicPartition(topic.name(), p.partitionIndex()),
                             fetched(p.errorCode(), p.committedOffset(), p.committedLeaderEpoch(), p.metadata()))));
             return found;
         }
-        answer.groups().get(0).topics().forEach(topic -> {
+        response.groups().get(0).topics().forEach(topic -> {
             String name = name(topic.name(), topic.topicId());
             topic.partitions()
                     .forEach(p -> found.put(

@@ -54,8 +54,8 @@ final class ProtocolChoice {
      * protocol may be tried.
      */
     boolean mayFallBack(Membership failed, KafkaException reason) {
-        boolean refused = reason instanceof UnsupportedVersionException || reason instanceof GroupIdNotFoundException;
-        return refused && failed instanceof ServerAssignedMembership && wanted == GroupProtocol.AUTO;
+        boolean rejected = reason instanceof UnsupportedVersionException || reason instanceof GroupIdNotFoundException;
+        return rejected && failed instanceof ServerAssignedMembership && wanted == GroupProtocol.AUTO;
     }
 
     /** Makes the next membership use the classic protocol. */

@@ -39,12 +39,12 @@ final class ServerAssignedMembership extends MembershipLife {
     private int epoch = JOIN_EPOCH;
     private Optional<PartitionSet> target = Optional.empty(); // empty until the coordinator has sent an assignment
     private Map<Uuid, List<Integer>> unnamed = Map.of(); // assigned partitions of topics whose names are not yet known
-    private boolean tellAssignment; // emit the next assignment event even if nothing was added
+    private boolean notifyAssignment; // emit the next assignment event even if nothing was added
 
     // The state last reported to the coordinator.
-    private boolean tellAll = true;
-    private Subscription told = Subscription.NONE;
-    private PartitionSet toldOwned = PartitionSet.EMPTY;
+    private boolean sendAllFields = true;
+    private Subscription sentSubscription = Subscription.NONE;
+    private PartitionSet sentOwned = PartitionSet.EMPTY;
 
     private boolean inFlight;
     private boolean urgent;
@@ -64,8 +64,8 @@ final class ServerAssignedMembership extends MembershipLife {
         epoch = JOIN_EPOCH;
         target = Optional.empty();
         unnamed = Map.of();
-        tellAssignment = true;
-        tellAll = true;
+        notifyAssignment = true;
+        sendAllFields = true;
         urgent = true;
     }
 
@@ -75,7 +75,7 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     @Override
-    boolean mustSayGoodbye() {
+    boolean mustSendLeave() {
         urgent = true;
         return epoch != JOIN_EPOCH || inFlight;
     }
@@ -85,7 +85,7 @@ final class ServerAssignedMembership extends MembershipLife {
     @Override
     public Optional<MemberCall> poll(long nowNs) {
         checkAlive(nowNs);
-        if (!speaks() || inFlight || paused(nowNs) || (!urgent && nowNs - nextHeartbeatNs < 0)) {
+        if (!sendsHeartbeats() || inFlight || paused(nowNs) || (!urgent && nowNs - nextHeartbeatNs < 0)) {
             return Optional.empty();
         }
         inFlight = true;
@@ -93,14 +93,14 @@ final class ServerAssignedMembership extends MembershipLife {
         return Optional.of(new MemberCall(ApiKeys.CONSUMER_GROUP_HEARTBEAT, HIGHEST_VERSION, heartbeat(), 0));
     }
 
-    private boolean speaks() {
-        return minded() || phase() == Phase.LEAVING || (phase() == Phase.EMPTYING && epoch != JOIN_EPOCH);
+    private boolean sendsHeartbeats() {
+        return active() || phase() == Phase.LEAVING || (phase() == Phase.EMPTYING && epoch != JOIN_EPOCH);
     }
 
     @Override
     public long nextNs(long nowNs) {
-        long staleNs = minded() ? staleNs() : Long.MAX_VALUE;
-        if (!speaks() || inFlight) {
+        long staleNs = active() ? staleNs() : Long.MAX_VALUE;
+        if (!sendsHeartbeats() || inFlight) {
             return staleNs;
         }
         return Math.min(Math.max(urgent ? nowNs : nextHeartbeatNs, notBeforeNs()), staleNs);
@@ -115,25 +115,26 @@ final class ServerAssignedMembership extends MembershipLife {
             return request.setMemberEpoch(config.instanceId().isPresent() ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH);
         }
         request.setMemberEpoch(epoch);
-        boolean all = tellAll || epoch == JOIN_EPOCH;
+        boolean all = sendAllFields || epoch == JOIN_EPOCH;
         if (all) {
             request.setRackId(config.rackId().orElse(null))
                     .setRebalanceTimeoutMs((int) config.maxPollInterval().toMillis())
                     .setServerAssignor(config.serverAssignor().orElse(null));
         }
-        if (!subscription.isEmpty() && (all || !subscription.equals(told))) {
+        if (!subscription.isEmpty() && (all || !subscription.equals(sentSubscription))) {
             request.setSubscribedTopicNames(new ArrayList<>(subscription.topics()));
-            if (subscription.expression().isPresent() || told.expression().isPresent()) {
+            if (subscription.expression().isPresent()
+                    || sentSubscription.expression().isPresent()) {
                 request.setSubscribedTopicRegex(subscription.expression().orElse(""));
             }
-            told = subscription;
+            sentSubscription = subscription;
         }
         PartitionSet owned = ownership.owned();
-        if (all || (!ownership.revoking() && !owned.equals(toldOwned))) {
+        if (all || (!ownership.revoking() && !owned.equals(sentOwned))) {
             request.setTopicPartitions(epoch == JOIN_EPOCH ? List.of() : wire(owned));
-            toldOwned = owned;
+            sentOwned = owned;
         }
-        tellAll = false;
+        sendAllFields = false;
         return request;
     }
 
@@ -148,51 +149,51 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     @Override
-    public void onNoAnswer(MemberCall call, long nowNs) {
+    public void onNoResponse(MemberCall call, long nowNs) {
         inFlight = false;
         retry(nowNs);
     }
 
     /** Retries after a backoff with a full heartbeat, because the coordinator may have missed the last one. */
     private void retry(long nowNs) {
-        tellAll = true;
+        sendAllFields = true;
         urgent = true;
         pause(nowNs);
     }
 
     @Override
-    public void onAnswer(MemberCall call, ApiMessage message, long nowNs) {
+    public void onResponse(MemberCall call, ApiMessage message, long nowNs) {
         inFlight = false;
-        ConsumerGroupHeartbeatResponseData answer = (ConsumerGroupHeartbeatResponseData) message;
+        ConsumerGroupHeartbeatResponseData response = (ConsumerGroupHeartbeatResponseData) message;
         ConsumerGroupHeartbeatRequestData request = (ConsumerGroupHeartbeatRequestData) call.request();
-        Errors error = Errors.forCode(answer.errorCode());
+        Errors error = Errors.forCode(response.errorCode());
         if (error == Errors.NONE) {
-            noPause(nowNs);
+            resetBackoff(nowNs);
             waits = false;
-            onGoodAnswer(request, answer, nowNs);
+            onSuccess(request, response, nowNs);
         } else {
-            onError(request, error, answer.errorMessage(), nowNs);
+            onError(request, error, response.errorMessage(), nowNs);
         }
     }
 
-    private void onGoodAnswer(
-            ConsumerGroupHeartbeatRequestData request, ConsumerGroupHeartbeatResponseData answer, long nowNs) {
+    private void onSuccess(
+            ConsumerGroupHeartbeatRequestData request, ConsumerGroupHeartbeatResponseData response, long nowNs) {
         if (request.memberEpoch() < 0) {
             epoch = JOIN_EPOCH;
             onLeft(nowNs);
             return;
         }
-        nextHeartbeatNs = nowNs + answer.heartbeatIntervalMs() * NS_PER_MS;
-        if (answer.memberId() != null && !answer.memberId().isEmpty()) {
-            memberId = answer.memberId();
+        nextHeartbeatNs = nowNs + response.heartbeatIntervalMs() * NS_PER_MS;
+        if (response.memberId() != null && !response.memberId().isEmpty()) {
+            memberId = response.memberId();
         }
-        epoch = answer.memberEpoch();
+        epoch = response.memberEpoch();
         if (phase() == Phase.JOINING) {
             joined();
         }
-        if (phase() == Phase.MEMBER && answer.assignment() != null) {
+        if (phase() == Phase.MEMBER && response.assignment() != null) {
             Map<Uuid, List<Integer>> assigned = new TreeMap<>();
-            answer.assignment().topicPartitions().forEach(topic -> assigned.put(topic.topicId(), topic.partitions()));
+            response.assignment().topicPartitions().forEach(topic -> assigned.put(topic.topicId(), topic.partitions()));
             target = Optional.of(PartitionSet.EMPTY);
             name(assigned);
         }
@@ -207,7 +208,7 @@ final class ServerAssignedMembership extends MembershipLife {
                 retry(nowNs);
             }
             case FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID -> onFenced(nowNs);
-            case UNRELEASED_INSTANCE_ID -> onNameTaken(error, message, nowNs);
+            case UNRELEASED_INSTANCE_ID -> onInstanceIdInUse(error, message, nowNs);
             default -> {
                 if (error.exception() instanceof RetriableException) {
                     retry(nowNs);
@@ -224,15 +225,15 @@ final class ServerAssignedMembership extends MembershipLife {
 
     private void onFenced(long nowNs) {
         epoch = JOIN_EPOCH;
-        onThrownOut(nowNs);
+        onRemoved(nowNs);
     }
 
-    private void onNameTaken(Errors error, String message, long nowNs) {
+    private void onInstanceIdInUse(Errors error, String message, long nowNs) {
         if (!waits) {
             waits = true;
             waitsSinceNs = nowNs;
         }
-        if (goes()) {
+        if (isLeaving()) {
             onFenced(nowNs);
         } else if (nowNs - waitsSinceNs >= config.instanceWait().toNanos()) {
             fail(error, message);
@@ -307,16 +308,16 @@ final class ServerAssignedMembership extends MembershipLife {
             return;
         }
         PartitionSet added = target.get().minus(owned);
-        if (!added.isEmpty() || tellAssignment) {
-            tellAssignment = false;
+        if (!added.isEmpty() || notifyAssignment) {
+            notifyAssignment = false;
             ownership.assign(added);
         }
-        urgent |= !ownership.owned().equals(toldOwned);
+        urgent |= !ownership.owned().equals(sentOwned);
     }
 
     @Override
-    void onGivenUp(long nowNs) {
-        tellAssignment = true;
+    void onRevocationComplete(long nowNs) {
+        notifyAssignment = true;
         reconcile();
     }
 

@@ -34,7 +34,7 @@ final class TopicLookup {
     private final Set<String> names = new HashSet<>();
     private final Set<Uuid> ids = new HashSet<>();
     private boolean all;
-    private boolean asked;
+    private boolean inFlight;
     private boolean paused;
     private long notBeforeNs;
 
@@ -57,7 +57,7 @@ final class TopicLookup {
 
     long nextNs() {
         boolean wants = all || !names.isEmpty() || !ids.isEmpty();
-        return wants && !asked && paused ? notBeforeNs : Long.MAX_VALUE;
+        return wants && !inFlight && paused ? notBeforeNs : Long.MAX_VALUE;
     }
 
     /**
@@ -71,12 +71,12 @@ final class TopicLookup {
             long nowNs,
             Consumer<Collection<KnownTopic>> some,
             Consumer<Collection<KnownTopic>> everything) {
-        if (asked || (paused && nowNs - notBeforeNs < 0)) {
+        if (inFlight || (paused && nowNs - notBeforeNs < 0)) {
             return;
         }
         if (all) {
             all = false;
-            ask(link, new MetadataRequestData().setTopics(null), false, everything, this::wantAll);
+            send(link, new MetadataRequestData().setTopics(null), false, everything, this::wantAll);
         } else if (!names.isEmpty()) {
             Set<String> wanted = Set.copyOf(names);
             names.clear();
@@ -131,44 +131,44 @@ final class TopicLookup {
             together.addAll(found);
             some.accept(together);
         };
-        ask(link, request, true, rest, again);
+        send(link, request, true, rest, again);
     }
 
     /** @param each whether a retriable error for any topic causes the entire request to be retried */
-    private void ask(
+    private void send(
             BrokerLink link,
             MetadataRequestData request,
             boolean each,
             Consumer<Collection<KnownTopic>> taker,
             Runnable again) {
-        asked = true;
+        inFlight = true;
         short version = link.versions().version(ApiKeys.METADATA, METADATA_VERSIONS);
         request.setAllowAutoTopicCreation(false);
         link.send(ApiKeys.METADATA.id, version, request, cluster.config().requestTimeout())
-                .whenComplete((answer, failure) -> {
-                    asked = false;
-                    if (failure != null || (each && passing((MetadataResponseData) answer))) {
+                .whenComplete((response, failure) -> {
+                    inFlight = false;
+                    if (failure != null || (each && hasRetriableError((MetadataResponseData) response))) {
                         paused = true;
                         notBeforeNs = System.nanoTime() + backoff.nextNs();
                         again.run();
                     } else {
                         paused = false;
                         backoff.reset();
-                        taker.accept(topics((MetadataResponseData) answer));
+                        taker.accept(topics((MetadataResponseData) response));
                     }
                     wake.run();
                 });
     }
 
-    private static boolean passing(MetadataResponseData answer) {
-        return answer.topics().stream()
+    private static boolean hasRetriableError(MetadataResponseData response) {
+        return response.topics().stream()
                 .map(topic -> Errors.forCode(topic.errorCode()))
                 .filter(error -> error != Errors.UNKNOWN_TOPIC_OR_PARTITION && error != Errors.UNKNOWN_TOPIC_ID)
                 .anyMatch(error -> error.exception() instanceof RetriableException);
     }
 
-    private static List<KnownTopic> topics(MetadataResponseData answer) {
-        return answer.topics().stream()
+    private static List<KnownTopic> topics(MetadataResponseData response) {
+        return response.topics().stream()
                 .filter(topic -> topic.errorCode() == Errors.NONE.code() && !topic.isInternal())
                 .map(topic -> new KnownTopic(
                         topic.name(), topic.topicId(), topic.partitions().size()))

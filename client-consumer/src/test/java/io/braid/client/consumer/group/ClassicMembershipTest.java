@@ -82,7 +82,7 @@ class ClassicMembershipTest {
     }
 
     private List<MemberEvent> joined(int generation, String leader, JoinGroupResponseMember... members) {
-        member.onAnswer(
+        member.onResponse(
                 call,
                 new JoinGroupResponseData()
                         .setGenerationId(generation)
@@ -94,21 +94,21 @@ class ClassicMembershipTest {
         return member.takeEvents();
     }
 
-    private List<MemberEvent> refused(Errors error) {
-        Object answer =
+    private List<MemberEvent> rejected(Errors error) {
+        Object response =
                 switch (call.key()) {
                     case JOIN_GROUP ->
                         new JoinGroupResponseData().setErrorCode(error.code()).setMemberId("me");
                     case SYNC_GROUP -> new SyncGroupResponseData().setErrorCode(error.code());
                     default -> new HeartbeatResponseData().setErrorCode(error.code());
                 };
-        member.onAnswer(call, (ApiMessage) answer, nowNs);
+        member.onResponse(call, (ApiMessage) response, nowNs);
         return member.takeEvents();
     }
 
     private List<MemberEvent> assigned(int... partitions) {
         List<TopicPartition> list = List.copyOf(of(partitions).toTopicPartitions());
-        member.onAnswer(
+        member.onResponse(
                 call,
                 new SyncGroupResponseData().setAssignment(ConsumerProtocolCodec.assignment(new Assignment(list))),
                 nowNs);
@@ -144,7 +144,7 @@ class ClassicMembershipTest {
     void rejoinsWithTheAssignedMemberId() {
         member.subscribe(topics("t"), nowNs);
         assertThat(joins().memberId()).isEmpty();
-        assertThat(refused(Errors.MEMBER_ID_REQUIRED)).isEmpty();
+        assertThat(rejected(Errors.MEMBER_ID_REQUIRED)).isEmpty();
 
         assertThat(joins().memberId()).isEqualTo("me");
     }
@@ -163,7 +163,7 @@ class ClassicMembershipTest {
     }
 
     @Test
-    void theLeaderAssignsWithWhatIsKnownOfTheTopics() {
+    void leaderAssignsFromTopicMetadata() {
         member.subscribe(topics("t"), nowNs);
         joins();
         assertThat(joined(1, "me", with("me", "t"), with("you", "t")))
@@ -232,12 +232,12 @@ class ClassicMembershipTest {
 
     @Test
     void leaderStartsRebalanceWhenPartitionsAreAdded() {
-        theLeaderAssignsWithWhatIsKnownOfTheTopics();
+        leaderAssignsFromTopicMetadata();
         assigned(0, 1);
         nowNs += TOPICS_AGE_NS;
         member.alive(nowNs);
         sends(ApiKeys.HEARTBEAT, HeartbeatRequestData.class);
-        member.onAnswer(call, new HeartbeatResponseData(), nowNs);
+        member.onResponse(call, new HeartbeatResponseData(), nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.WantTopics(Set.of("t"), Set.of()));
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 4)), nowNs);
         assertThat(member.state()).as("no change").isEqualTo(MemberState.STABLE);
@@ -266,7 +266,9 @@ class ClassicMembershipTest {
     void cooperativeMemberKeepsPartitionsThatDoNotMove() {
         settle(0, 1);
         beats();
-        assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).as("keeps everything").isEmpty();
+        assertThat(rejected(Errors.REBALANCE_IN_PROGRESS))
+                .as("keeps everything")
+                .isEmpty();
         Subscription told = joinsWith();
         assertThat(told.ownedPartitions()).hasSize(2);
         assertThat(told.generationId()).contains(1);
@@ -286,9 +288,9 @@ class ClassicMembershipTest {
         eager();
         settle(0, 1);
         beats();
-        assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).containsExactly(new MemberEvent.Revoke(1, of(0, 1)));
+        assertThat(rejected(Errors.REBALANCE_IN_PROGRESS)).containsExactly(new MemberEvent.Revoke(1, of(0, 1)));
         beats();
-        assertThat(refused(Errors.REBALANCE_IN_PROGRESS))
+        assertThat(rejected(Errors.REBALANCE_IN_PROGRESS))
                 .as("keeps sending heartbeats")
                 .isEmpty();
         member.onRevoked(1, nowNs);
@@ -303,11 +305,11 @@ class ClassicMembershipTest {
     void rebalanceDuringSyncRejoinsImmediately() {
         settle(0);
         beats();
-        refused(Errors.REBALANCE_IN_PROGRESS);
+        rejected(Errors.REBALANCE_IN_PROGRESS);
         joins();
         joined(2, "other");
         sends(ApiKeys.SYNC_GROUP, SyncGroupRequestData.class);
-        assertThat(refused(Errors.REBALANCE_IN_PROGRESS)).isEmpty();
+        assertThat(rejected(Errors.REBALANCE_IN_PROGRESS)).isEmpty();
 
         assertThat(joins().memberId()).isEqualTo("me");
         assertThat(member.owned()).isEqualTo(of(0));
@@ -332,7 +334,7 @@ class ClassicMembershipTest {
     void removedMemberLosesEverythingAndRejoins(Errors error) {
         settle(0, 1);
         beats();
-        assertThat(refused(error)).containsExactly(new MemberEvent.Lose(of(0, 1)));
+        assertThat(rejected(error)).containsExactly(new MemberEvent.Lose(of(0, 1)));
         nowNs = member.nextNs(nowNs);
 
         JoinGroupRequestData request = joins();
@@ -357,7 +359,7 @@ class ClassicMembershipTest {
         member.subscribe(topics("t"), nowNs);
         joins();
 
-        assertThat(refused(error)).singleElement().isInstanceOf(MemberEvent.Fail.class);
+        assertThat(rejected(error)).singleElement().isInstanceOf(MemberEvent.Fail.class);
         assertThat(member.poll(nowNs + 1000 * SECOND)).isEmpty();
     }
 
@@ -365,11 +367,11 @@ class ClassicMembershipTest {
     void lostCoordinatorIsRetriedWithoutLosingPartitions() {
         settle(0);
         beats();
-        assertThat(refused(Errors.NOT_COORDINATOR)).containsExactly(new MemberEvent.CoordinatorMoved());
+        assertThat(rejected(Errors.NOT_COORDINATOR)).containsExactly(new MemberEvent.CoordinatorMoved());
         assertThat(member.poll(nowNs)).as("during the backoff").isEmpty();
         nowNs = member.nextNs(nowNs);
         sends(ApiKeys.HEARTBEAT, HeartbeatRequestData.class);
-        member.onNoAnswer(call, nowNs);
+        member.onNoResponse(call, nowNs);
 
         assertThat(member.owned()).isEqualTo(of(0));
         assertThat(member.identity()).isEqualTo(new MemberIdentity("me", 1));
@@ -381,7 +383,7 @@ class ClassicMembershipTest {
     void leavesAfterRevokingEverythingWithoutWaitingForJoin() {
         settle(0);
         beats();
-        refused(Errors.REBALANCE_IN_PROGRESS);
+        rejected(Errors.REBALANCE_IN_PROGRESS);
         joins();
         MemberCall join = call;
         member.leave(nowNs);
@@ -390,12 +392,12 @@ class ClassicMembershipTest {
 
         LeaveGroupRequestData request = sends(ApiKeys.LEAVE_GROUP, LeaveGroupRequestData.class);
         assertThat(request.members()).extracting(m -> m.memberId()).containsExactly("me");
-        member.onAnswer(join, new JoinGroupResponseData().setMemberId("me").setLeader("me"), nowNs);
+        member.onResponse(join, new JoinGroupResponseData().setMemberId("me").setLeader("me"), nowNs);
         assertThat(member.takeEvents()).as("a late response is ignored").isEmpty();
-        member.onNoAnswer(call, nowNs);
+        member.onNoResponse(call, nowNs);
         nowNs = member.nextNs(nowNs);
         sends(ApiKeys.LEAVE_GROUP, LeaveGroupRequestData.class);
-        member.onAnswer(call, new LeaveGroupResponseData(), nowNs);
+        member.onResponse(call, new LeaveGroupResponseData(), nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Left());
     }
 

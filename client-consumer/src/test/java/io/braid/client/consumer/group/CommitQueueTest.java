@@ -31,7 +31,7 @@ class CommitQueueTest {
         return Map.of(partition, new OffsetAndMetadata(offset));
     }
 
-    private void answer(Map<TopicPartition, Errors> outcomes) {
+    private void respond(Map<TopicPartition, Errors> outcomes) {
         queue.onOutcomes(outcomes, true, 0);
     }
 
@@ -43,11 +43,11 @@ class CommitQueueTest {
         Commit third = queue.add(Map.of(A, new OffsetAndMetadata(3), B, new OffsetAndMetadata(9)), LATER);
 
         assertThat(queue.next(0)).as("while a request is in flight").isEmpty();
-        answer(Map.of(A, Errors.NONE));
+        respond(Map.of(A, Errors.NONE));
         assertThat(queue.takeFinished()).containsExactly(first);
         assertThat(queue.next(0))
                 .containsOnly(Map.entry(A, new OffsetAndMetadata(3)), Map.entry(B, new OffsetAndMetadata(9)));
-        answer(Map.of(A, Errors.NONE, B, Errors.NONE));
+        respond(Map.of(A, Errors.NONE, B, Errors.NONE));
         assertThat(queue.takeFinished()).containsExactly(second, third);
         assertThat(queue.open()).isEmpty();
     }
@@ -57,11 +57,11 @@ class CommitQueueTest {
         Commit first = queue.add(at(A, 1), LATER);
         queue.next(0);
         Commit second = queue.add(at(A, 2), LATER);
-        queue.onNoAnswer(0);
+        queue.onNoResponse(0);
 
         assertThat(queue.next(0)).as("during the backoff").isEmpty();
         assertThat(queue.next(queue.nextNs(0))).isEqualTo(at(A, 2));
-        answer(Map.of(A, Errors.NONE));
+        respond(Map.of(A, Errors.NONE));
         assertThat(queue.takeFinished()).containsExactlyInAnyOrder(first, second);
     }
 
@@ -82,7 +82,7 @@ class CommitQueueTest {
     void retriableErrorIsRetried(Errors error) {
         Commit commit = queue.add(at(A, 1), LATER);
         queue.next(0);
-        answer(Map.of(A, error));
+        respond(Map.of(A, error));
 
         assertThat(commit.done()).isFalse();
         assertThat(queue.next(queue.nextNs(0))).isEqualTo(at(A, 1));
@@ -95,7 +95,7 @@ class CommitQueueTest {
     void removedMemberCannotCommit(Errors error) {
         Commit commit = queue.add(at(A, 1), LATER);
         queue.next(0);
-        answer(Map.of(A, error));
+        respond(Map.of(A, error));
 
         assertThat(commit.failure()).get().isInstanceOf(CommitFailedException.class);
     }
@@ -117,7 +117,7 @@ class CommitQueueTest {
         Commit both = queue.add(Map.of(A, new OffsetAndMetadata(1), B, new OffsetAndMetadata(1)), LATER);
         Commit one = queue.add(at(B, 2), LATER);
         queue.next(0);
-        answer(Map.of(A, Errors.GROUP_AUTHORIZATION_FAILED, B, Errors.NONE));
+        respond(Map.of(A, Errors.GROUP_AUTHORIZATION_FAILED, B, Errors.NONE));
 
         assertThat(both.failure()).get().isInstanceOf(GroupAuthorizationException.class);
         assertThat(one.done()).isTrue();
@@ -132,7 +132,7 @@ class CommitQueueTest {
         Commit other = queue.add(at(B, 5), LATER);
         queue.onGone(PartitionSet.of(A));
         assertThat(waiting.failure()).get().isInstanceOf(CommitFailedException.class);
-        queue.onNoAnswer(0);
+        queue.onNoResponse(0);
 
         assertThat(inFlight.failure()).get().isInstanceOf(CommitFailedException.class);
         assertThat(queue.next(queue.nextNs(0))).isEqualTo(at(B, 5));
@@ -143,7 +143,7 @@ class CommitQueueTest {
     void expiredCommitFailsAndIsDiscarded() {
         Commit commit = queue.add(at(A, 1), 100);
         queue.next(0);
-        queue.onNoAnswer(0);
+        queue.onNoResponse(0);
         assertThat(queue.nextNs(0)).isEqualTo(100);
         queue.expire(100);
 
@@ -168,7 +168,7 @@ class CommitQueueTest {
             assertThat(batch.size() * 64).isLessThan(CommitQueue.MAX_REQUEST_BYTES);
             Map<TopicPartition, Errors> outcomes = new HashMap<>();
             batch.keySet().forEach(partition -> outcomes.put(partition, Errors.NONE));
-            answer(outcomes);
+            respond(outcomes);
         }
         assertThat(sent).isEqualTo(many);
         assertThat(requests).isEqualTo(4);

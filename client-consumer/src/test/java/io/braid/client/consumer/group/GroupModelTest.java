@@ -51,8 +51,8 @@ class GroupModelTest {
         final CommitQueue commits =
                 new CommitQueue("g", new Backoff(Duration.ofMillis(20), Duration.ofMillis(100), random::nextDouble));
         final Map<Integer, Long> positions = new HashMap<>();
-        Optional<Runnable> heartbeatAnswer = Optional.empty();
-        Optional<Runnable> commitAnswer = Optional.empty();
+        Optional<Runnable> heartbeatResponse = Optional.empty();
+        Optional<Runnable> commitResponse = Optional.empty();
         Optional<Integer> revoking = Optional.empty();
         PartitionSet revoked = PartitionSet.EMPTY;
         boolean left;
@@ -70,33 +70,33 @@ class GroupModelTest {
             core.alive(nowNs);
             switch (random.nextInt(6)) {
                 case 0 -> beat(lossy);
-                case 1 -> heartbeatAnswer.ifPresent(this::deliver);
+                case 1 -> heartbeatResponse.ifPresent(this::deliver);
                 case 2 -> work();
                 case 3 -> sendCommits(lossy);
-                case 4 -> commitAnswer.ifPresent(this::deliver);
+                case 4 -> commitResponse.ifPresent(this::deliver);
                 default -> giveUp();
             }
-            core.takeEvents().forEach(event -> event.tell(this));
+            core.takeEvents().forEach(event -> event.dispatch(this));
             commits.expire(nowNs);
             commits.takeFinished();
         }
 
-        private void deliver(Runnable answer) {
-            answer.run();
+        private void deliver(Runnable response) {
+            response.run();
         }
 
         private void beat(boolean lossy) {
             core.poll(nowNs).ifPresent(call -> {
                 boolean arrives = !lossy || random.nextInt(8) > 0;
-                ConsumerGroupHeartbeatResponseData answer =
+                ConsumerGroupHeartbeatResponseData response =
                         arrives ? coordinator.heartbeat((ConsumerGroupHeartbeatRequestData) call.request()) : null;
                 boolean returns = arrives && (!lossy || random.nextInt(8) > 0);
-                heartbeatAnswer = Optional.of(() -> {
-                    heartbeatAnswer = Optional.empty();
+                heartbeatResponse = Optional.of(() -> {
+                    heartbeatResponse = Optional.empty();
                     if (returns) {
-                        core.onAnswer(call, answer, nowNs);
+                        core.onResponse(call, response, nowNs);
                     } else {
-                        core.onNoAnswer(call, nowNs);
+                        core.onNoResponse(call, nowNs);
                     }
                 });
             });
@@ -122,12 +122,12 @@ class GroupModelTest {
             boolean arrives = !lossy || random.nextInt(8) > 0;
             Map<TopicPartition, Errors> outcomes = arrives ? coordinator.commit(identity, batch) : Map.of();
             boolean returns = arrives && (!lossy || random.nextInt(8) > 0);
-            commitAnswer = Optional.of(() -> {
-                commitAnswer = Optional.empty();
+            commitResponse = Optional.of(() -> {
+                commitResponse = Optional.empty();
                 if (returns) {
                     commits.onOutcomes(outcomes, identity.epoch() >= 0, nowNs);
                 } else {
-                    commits.onNoAnswer(nowNs);
+                    commits.onNoResponse(nowNs);
                 }
             });
         }
@@ -195,20 +195,20 @@ class GroupModelTest {
     }
 
     private void disturb() {
-        int what = random.nextInt(100);
-        if (what < 2 && members.size() < 5) {
+        int description = random.nextInt(100);
+        if (description < 2 && members.size() < 5) {
             members.add(new SimMember());
         } else if (members.isEmpty()) {
             return;
         }
         SimMember one = members.get(random.nextInt(members.size()));
-        if (what == 2) {
+        if (description == 2) {
             one.core.leave(nowNs);
-        } else if (what == 3) {
+        } else if (description == 3) {
             members.remove(one); // killed: the coordinator notices only when the session expires
-        } else if (what == 4) {
+        } else if (description == 4) {
             one.asleepUntilNs = nowNs + 5000 * MS;
-        } else if (what == 5) {
+        } else if (description == 5) {
             List<String> known = coordinator.members();
             if (!known.isEmpty()) {
                 coordinator.expire(known.get(random.nextInt(known.size())));

@@ -69,7 +69,7 @@ final class ModelCoordinator {
         if (request.memberEpoch() < 0) {
             boolean known = members.containsKey(request.memberId());
             expire(request.memberId());
-            return known ? answer(request.memberEpoch()) : error(Errors.UNKNOWN_MEMBER_ID);
+            return known ? respond(request.memberEpoch()) : error(Errors.UNKNOWN_MEMBER_ID);
         }
         Member member = members.get(request.memberId());
         if (request.memberEpoch() == 0) {
@@ -103,7 +103,7 @@ final class ModelCoordinator {
         }
         TreeSet<Integer> told = new TreeSet<>(member.given);
         told.retainAll(member.target);
-        return answer(member.epoch)
+        return respond(member.epoch)
                 .setMemberId(request.memberId())
                 .setAssignment(new ConsumerGroupHeartbeatResponseData.Assignment()
                         .setTopicPartitions(List.of(new ConsumerGroupHeartbeatResponseData.TopicPartitions()
@@ -117,7 +117,7 @@ final class ModelCoordinator {
         return both;
     }
 
-    private static ConsumerGroupHeartbeatResponseData answer(int epoch) {
+    private static ConsumerGroupHeartbeatResponseData respond(int epoch) {
         return new ConsumerGroupHeartbeatResponseData().setMemberEpoch(epoch).setHeartbeatIntervalMs(1000);
     }
 

@@ -46,25 +46,25 @@ class ServerAssignedMembershipTest {
         return (ConsumerGroupHeartbeatRequestData) call.request();
     }
 
-    private List<MemberEvent> told(int epoch, Integer... partitions) {
-        ConsumerGroupHeartbeatResponseData answer = answer(epoch);
-        answer.setAssignment(new ConsumerGroupHeartbeatResponseData.Assignment()
+    private List<MemberEvent> notified(int epoch, Integer... partitions) {
+        ConsumerGroupHeartbeatResponseData response = respond(epoch);
+        response.setAssignment(new ConsumerGroupHeartbeatResponseData.Assignment()
                 .setTopicPartitions(List.of(new ConsumerGroupHeartbeatResponseData.TopicPartitions()
                         .setTopicId(ID)
                         .setPartitions(List.of(partitions)))));
-        member.onAnswer(call, answer, nowNs);
+        member.onResponse(call, response, nowNs);
         return member.takeEvents();
     }
 
-    private static ConsumerGroupHeartbeatResponseData answer(int epoch) {
+    private static ConsumerGroupHeartbeatResponseData respond(int epoch) {
         return new ConsumerGroupHeartbeatResponseData()
                 .setMemberId("me")
                 .setMemberEpoch(epoch)
                 .setHeartbeatIntervalMs(INTERVAL_MS);
     }
 
-    private List<MemberEvent> toldError(Errors error) {
-        member.onAnswer(call, new ConsumerGroupHeartbeatResponseData().setErrorCode(error.code()), nowNs);
+    private List<MemberEvent> reportedError(Errors error) {
+        member.onResponse(call, new ConsumerGroupHeartbeatResponseData().setErrorCode(error.code()), nowNs);
         return member.takeEvents();
     }
 
@@ -77,10 +77,10 @@ class ServerAssignedMembershipTest {
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         know();
         sends();
-        told(1, partitions);
+        notified(1, partitions);
         if (partitions.length > 0) {
             sends();
-            member.onAnswer(call, answer(1), nowNs);
+            member.onResponse(call, respond(1), nowNs);
         }
         assertThat(member.takeEvents()).isEmpty();
         assertThat(member.state()).isEqualTo(MemberState.STABLE);
@@ -121,7 +121,7 @@ class ServerAssignedMembershipTest {
     void subscribesByPattern() {
         member.subscribe(Subscription.matching("t.*"), nowNs);
         assertThat(sends().subscribedTopicRegex()).isEqualTo("t.*");
-        told(1);
+        notified(1);
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         ConsumerGroupHeartbeatRequestData request = sends();
         assertThat(request.subscribedTopicRegex()).as("the pattern is cleared").isEmpty();
@@ -148,7 +148,7 @@ class ServerAssignedMembershipTest {
         know();
         sends();
 
-        assertThat(told(1)).containsExactly(new MemberEvent.Assign(PartitionSet.EMPTY, PartitionSet.EMPTY));
+        assertThat(notified(1)).containsExactly(new MemberEvent.Assign(PartitionSet.EMPTY, PartitionSet.EMPTY));
         assertThat(member.identity()).isEqualTo(new MemberIdentity("me", 1));
     }
 
@@ -160,7 +160,7 @@ class ServerAssignedMembershipTest {
         know();
         sends();
 
-        assertThat(told(1, 0, 1)).containsExactly(new MemberEvent.Assign(of(0, 1), of(0, 1)));
+        assertThat(notified(1, 0, 1)).containsExactly(new MemberEvent.Assign(of(0, 1), of(0, 1)));
         assertThat(sends().topicPartitions())
                 .isEqualTo(List.of(new ConsumerGroupHeartbeatRequestData.TopicPartitions()
                         .setTopicId(ID)
@@ -172,12 +172,12 @@ class ServerAssignedMembershipTest {
         joined(0, 1);
         later(5);
         sends();
-        assertThat(told(2, 1, 2)).containsExactly(new MemberEvent.Revoke(1, of(0)));
+        assertThat(notified(2, 1, 2)).containsExactly(new MemberEvent.Revoke(1, of(0)));
         assertThat(member.owned()).as("until the revocation completes").isEqualTo(of(0, 1));
         assertThat(member.state()).isEqualTo(MemberState.REVOKING);
         later(5);
         assertThat(sends().topicPartitions()).as("keeps sending heartbeats").isNull();
-        member.onAnswer(call, answer(2), nowNs);
+        member.onResponse(call, respond(2), nowNs);
 
         member.onRevoked(1, nowNs);
 
@@ -190,10 +190,10 @@ class ServerAssignedMembershipTest {
         joined(0, 1);
         later(5);
         sends();
-        told(2, 1);
+        notified(2, 1);
         later(5);
         sends();
-        assertThat(told(3, 5)).as("during the revocation").isEmpty();
+        assertThat(notified(3, 5)).as("during the revocation").isEmpty();
 
         member.onRevoked(1, nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Revoke(2, of(1)));
@@ -208,8 +208,8 @@ class ServerAssignedMembershipTest {
         member.subscribe(Subscription.matching(".*"), nowNs);
         know();
         sends();
-        ConsumerGroupHeartbeatResponseData answer = answer(1);
-        answer.setAssignment(new ConsumerGroupHeartbeatResponseData.Assignment()
+        ConsumerGroupHeartbeatResponseData response = respond(1);
+        response.setAssignment(new ConsumerGroupHeartbeatResponseData.Assignment()
                 .setTopicPartitions(List.of(
                         new ConsumerGroupHeartbeatResponseData.TopicPartitions()
                                 .setTopicId(ID)
@@ -217,7 +217,7 @@ class ServerAssignedMembershipTest {
                         new ConsumerGroupHeartbeatResponseData.TopicPartitions()
                                 .setTopicId(OTHER_ID)
                                 .setPartitions(List.of(3)))));
-        member.onAnswer(call, answer, nowNs);
+        member.onResponse(call, response, nowNs);
         assertThat(member.takeEvents())
                 .containsExactly(
                         new MemberEvent.WantTopics(Set.of(), Set.of(OTHER_ID)), new MemberEvent.Assign(of(0), of(0)));
@@ -239,7 +239,7 @@ class ServerAssignedMembershipTest {
         later(5);
         sends();
 
-        assertThat(toldError(error)).containsExactly(new MemberEvent.Lose(of(0, 1)));
+        assertThat(reportedError(error)).containsExactly(new MemberEvent.Lose(of(0, 1)));
         assertThat(member.identity()).isEqualTo(MemberIdentity.NONE);
         ConsumerGroupHeartbeatRequestData request = sends();
         assertThat(request.memberEpoch()).isZero();
@@ -252,12 +252,12 @@ class ServerAssignedMembershipTest {
         joined(0, 1);
         later(5);
         sends();
-        told(2, 1);
+        notified(2, 1);
         later(5);
         sends();
-        assertThat(toldError(Errors.FENCED_MEMBER_EPOCH)).containsExactly(new MemberEvent.Lose(of(0, 1)));
+        assertThat(reportedError(Errors.FENCED_MEMBER_EPOCH)).containsExactly(new MemberEvent.Lose(of(0, 1)));
         sends();
-        told(1, 7);
+        notified(1, 7);
         member.onRevoked(1, nowNs);
 
         assertThat(member.takeEvents()).isEmpty();
@@ -274,7 +274,7 @@ class ServerAssignedMembershipTest {
         sends();
 
         boolean moved = error != Errors.COORDINATOR_LOAD_IN_PROGRESS;
-        assertThat(toldError(error)).isEqualTo(moved ? List.of(new MemberEvent.CoordinatorMoved()) : List.of());
+        assertThat(reportedError(error)).isEqualTo(moved ? List.of(new MemberEvent.CoordinatorMoved()) : List.of());
         assertThat(member.poll(nowNs)).as("during the backoff").isEmpty();
         nowNs = member.nextNs(nowNs);
         ConsumerGroupHeartbeatRequestData request = sends();
@@ -288,7 +288,7 @@ class ServerAssignedMembershipTest {
         joined(0);
         later(5);
         sends();
-        member.onNoAnswer(call, nowNs);
+        member.onNoResponse(call, nowNs);
         nowNs = member.nextNs(nowNs);
 
         assertThat(sends().subscribedTopicNames()).containsExactly("t");
@@ -300,14 +300,14 @@ class ServerAssignedMembershipTest {
         member = member(builder -> builder.instanceId("one").instanceWait(Duration.ofSeconds(60)));
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         sends();
-        assertThat(toldError(Errors.UNRELEASED_INSTANCE_ID)).isEmpty();
+        assertThat(reportedError(Errors.UNRELEASED_INSTANCE_ID)).isEmpty();
         later(59);
         sends();
-        assertThat(toldError(Errors.UNRELEASED_INSTANCE_ID)).isEmpty();
+        assertThat(reportedError(Errors.UNRELEASED_INSTANCE_ID)).isEmpty();
         later(1);
         sends();
 
-        assertThat(toldError(Errors.UNRELEASED_INSTANCE_ID)).singleElement().isInstanceOf(MemberEvent.Fail.class);
+        assertThat(reportedError(Errors.UNRELEASED_INSTANCE_ID)).singleElement().isInstanceOf(MemberEvent.Fail.class);
         assertThat(member.state()).isEqualTo(MemberState.ENDED);
         assertThat(member.nextNs(nowNs)).isEqualTo(Long.MAX_VALUE);
     }
@@ -329,7 +329,7 @@ class ServerAssignedMembershipTest {
         joined(0);
         later(5);
         sends();
-        List<MemberEvent> events = toldError(error);
+        List<MemberEvent> events = reportedError(error);
 
         assertThat(events.get(0)).isEqualTo(new MemberEvent.Lose(of(0)));
         assertThat(((MemberEvent.Fail) events.get(1)).fatal())
@@ -352,7 +352,7 @@ class ServerAssignedMembershipTest {
                         .setGroupId("g")
                         .setMemberId("me")
                         .setMemberEpoch(-1));
-        member.onAnswer(call, answer(-1), nowNs);
+        member.onResponse(call, respond(-1), nowNs);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Left());
         assertThat(member.state()).isEqualTo(MemberState.ENDED);
     }
@@ -375,7 +375,7 @@ class ServerAssignedMembershipTest {
         member.leave(nowNs);
         sends();
 
-        assertThat(toldError(error)).containsExactly(new MemberEvent.Left());
+        assertThat(reportedError(error)).containsExactly(new MemberEvent.Left());
     }
 
     @Test
@@ -384,7 +384,7 @@ class ServerAssignedMembershipTest {
         member.subscribe(Subscription.NONE, nowNs);
         member.onRevoked(1, nowNs);
         assertThat(sends().memberEpoch()).isEqualTo(-1);
-        member.onAnswer(call, answer(-1), nowNs);
+        member.onResponse(call, respond(-1), nowNs);
         assertThat(member.state()).isEqualTo(MemberState.OUTSIDE);
         assertThat(member.nextNs(nowNs)).isEqualTo(Long.MAX_VALUE);
 
@@ -400,7 +400,7 @@ class ServerAssignedMembershipTest {
         sends();
         member.leave(nowNs);
         assertThat(member.takeEvents()).isEmpty();
-        assertThat(told(1, 0)).as("ignores the assignment").isEmpty();
+        assertThat(notified(1, 0)).as("ignores the assignment").isEmpty();
 
         assertThat(sends().memberEpoch()).isEqualTo(-1);
     }
@@ -414,7 +414,7 @@ class ServerAssignedMembershipTest {
         nowNs = member.nextNs(nowNs);
         for (int beats = 0; member.state() == MemberState.STABLE && beats < 100; beats++) {
             sends();
-            member.onAnswer(call, answer(member.state() == MemberState.STABLE ? 1 : -1), nowNs);
+            member.onResponse(call, respond(member.state() == MemberState.STABLE ? 1 : -1), nowNs);
             nowNs = Math.min(member.nextNs(nowNs), nowNs + 5 * SECOND);
         }
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Lose(of(0)));

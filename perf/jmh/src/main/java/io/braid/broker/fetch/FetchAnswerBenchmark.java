@@ -72,26 +72,26 @@ public class FetchAnswerBenchmark {
 
     @Benchmark
     public long onePartition() {
-        return answer(1);
+        return respond(1);
     }
 
     /** One operation is the entire response. */
     @Benchmark
     public long sixteenPartitions() {
-        return answer(PARTITIONS);
+        return respond(PARTITIONS);
     }
 
-    private long answer(int partitions) {
+    private long respond(int partitions) {
         for (int i = 0; i < partitions; i++) {
-            session.ask(keys[i]).ask(BATCHES / 2, 1, -1, -1);
+            session.addOrGet(keys[i]).update(BATCHES / 2, 1, -1, -1);
         }
         List<FetchPartition> ready = session.takeReady();
         for (FetchPartition p : ready) {
             p.locate(TOPIC, 0, Errors.NONE);
-            p.found(look(p.key().partition()), false);
+            p.onSnapshot(snapshot(p.key().partition()), false);
         }
-        hot = FetchReading.allHot(ready);
-        FetchReading.read(ready, 1, 1 << 20, ByteBufAllocator.DEFAULT, budget);
+        hot = FetchReader.allHot(ready);
+        FetchReader.read(ready, 1, 1 << 20, ByteBufAllocator.DEFAULT, budget);
         encoder.encodeResponse(ByteBufAllocator.DEFAULT, api, VERSION, 5, response(ready));
         for (Object piece : encoder.pieces()) {
             release(piece);
@@ -100,7 +100,7 @@ public class FetchAnswerBenchmark {
         return encoder.sizeBytes();
     }
 
-    private PartitionSnapshot look(int partition) {
+    private PartitionSnapshot snapshot(int partition) {
         int row = temporary.row(partition);
         return new PartitionSnapshot(
                 Errors.NONE,
@@ -123,7 +123,7 @@ public class FetchAnswerBenchmark {
                             .setPartitionIndex(p.key().partition())
                             .setHighWatermark(p.snapshot().highWatermark())
                             .setRecords(p.takeRecords()));
-            p.told();
+            p.markSent();
         }
         FetchResponseData response = new FetchResponseData().setSessionId(session.id());
         response.responses().add(topic);

@@ -1,8 +1,8 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
 import io.braid.broker.group.consumer.ServerAssignedProtocol;
@@ -92,31 +92,31 @@ public class HeartbeatBenchmark {
                 .setSessionTimeoutMs(10_000)
                 .setRebalanceTimeoutMs(60_000)
                 .setProtocols(protocols);
-        Answered<JoinGroupResponseData> joined = new Answered<>();
+        CapturingReply<JoinGroupResponseData> joined = new CapturingReply<>();
         decide(new JoinGroup(join, new RequestInfo("client", "/127.0.0.1", (short) 3), config, joined));
-        while (joined.answer == null) {
+        while (joined.lastResponse == null) {
             nowMs = Math.max(nowMs + 1, core.nextDeadlineMs());
-            take(core.tick(image, nowMs));
+            execute(core.tick(image, nowMs));
         }
         SyncGroupRequestData sync = new SyncGroupRequestData()
                 .setGroupId(CLASSIC)
-                .setGenerationId(joined.answer.generationId())
-                .setMemberId(joined.answer.memberId());
-        decide(new SyncGroup(sync, new RequestInfo("client", "/127.0.0.1", (short) 5), new Answered<>()));
+                .setGenerationId(joined.lastResponse.generationId())
+                .setMemberId(joined.lastResponse.memberId());
+        decide(new SyncGroup(sync, new RequestInfo("client", "/127.0.0.1", (short) 5), new CapturingReply<>()));
         classicBeat = new HeartbeatRequestData()
                 .setGroupId(CLASSIC)
-                .setGenerationId(joined.answer.generationId())
-                .setMemberId(joined.answer.memberId());
+                .setGenerationId(joined.lastResponse.generationId())
+                .setMemberId(joined.lastResponse.memberId());
         require(classicGroup().errorCode());
     }
 
     /** Keeps the last response. */
-    private static final class Answered<R> implements Reply<R> {
-        R answer;
+    private static final class CapturingReply<R> implements Reply<R> {
+        R lastResponse;
 
         @Override
         public void send(R response) {
-            answer = response;
+            lastResponse = response;
         }
 
         @Override
@@ -127,9 +127,9 @@ public class HeartbeatBenchmark {
 
     @Benchmark
     public HeartbeatResponseData classicGroup() {
-        Answered<HeartbeatResponseData> reply = new Answered<>();
+        CapturingReply<HeartbeatResponseData> reply = new CapturingReply<>();
         decide(new Heartbeat(classicBeat, from, reply));
-        return reply.answer;
+        return reply.lastResponse;
     }
 
     @Benchmark
@@ -138,7 +138,7 @@ public class HeartbeatBenchmark {
     }
 
     private ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request) {
-        Answered<ConsumerGroupHeartbeatResponseData> reply = new Answered<>();
+        CapturingReply<ConsumerGroupHeartbeatResponseData> reply = new CapturingReply<>();
         decide(new GroupRequest() {
             @Override
             public String groupId() {
@@ -146,20 +146,20 @@ public class HeartbeatBenchmark {
             }
 
             @Override
-            public void decide(Turn turn) {
+            public void decide(DecisionContext turn) {
                 protocol.heartbeat(turn, request, from, reply);
             }
         });
-        require(reply.answer.errorCode());
-        return reply.answer;
+        require(reply.lastResponse.errorCode());
+        return reply.lastResponse;
     }
 
     private void decide(GroupRequest request) {
-        take(core.decide(request, image, nowMs));
+        execute(core.decide(request, image, nowMs));
     }
 
-    private void take(Decision<GroupRecord, GroupRequest> decision) {
-        decision.answers().forEach(Answer::send);
+    private void execute(Decision<GroupRecord, GroupRequest> decision) {
+        decision.responses().forEach(DeferredResponse::send);
         List<Computation<GroupRequest>> computations = new ArrayList<>(decision.computations());
         computations.forEach(computation -> decide(computation.compute()));
     }

@@ -26,8 +26,8 @@ public class ProduceCheckBenchmark {
     @Benchmark
     public PartitionAppend check() {
         PartitionProduce partition = new PartitionProduce(sent, false);
-        partition.goesTo(topic, 1, settings);
-        if (!partition.mustUnpack()) {
+        partition.routeTo(topic, 1, settings);
+        if (!partition.mustDecompress()) {
             partition.check(true, true, null, false, 1_700_000_000_000L);
         }
         return partition.append();

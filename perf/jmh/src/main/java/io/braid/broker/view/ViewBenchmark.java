@@ -1,7 +1,7 @@
 package io.braid.broker.view;
 
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
-import io.braid.broker.shard.WholeLog;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
@@ -37,11 +37,11 @@ import org.openjdk.jmh.annotations.TearDown;
 public class ViewBenchmark {
     private static final int TOPICS = 100_000;
     private static final int RECORDS = 3 * TOPICS;
-    private static final int ANSWER_BYTES = 1 << 20;
+    private static final int RESPONSE_BYTES = 1 << 20;
 
     private TemporaryLog temporary;
     private ViewReader reader;
-    private WholeLog whole;
+    private SharedLogSnapshot whole;
     private long offset;
 
     @Setup(Level.Trial)
@@ -65,7 +65,7 @@ public class ViewBenchmark {
         TopicImage view = new TopicImage(
                 Uuid.randomUuid(), "all", 1, false, placement, Configs.of(Map.of(TopicImage.VIEW_OF, "devices.")));
         reader = new ViewReader(null, () -> image, new TopicNames(), view, false);
-        whole = new WholeLog(
+        whole = new SharedLogSnapshot(
                 0, temporary.log().entries(), temporary.log().epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
     }
 
@@ -78,7 +78,7 @@ public class ViewBenchmark {
     @Benchmark
     public long answer() throws IOException {
         FetchedRecords records =
-                reader.read(whole, offset, ANSWER_BYTES, whole.endOffset(), PooledByteBufAllocator.DEFAULT);
+                reader.read(whole, offset, RESPONSE_BYTES, whole.endOffset(), PooledByteBufAllocator.DEFAULT);
         offset = reader.isUnfinished() ? endOf(records) : 0;
         records.release();
         return offset;

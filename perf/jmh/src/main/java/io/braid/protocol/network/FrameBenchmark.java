@@ -111,8 +111,8 @@ public class FrameBenchmark {
         }
 
         @Override
-        public void onMemory(Runnable goOn) {
-            goOn.run();
+        public void onMemory(Runnable resume) {
+            resume.run();
         }
 
         @Override

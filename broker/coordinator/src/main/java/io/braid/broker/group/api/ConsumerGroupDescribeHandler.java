@@ -29,9 +29,9 @@ public final class ConsumerGroupDescribeHandler
     }
 
     @Override
-    public CompletableFuture<ConsumerGroupDescribeResponseData> answer(
+    public CompletableFuture<ConsumerGroupDescribeResponseData> respond(
             Caller caller, short version, ConsumerGroupDescribeRequestData request, ResponseMemory memory) {
-        return EachGroup.describe(
+        return GroupFanOut.describe(
                         request.groupIds(),
                         groupId -> groupId,
                         groupId -> GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, groupId)
@@ -40,11 +40,11 @@ public final class ConsumerGroupDescribeHandler
                         ConsumerGroupDescribeHandler::failed,
                         memory,
                         version)
-                .thenApply(answers -> {
+                .thenApply(responses -> {
                     if (request.includeAuthorizedOperations()) {
-                        answers.forEach(group -> addOperations(caller, group));
+                        responses.forEach(group -> addOperations(caller, group));
                     }
-                    return new ConsumerGroupDescribeResponseData().setGroups(answers);
+                    return new ConsumerGroupDescribeResponseData().setGroups(responses);
                 });
     }
 

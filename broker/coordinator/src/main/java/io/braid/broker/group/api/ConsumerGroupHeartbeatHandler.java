@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ConsumerGroupHeartbeat (KIP-848). */
 public final class ConsumerGroupHeartbeatHandler
-        implements AnsweringHandler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
+        implements RespondingHandler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -22,7 +22,7 @@ public final class ConsumerGroupHeartbeatHandler
     }
 
     @Override
-    public CompletableFuture<ConsumerGroupHeartbeatResponseData> answer(
+    public CompletableFuture<ConsumerGroupHeartbeatResponseData> respond(
             Caller caller, short version, ConsumerGroupHeartbeatRequestData request) {
         if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));

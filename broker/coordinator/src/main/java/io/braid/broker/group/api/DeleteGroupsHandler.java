@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles DeleteGroups, which deletes empty groups and their offsets. */
-public final class DeleteGroupsHandler implements AnsweringHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
+public final class DeleteGroupsHandler implements RespondingHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -24,10 +24,10 @@ public final class DeleteGroupsHandler implements AnsweringHandler<DeleteGroupsR
     }
 
     @Override
-    public CompletableFuture<DeleteGroupsResponseData> answer(
+    public CompletableFuture<DeleteGroupsResponseData> respond(
             Caller caller, short version, DeleteGroupsRequestData request) {
         List<String> ids = request.groupsNames().stream().distinct().toList();
-        return EachGroup.ask(
+        return GroupFanOut.submit(
                         ids,
                         groupId -> GroupAccess.allows(authorizer, caller, AclOperation.DELETE, groupId)
                                 ? groups.delete(groupId)

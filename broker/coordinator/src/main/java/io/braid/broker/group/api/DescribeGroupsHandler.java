@@ -17,7 +17,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Handles DescribeGroups for classic groups and for groups that have only offsets. */
 public final class DescribeGroupsHandler
         implements ChargingHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> {
-    private static final int ERROR_MESSAGE = 6;
+    private static final int ERROR_MESSAGE_VERSION = 6;
 
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
@@ -28,9 +28,9 @@ public final class DescribeGroupsHandler
     }
 
     @Override
-    public CompletableFuture<DescribeGroupsResponseData> answer(
+    public CompletableFuture<DescribeGroupsResponseData> respond(
             Caller caller, short version, DescribeGroupsRequestData request, ResponseMemory memory) {
-        return EachGroup.describe(
+        return GroupFanOut.describe(
                         request.groups(),
                         groupId -> groupId,
                         groupId -> GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, groupId)
@@ -40,11 +40,11 @@ public final class DescribeGroupsHandler
                         (groupId, error) -> failed(version, groupId, error),
                         memory,
                         version)
-                .thenApply(answers -> {
+                .thenApply(responses -> {
                     if (request.includeAuthorizedOperations()) {
-                        answers.forEach(group -> addOperations(caller, group));
+                        responses.forEach(group -> addOperations(caller, group));
                     }
-                    return new DescribeGroupsResponseData().setGroups(answers);
+                    return new DescribeGroupsResponseData().setGroups(responses);
                 });
     }
 
@@ -64,6 +64,6 @@ public final class DescribeGroupsHandler
 
     private static DescribedGroup failed(short version, String groupId, Errors error) {
         DescribedGroup row = new DescribedGroup().setGroupId(groupId).setErrorCode(error.code());
-        return version >= ERROR_MESSAGE ? row.setErrorMessage(error.message()) : row;
+        return version >= ERROR_MESSAGE_VERSION ? row.setErrorMessage(error.message()) : row;
     }
 }

@@ -4,8 +4,8 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.coordinator.Coordinator;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.GatewayView;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
 import java.util.ArrayList;
@@ -24,8 +24,8 @@ import org.apache.kafka.common.resource.ResourceType;
  * first use.
  */
 public final class FindCoordinatorHandler
-        implements AnsweringHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
-    private static final int BATCHED = 4;
+        implements RespondingHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
+    private static final int BATCHED_VERSION = 4;
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
     private static final byte SHARE = 2;
@@ -51,18 +51,18 @@ public final class FindCoordinatorHandler
     }
 
     @Override
-    public CompletableFuture<FindCoordinatorResponseData> answer(
+    public CompletableFuture<FindCoordinatorResponseData> respond(
             Caller caller, short version, FindCoordinatorRequestData request) {
         List<String> keys = keys(version, request);
-        Errors refusal =
+        Errors rejection =
                 switch (request.keyType()) {
                     case GROUP -> Errors.NONE;
                     case TRANSACTION -> transactions.isEnabled() ? Errors.NONE : Errors.UNSUPPORTED_VERSION;
                     case SHARE -> Errors.UNSUPPORTED_VERSION;
                     default -> Errors.INVALID_REQUEST;
                 };
-        if (refusal != Errors.NONE) {
-            return CompletableFuture.completedFuture(failure(version, request, refusal));
+        if (rejection != Errors.NONE) {
+            return CompletableFuture.completedFuture(failure(version, request, rejection));
         }
         boolean ofGroups = request.keyType() == GROUP;
         ResourceType resource = ofGroups ? ResourceType.GROUP : ResourceType.TRANSACTIONAL_ID;
@@ -78,7 +78,7 @@ public final class FindCoordinatorHandler
                 String key = keys.get(i);
                 rows.add(
                         authorizer.allows(caller, AclOperation.DESCRIBE, resource, key)
-                                ? row(key, shown(found.get(i), gateway))
+                                ? row(key, advertised(found.get(i), gateway))
                                 : failed(key, forbidden));
             }
             return response(version, rows);
@@ -93,10 +93,10 @@ public final class FindCoordinatorHandler
     }
 
     private static List<String> keys(short version, FindCoordinatorRequestData request) {
-        return version >= BATCHED ? request.coordinatorKeys() : List.of(request.key());
+        return version >= BATCHED_VERSION ? request.coordinatorKeys() : List.of(request.key());
     }
 
-    private static Coordinator shown(Coordinator found, Optional<GatewayView.Node> gateway) {
+    private static Coordinator advertised(Coordinator found, Optional<GatewayView.Node> gateway) {
         return gateway.filter(node -> found.error() == Errors.NONE)
                 .map(node -> new Coordinator(Errors.NONE, node.id(), node.host(), node.port()))
                 .orElse(found);
@@ -124,7 +124,7 @@ public final class FindCoordinatorHandler
 
     private static FindCoordinatorResponseData response(
             short version, List<FindCoordinatorResponseData.Coordinator> rows) {
-        if (version >= BATCHED) {
+        if (version >= BATCHED_VERSION) {
             return new FindCoordinatorResponseData().setCoordinators(rows);
         }
         FindCoordinatorResponseData.Coordinator only = rows.get(0);

@@ -3,11 +3,11 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.group.GroupStretch;
+import io.braid.broker.group.GroupPartitionsPage;
 import io.braid.broker.group.GroupWindow;
 import io.braid.broker.group.GroupWindow.Row;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.peer.HighWatermarksRequest;
 import io.braid.broker.peer.PartitionEnd;
 import io.braid.broker.replication.HighWatermarks;
@@ -33,7 +33,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles DescribeGroupPartitions: returns a page of a group's committed offsets and lag. High watermarks come from the
  * partition leaders and are unknown if a leader does not respond. Omits topics that the caller may not describe.
  */
-public final class GroupPartitionsHandler implements AnsweringHandler<GroupPartitionsRequest, GroupPartitionsResponse> {
+public final class GroupPartitionsHandler
+        implements RespondingHandler<GroupPartitionsRequest, GroupPartitionsResponse> {
     private static final int MAX_PARTITIONS = 10_000;
     private static final int MAX_SUMMED = 50_000;
     private static final int NONE = GroupPartitionsResponse.NONE;
@@ -58,14 +59,14 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
     }
 
     @Override
-    public CompletableFuture<GroupPartitionsResponse> answer(
+    public CompletableFuture<GroupPartitionsResponse> respond(
             Caller caller, short version, GroupPartitionsRequest request) {
         if (!GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, request.group())) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));
         }
         int max = request.sumsOnly() ? MAX_SUMMED : MAX_PARTITIONS;
         Predicate<String> visible = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
-        return groups.stretch(request.group(), request.from(), max, visible)
+        return groups.describePartitions(request.group(), request.from(), max, visible)
                 .thenComposeAsync(
                         page -> {
                             ClusterImage image = metadata.image();
@@ -94,8 +95,8 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
         }
         PartitionEnd[] ends = new PartitionEnd[rows.size()];
         Arrays.fill(ends, PartitionEnd.UNKNOWN);
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
-        byLeader.forEach((leader, requested) -> answers.add(leaders.ask(
+        List<CompletableFuture<Void>> responses = new ArrayList<>();
+        byLeader.forEach((leader, requested) -> responses.add(leaders.fetch(
                         leader,
                         requested.stream()
                                 .map(rows::get)
@@ -108,12 +109,12 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
                     }
                     return null;
                 })));
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> ends);
     }
 
     private static GroupPartitionsResponse response(
-            boolean sumsOnly, GroupStretch page, GroupWindow window, PartitionEnd[] ends) {
+            boolean sumsOnly, GroupPartitionsPage page, GroupWindow window, PartitionEnd[] ends) {
         List<Topic> topics = new ArrayList<>();
         List<GroupMember> members = new ArrayList<>();
         Map<Integer, Integer> indexes = new HashMap<>();
@@ -125,7 +126,7 @@ public final class GroupPartitionsHandler implements AnsweringHandler<GroupParti
             int member = row.member() == NONE || sumsOnly
                     ? NONE
                     : indexes.computeIfAbsent(row.member(), of -> {
-                        members.add(page.holdings().get(of).member());
+                        members.add(page.assignments().get(of).member());
                         return members.size() - 1;
                     });
             Partition partition = new Partition(

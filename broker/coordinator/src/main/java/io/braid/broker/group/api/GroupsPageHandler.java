@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.GroupsPageResponse;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +11,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListGroupsPage, which is ListGroups with pagination and a prefix filter. */
-public final class GroupsPageHandler implements AnsweringHandler<GroupsPageRequest, GroupsPageResponse> {
+public final class GroupsPageHandler implements RespondingHandler<GroupsPageRequest, GroupsPageResponse> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -21,7 +21,7 @@ public final class GroupsPageHandler implements AnsweringHandler<GroupsPageReque
     }
 
     @Override
-    public CompletableFuture<GroupsPageResponse> answer(Caller caller, short version, GroupsPageRequest request) {
+    public CompletableFuture<GroupsPageResponse> respond(Caller caller, short version, GroupsPageRequest request) {
         if (authorizer.quietly().allowsOnCluster(caller, AclOperation.DESCRIBE)) {
             return groups.page(request);
         }
@@ -29,7 +29,7 @@ public final class GroupsPageHandler implements AnsweringHandler<GroupsPageReque
                         after -> groups.page(
                                 new GroupsPageRequest(request.prefix(), after, request.states(), request.types())),
                         id -> GroupAccess.allows(authorizer.quietly(), caller, AclOperation.DESCRIBE, id),
-                        GroupCoordinator.GROUPS_A_PAGE)
+                        GroupCoordinator.GROUPS_PER_PAGE)
                 .after(request.after());
     }
 

@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles Heartbeat of the classic protocol. */
-public final class HeartbeatHandler implements AnsweringHandler<HeartbeatRequestData, HeartbeatResponseData> {
+public final class HeartbeatHandler implements RespondingHandler<HeartbeatRequestData, HeartbeatResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -21,7 +21,8 @@ public final class HeartbeatHandler implements AnsweringHandler<HeartbeatRequest
     }
 
     @Override
-    public CompletableFuture<HeartbeatResponseData> answer(Caller caller, short version, HeartbeatRequestData request) {
+    public CompletableFuture<HeartbeatResponseData> respond(
+            Caller caller, short version, HeartbeatRequestData request) {
         if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));
         }

@@ -2,9 +2,9 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.group.ClassicAnswers;
+import io.braid.broker.group.ClassicResponses;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -12,8 +12,8 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles JoinGroup of the classic protocol. */
-public final class JoinGroupHandler implements AnsweringHandler<JoinGroupRequestData, JoinGroupResponseData> {
-    private static final int NULLABLE_PROTOCOL = 7;
+public final class JoinGroupHandler implements RespondingHandler<JoinGroupRequestData, JoinGroupResponseData> {
+    private static final int NULLABLE_PROTOCOL_VERSION = 7;
 
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
@@ -24,21 +24,24 @@ public final class JoinGroupHandler implements AnsweringHandler<JoinGroupRequest
     }
 
     @Override
-    public CompletableFuture<JoinGroupResponseData> answer(Caller caller, short version, JoinGroupRequestData request) {
+    public CompletableFuture<JoinGroupResponseData> respond(
+            Caller caller, short version, JoinGroupRequestData request) {
         if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));
         }
         return groups.join(request, GroupAccess.member(authorizer, caller, version))
-                .thenApply(answer -> inVersion(version, answer));
+                .thenApply(response -> inVersion(version, response));
     }
 
     @Override
     public JoinGroupResponseData failure(short version, JoinGroupRequestData request, Errors error) {
-        return inVersion(version, ClassicAnswers.joinFailed(request.memberId(), error));
+        return inVersion(version, ClassicResponses.joinFailed(request.memberId(), error));
     }
 
     /** The protocol name is not nullable before version 7. */
-    private static JoinGroupResponseData inVersion(short version, JoinGroupResponseData answer) {
-        return version < NULLABLE_PROTOCOL && answer.protocolName() == null ? answer.setProtocolName("") : answer;
+    private static JoinGroupResponseData inVersion(short version, JoinGroupResponseData response) {
+        return version < NULLABLE_PROTOCOL_VERSION && response.protocolName() == null
+                ? response.setProtocolName("")
+                : response;
     }
 }

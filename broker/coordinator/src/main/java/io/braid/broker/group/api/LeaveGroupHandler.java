@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles LeaveGroup from members and administrators. */
-public final class LeaveGroupHandler implements AnsweringHandler<LeaveGroupRequestData, LeaveGroupResponseData> {
+public final class LeaveGroupHandler implements RespondingHandler<LeaveGroupRequestData, LeaveGroupResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -21,7 +21,7 @@ public final class LeaveGroupHandler implements AnsweringHandler<LeaveGroupReque
     }
 
     @Override
-    public CompletableFuture<LeaveGroupResponseData> answer(
+    public CompletableFuture<LeaveGroupResponseData> respond(
             Caller caller, short version, LeaveGroupRequestData request) {
         if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));

@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListGroups for the groups that this broker coordinates. Clients query every broker. */
-public final class ListGroupsHandler implements AnsweringHandler<ListGroupsRequestData, ListGroupsResponseData> {
+public final class ListGroupsHandler implements RespondingHandler<ListGroupsRequestData, ListGroupsResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -21,7 +21,7 @@ public final class ListGroupsHandler implements AnsweringHandler<ListGroupsReque
     }
 
     @Override
-    public CompletableFuture<ListGroupsResponseData> answer(
+    public CompletableFuture<ListGroupsResponseData> respond(
             Caller caller, short version, ListGroupsRequestData request) {
         boolean all = authorizer.quietly().allowsOnCluster(caller, AclOperation.DESCRIBE);
         return groups.list(request.statesFilter(), request.typesFilter())

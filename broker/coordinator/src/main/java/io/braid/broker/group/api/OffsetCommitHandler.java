@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles OffsetCommit from group members and from consumers with manual assignment. */
-public final class OffsetCommitHandler implements AnsweringHandler<OffsetCommitRequestData, OffsetCommitResponseData> {
+public final class OffsetCommitHandler implements RespondingHandler<OffsetCommitRequestData, OffsetCommitResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -24,7 +24,7 @@ public final class OffsetCommitHandler implements AnsweringHandler<OffsetCommitR
     }
 
     @Override
-    public CompletableFuture<OffsetCommitResponseData> answer(
+    public CompletableFuture<OffsetCommitResponseData> respond(
             Caller caller, short version, OffsetCommitRequestData request) {
         if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));
@@ -35,7 +35,7 @@ public final class OffsetCommitHandler implements AnsweringHandler<OffsetCommitR
 
     @Override
     public OffsetCommitResponseData failure(short version, OffsetCommitRequestData request, Errors error) {
-        OffsetCommitResponseData answer = new OffsetCommitResponseData();
+        OffsetCommitResponseData response = new OffsetCommitResponseData();
         for (OffsetCommitRequestTopic requested : request.topics()) {
             OffsetCommitResponseTopic topic =
                     new OffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
@@ -43,8 +43,8 @@ public final class OffsetCommitHandler implements AnsweringHandler<OffsetCommitR
                     .add(new OffsetCommitResponsePartition()
                             .setPartitionIndex(partition.partitionIndex())
                             .setErrorCode(error.code())));
-            answer.topics().add(topic);
+            response.topics().add(topic);
         }
-        return answer;
+        return response;
     }
 }

@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles OffsetDelete (KIP-496). */
-public final class OffsetDeleteHandler implements AnsweringHandler<OffsetDeleteRequestData, OffsetDeleteResponseData> {
+public final class OffsetDeleteHandler implements RespondingHandler<OffsetDeleteRequestData, OffsetDeleteResponseData> {
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
 
@@ -21,7 +21,7 @@ public final class OffsetDeleteHandler implements AnsweringHandler<OffsetDeleteR
     }
 
     @Override
-    public CompletableFuture<OffsetDeleteResponseData> answer(
+    public CompletableFuture<OffsetDeleteResponseData> respond(
             Caller caller, short version, OffsetDeleteRequestData request) {
         if (!GroupAccess.allows(authorizer, caller, AclOperation.DELETE, request.groupId())) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));

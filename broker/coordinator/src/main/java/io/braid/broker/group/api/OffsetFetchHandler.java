@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.Errors;
  * error for each partition.
  */
 public final class OffsetFetchHandler implements ChargingHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
-    private static final int BATCHED = 8;
-    private static final int GROUP_ERROR = 2;
+    private static final int BATCHED_VERSION = 8;
+    private static final int GROUP_ERROR_VERSION = 2;
 
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
@@ -38,20 +38,20 @@ public final class OffsetFetchHandler implements ChargingHandler<OffsetFetchRequ
     }
 
     @Override
-    public CompletableFuture<OffsetFetchResponseData> answer(
+    public CompletableFuture<OffsetFetchResponseData> respond(
             Caller caller, short version, OffsetFetchRequestData request, ResponseMemory memory) {
         RequestInfo from = GroupAccess.info(caller, version);
         Predicate<String> topics = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
-        return EachGroup.describe(
-                        asked(version, request),
+        return GroupFanOut.describe(
+                        requestedGroups(version, request),
                         OffsetFetchRequestGroup::groupId,
                         group -> GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, group.groupId())
                                 ? groups.fetch(group, from, topics, request.requireStable())
                                 : CompletableFuture.completedFuture(failed(group, Errors.GROUP_AUTHORIZATION_FAILED)),
                         OffsetFetchHandler::failed,
                         memory,
-                        (short) Math.max(version, BATCHED))
-                .thenApply(answers -> response(version, request, answers));
+                        (short) Math.max(version, BATCHED_VERSION))
+                .thenApply(responses -> response(version, request, responses));
     }
 
     @Override
@@ -59,13 +59,13 @@ public final class OffsetFetchHandler implements ChargingHandler<OffsetFetchRequ
         return response(
                 version,
                 request,
-                asked(version, request).stream()
+                requestedGroups(version, request).stream()
                         .map(group -> failed(group, error))
                         .toList());
     }
 
-    private static List<OffsetFetchRequestGroup> asked(short version, OffsetFetchRequestData request) {
-        if (version >= BATCHED) {
+    private static List<OffsetFetchRequestGroup> requestedGroups(short version, OffsetFetchRequestData request) {
+        if (version >= BATCHED_VERSION) {
             return request.groups();
         }
         OffsetFetchRequestGroup only =
@@ -87,13 +87,13 @@ public final class OffsetFetchHandler implements ChargingHandler<OffsetFetchRequ
     }
 
     private static OffsetFetchResponseData response(
-            short version, OffsetFetchRequestData request, List<OffsetFetchResponseGroup> answers) {
-        if (version >= BATCHED) {
-            return new OffsetFetchResponseData().setGroups(answers);
+            short version, OffsetFetchRequestData request, List<OffsetFetchResponseGroup> responses) {
+        if (version >= BATCHED_VERSION) {
+            return new OffsetFetchResponseData().setGroups(responses);
         }
-        OffsetFetchResponseGroup only = answers.get(0);
+        OffsetFetchResponseGroup only = responses.get(0);
         OffsetFetchResponseData response = new OffsetFetchResponseData();
-        if (version >= GROUP_ERROR) {
+        if (version >= GROUP_ERROR_VERSION) {
             response.setErrorCode(only.errorCode());
         } else if (only.errorCode() != Errors.NONE.code()) {
             return response.setTopics(allFailed(request, only.errorCode()));

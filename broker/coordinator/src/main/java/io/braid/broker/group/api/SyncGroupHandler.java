@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.SyncGroupRequestData;
@@ -11,9 +11,9 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles SyncGroup of the classic protocol. */
-public final class SyncGroupHandler implements AnsweringHandler<SyncGroupRequestData, SyncGroupResponseData> {
+public final class SyncGroupHandler implements RespondingHandler<SyncGroupRequestData, SyncGroupResponseData> {
     /** The first version in which a member must name the protocol type and protocol (KIP-559). */
-    private static final short PROTOCOL_NAMED = 5;
+    private static final short PROTOCOL_NAME_VERSION = 5;
 
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
@@ -24,8 +24,9 @@ public final class SyncGroupHandler implements AnsweringHandler<SyncGroupRequest
     }
 
     @Override
-    public CompletableFuture<SyncGroupResponseData> answer(Caller caller, short version, SyncGroupRequestData request) {
-        if (version >= PROTOCOL_NAMED && (request.protocolType() == null || request.protocolName() == null)) {
+    public CompletableFuture<SyncGroupResponseData> respond(
+            Caller caller, short version, SyncGroupRequestData request) {
+        if (version >= PROTOCOL_NAME_VERSION && (request.protocolType() == null || request.protocolName() == null)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INCONSISTENT_GROUP_PROTOCOL));
         }
         if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {

@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
@@ -17,9 +17,9 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles TxnOffsetCommit, whose offsets take effect when the producer's transaction commits. */
 public final class TxnOffsetCommitHandler
-        implements AnsweringHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
+        implements RespondingHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
     /** Clients with older versions may crash on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
-    private static final int KNOWS_LOADING = 2;
+    private static final int LOAD_IN_PROGRESS_VERSION = 2;
 
     private final GroupCoordinator groups;
     private final Authorizer authorizer;
@@ -30,7 +30,7 @@ public final class TxnOffsetCommitHandler
     }
 
     @Override
-    public CompletableFuture<TxnOffsetCommitResponseData> answer(
+    public CompletableFuture<TxnOffsetCommitResponseData> respond(
             Caller caller, short version, TxnOffsetCommitRequestData request) {
         if (!authorizer.allows(caller, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())) {
             return CompletableFuture.completedFuture(
@@ -50,9 +50,9 @@ public final class TxnOffsetCommitHandler
 
     @Override
     public TxnOffsetCommitResponseData failure(short version, TxnOffsetCommitRequestData request, Errors error) {
-        boolean crashes = error == Errors.COORDINATOR_LOAD_IN_PROGRESS && version < KNOWS_LOADING;
+        boolean crashes = error == Errors.COORDINATOR_LOAD_IN_PROGRESS && version < LOAD_IN_PROGRESS_VERSION;
         short code = (crashes ? Errors.COORDINATOR_NOT_AVAILABLE : error).code();
-        TxnOffsetCommitResponseData answer = new TxnOffsetCommitResponseData();
+        TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
         for (TxnOffsetCommitRequestTopic requested : request.topics()) {
             TxnOffsetCommitResponseTopic topic =
                     new TxnOffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
@@ -60,8 +60,8 @@ public final class TxnOffsetCommitHandler
                     .add(new TxnOffsetCommitResponsePartition()
                             .setPartitionIndex(partition.partitionIndex())
                             .setErrorCode(code)));
-            answer.topics().add(topic);
+            response.topics().add(topic);
         }
-        return answer;
+        return response;
     }
 }

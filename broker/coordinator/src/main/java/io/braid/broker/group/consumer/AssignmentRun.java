@@ -36,7 +36,7 @@ final class AssignmentRun implements Computation<GroupRequest> {
         List<Candidate> candidates = new ArrayList<>(group.memberCount());
         for (Member member : group.members()) {
             MemberSubscription s = member.subscription();
-            String reader = group.readers().principalOf(member.memberId());
+            String reader = group.regexSubscribers().principalOf(member.memberId());
             Set<Uuid> topics = known.computeIfAbsent(List.of(s.topics(), s.regex(), reader), k -> {
                 Set<Uuid> ids = new HashSet<>();
                 s.topics().forEach(name -> add(image, name, ids, counts));

@@ -1,7 +1,7 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRequest;
-import io.braid.broker.group.Turn;
 import java.util.function.Consumer;
 
 /**
@@ -11,12 +11,13 @@ import java.util.function.Consumer;
  * @param group used only on the core's thread
  * @param action applies the result
  */
-record BackgroundResult(String groupId, ServerAssignedGroup group, Consumer<GroupTurn> action) implements GroupRequest {
+record BackgroundResult(String groupId, ServerAssignedGroup group, Consumer<GroupUpdater> action)
+        implements GroupRequest {
     @Override
     @SuppressWarnings("ReferenceEquality")
-    public void decide(Turn context) {
+    public void decide(DecisionContext context) {
         if (context.group(groupId).orElse(null) == group) {
-            action.accept(new GroupTurn(group, context));
+            action.accept(new GroupUpdater(group, context));
         }
     }
 }

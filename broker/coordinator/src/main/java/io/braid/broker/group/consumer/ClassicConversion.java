@@ -4,8 +4,8 @@ import io.braid.broker.group.ClassicGroup;
 import io.braid.broker.group.ClassicGroupChanged;
 import io.braid.broker.group.ClassicMember;
 import io.braid.broker.group.ClassicMember.Protocol;
-import io.braid.broker.group.Turn;
-import io.braid.broker.group.assignment.ClassicBytes;
+import io.braid.broker.group.DecisionContext;
+import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
@@ -29,7 +29,7 @@ final class ClassicConversion {
     private ClassicConversion() {}
 
     /** Returns why a non-empty classic group cannot be upgraded, or "" if it can. */
-    static String whyNotUpgraded(ClassicGroup group, ConsumerGroupConfig config) {
+    static String upgradeError(ClassicGroup group, ConsumerGroupConfig config) {
         if (!config.migration().upgrades()) {
             return "Group " + group.groupId()
                     + " is a classic group, and group.consumer.migration.policy does not allow an upgrade.";
@@ -41,7 +41,7 @@ final class ClassicConversion {
             return "Group " + group.groupId() + " has more members than group.consumer.max.size allows.";
         }
         for (ClassicMember member : group.members()) {
-            if (ClassicBytes.subscription(stated(group, member), ClusterImage.EMPTY)
+            if (ClassicConsumerCodec.subscription(metadataOf(group, member), ClusterImage.EMPTY)
                     .isEmpty()) {
                 return "Member " + member.memberId() + " of group " + group.groupId()
                         + " has metadata that is not a valid consumer subscription.";
@@ -50,13 +50,13 @@ final class ClassicConversion {
         return "";
     }
 
-    /** Upgrades a classic group to a consumer group. {@link #whyNotUpgraded} must have returned "". */
-    static void upgrade(Turn context, ClassicGroup classic) {
+    /** Upgrades a classic group to a consumer group. {@link #upgradeError} must have returned "". */
+    static void upgrade(DecisionContext context, ClassicGroup classic) {
         String groupId = classic.groupId();
         int epoch = Math.max(ServerAssignedGroup.FIRST_EPOCH, classic.generation());
         PartitionSet given = PartitionSet.EMPTY;
         for (ClassicMember old : classic.members()) {
-            given = given.plus(ClassicBytes.assignment(old.assignment(), context.image()));
+            given = given.plus(ClassicConsumerCodec.assignment(old.assignment(), context.image()));
         }
         List<Member> members = new ArrayList<>();
         PartitionSet taken = PartitionSet.EMPTY;
@@ -65,7 +65,7 @@ final class ClassicConversion {
             taken = taken.plus(member.assigned()).plus(member.pendingRevocation());
             members.add(member);
         }
-        classic.convertTo(context);
+        classic.removeForUpgrade(context);
         context.write(new EpochChanged(groupId, epoch, 0, context.nowMs()));
         for (Member member : members) {
             context.write(new Subscribed(groupId, member.memberId(), member.subscription()));
@@ -83,11 +83,17 @@ final class ClassicConversion {
      * assignor assigned a partition twice, the first member keeps it.
      */
     private static Member member(
-            Turn context, ClassicGroup classic, ClassicMember old, int epoch, PartitionSet given, PartitionSet taken) {
-        ClassicBytes.Subscription decoded =
-                ClassicBytes.subscription(stated(classic, old), context.image()).orElseThrow();
-        PartitionSet assigned =
-                ClassicBytes.assignment(old.assignment(), context.image()).minus(taken);
+            DecisionContext context,
+            ClassicGroup classic,
+            ClassicMember old,
+            int epoch,
+            PartitionSet given,
+            PartitionSet taken) {
+        ClassicConsumerCodec.Subscription decoded = ClassicConsumerCodec.subscription(
+                        metadataOf(classic, old), context.image())
+                .orElseThrow();
+        PartitionSet assigned = ClassicConsumerCodec.assignment(old.assignment(), context.image())
+                .minus(taken);
         PartitionSet losing = decoded.owned().minus(given).minus(taken);
         MemberSubscription subscription = new MemberSubscription(
                 old.instanceId(),
@@ -104,9 +110,9 @@ final class ClassicConversion {
     }
 
     /** Downgrades a consumer group that has only classic members to a classic group. */
-    static void downgrade(GroupTurn updater) {
+    static void downgrade(GroupUpdater updater) {
         ServerAssignedGroup group = updater.group();
-        Turn context = updater.turn();
+        DecisionContext context = updater.context();
         List<Member> members = List.copyOf(group.members());
         String protocol = sharedProtocol(members);
         int known = members.stream().mapToInt(Member::epoch).max().orElseThrow();
@@ -127,7 +133,7 @@ final class ClassicConversion {
                     s.rebalanceTimeoutMs(),
                     s.classic().orElseThrow().sessionTimeoutMs(),
                     metadata,
-                    ClassicBytes.assignment(member.assigned(), metadata, context.image())));
+                    ClassicConsumerCodec.assignment(member.assigned(), metadata, context.image())));
         }
         String leader = members.get(0).memberId();
         group.remove(context);
@@ -141,7 +147,7 @@ final class ClassicConversion {
     }
 
     /** Returns the member's metadata for the generation's protocol, or else for its first protocol. */
-    private static byte[] stated(ClassicGroup group, ClassicMember member) {
+    private static byte[] metadataOf(ClassicGroup group, ClassicMember member) {
         return member.metadata(group.protocol())
                 .orElseGet(() -> member.protocols().get(0).metadata());
     }

@@ -1,9 +1,9 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.group.ClassicAnswers;
 import io.braid.broker.group.ClassicMember.Protocol;
+import io.braid.broker.group.ClassicResponses;
 import io.braid.broker.group.RequestInfo;
-import io.braid.broker.group.assignment.ClassicBytes;
+import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
 import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
@@ -33,7 +33,7 @@ final class ClassicMembers {
     private static final String CONSUMER = "consumer";
 
     /** The first version in which a new member must obtain its id before it joins (KIP-394). */
-    private static final short MEMBER_ID_FIRST = 4;
+    private static final short MEMBER_ID_REQUIRED_VERSION = 4;
 
     private ClassicMembers() {}
 
@@ -42,38 +42,38 @@ final class ClassicMembers {
     /**
      * Ignores subscribed topics that the member may not describe, because the assignment would reveal their partitions.
      */
-    static JoinGroupResponseData join(GroupTurn updater, JoinGroupRequestData request, RequestInfo from) {
+    static JoinGroupResponseData join(GroupUpdater updater, JoinGroupRequestData request, RequestInfo from) {
         ServerAssignedGroup group = updater.group();
         List<Protocol> protocols = new ArrayList<>();
         request.protocols().forEach(p -> protocols.add(new Protocol(p.name(), p.metadata())));
         String instanceId = Objects.requireNonNullElse(request.groupInstanceId(), "");
         Member present = instanceId.isEmpty() ? group.member(request.memberId()) : group.memberOfInstance(instanceId);
-        Optional<ClassicBytes.Subscription> decoded = protocols.isEmpty()
+        Optional<ClassicConsumerCodec.Subscription> decoded = protocols.isEmpty()
                 ? Optional.empty()
-                : ClassicBytes.subscription(
-                        protocols.get(0).metadata(), updater.turn().image());
+                : ClassicConsumerCodec.subscription(
+                        protocols.get(0).metadata(), updater.context().image());
         if (!request.protocolType().equals(CONSUMER)
                 || decoded.isEmpty()
                 || !shareProtocol(group, request.memberId(), protocols)) {
-            return ClassicAnswers.joinFailed(request.memberId(), Errors.INCONSISTENT_GROUP_PROTOCOL);
+            return ClassicResponses.joinFailed(request.memberId(), Errors.INCONSISTENT_GROUP_PROTOCOL);
         }
         if (protocols.stream().mapToLong(p -> p.metadata().length).sum() > HeartbeatCheck.MAX_SUBSCRIPTION_LENGTH) {
-            return ClassicAnswers.joinFailed(request.memberId(), Errors.INVALID_REQUEST);
+            return ClassicResponses.joinFailed(request.memberId(), Errors.INVALID_REQUEST);
         }
         if (!instanceId.isEmpty() && !request.memberId().isEmpty()) {
             Errors error = group.checkMember(request.memberId(), instanceId);
             if (error != Errors.NONE) {
-                return ClassicAnswers.joinFailed(request.memberId(), error);
+                return ClassicResponses.joinFailed(request.memberId(), error);
             }
         }
         if (present == null && group.memberCount() >= group.config().maxSize()) {
-            return ClassicAnswers.joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
+            return ClassicResponses.joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
         }
         String memberId = request.memberId();
         if (memberId.isEmpty()) {
-            memberId = updater.turn().newMemberId(instanceId.isEmpty() ? from.clientId() : instanceId);
-            if (instanceId.isEmpty() && from.version() >= MEMBER_ID_FIRST) {
-                return ClassicAnswers.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED);
+            memberId = updater.context().newMemberId(instanceId.isEmpty() ? from.clientId() : instanceId);
+            if (instanceId.isEmpty() && from.version() >= MEMBER_ID_REQUIRED_VERSION) {
+                return ClassicResponses.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED);
             }
         }
         MemberSubscription subscription = new MemberSubscription(
@@ -89,7 +89,7 @@ final class ClassicMembers {
                 "",
                 Optional.of(new Classic(request.sessionTimeoutMs(), protocols)));
         if (!updater.admits(present, memberId, subscription, from.user())) {
-            return ClassicAnswers.joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
+            return ClassicResponses.joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
         }
         if (present != null && request.memberId().isEmpty()) {
             present = replace(updater, present, memberId);
@@ -97,7 +97,7 @@ final class ClassicMembers {
         if (isLastConsumer(group, present)) {
             updater.write(new Subscribed(group.groupId(), memberId, subscription));
             ClassicConversion.downgrade(updater);
-            return ClassicAnswers.joinFailed(
+            return ClassicResponses.joinFailed(
                     request.memberId(), Errors.REBALANCE_IN_PROGRESS); // it retries in the classic group
         }
         Member now =
@@ -111,14 +111,18 @@ final class ClassicMembers {
     }
 
     private static Member update(
-            GroupTurn updater, Member present, String memberId, MemberSubscription subscription, PartitionSet owned) {
+            GroupUpdater updater,
+            Member present,
+            String memberId,
+            MemberSubscription subscription,
+            PartitionSet owned) {
         ServerAssignedGroup group = updater.group();
         boolean otherTopics = present == null || !subscription.sameTopics(present.subscription());
         String assignor = group.assignor();
         if (present == null || !subscription.equals(present.subscription())) {
             updater.write(new Subscribed(group.groupId(), memberId, subscription));
         }
-        updater.forgetUnusedRegexes();
+        updater.removeUnusedRegexes();
         int epoch = group.epoch();
         updater.refresh();
         if ((otherTopics || !assignor.equals(group.assignor())) && epoch == group.epoch()) {
@@ -126,18 +130,18 @@ final class ClassicMembers {
         }
         updater.assign();
         Member now = updater.reconcile(group.member(memberId), owned, otherTopics);
-        long nowMs = updater.turn().nowMs();
-        heard(group, now, nowMs);
-        group.clocks().endRebalance(memberId); // the join timeout ends and the sync timeout starts
-        group.clocks().startRebalance(memberId, nowMs + subscription.rebalanceTimeoutMs());
+        long nowMs = updater.context().nowMs();
+        renewSession(group, now, nowMs);
+        group.deadlines().endRebalance(memberId); // the join timeout ends and the sync timeout starts
+        group.deadlines().startRebalance(memberId, nowMs + subscription.rebalanceTimeoutMs());
         return now;
     }
 
     /** Replaces a static member with its restarted instance, which owns nothing yet and inherits the assignment. */
-    private static Member replace(GroupTurn updater, Member before, String memberId) {
+    private static Member replace(GroupUpdater updater, Member before, String memberId) {
         ServerAssignedGroup group = updater.group();
         PartitionSet target = group.target(before.memberId());
-        updater.forget(before);
+        updater.removeMemberRecords(before);
         updater.write(new Subscribed(group.groupId(), memberId, before.subscription()));
         updater.write(new Targeted(group.groupId(), memberId, target));
         updater.write(new Reconciled(
@@ -169,7 +173,7 @@ final class ClassicMembers {
 
     // ---- sync
 
-    static SyncGroupResponseData sync(GroupTurn updater, SyncGroupRequestData request) {
+    static SyncGroupResponseData sync(GroupUpdater updater, SyncGroupRequestData request) {
         ServerAssignedGroup group = updater.group();
         Errors error = check(group, request.memberId(), request.groupInstanceId(), request.generationId());
         if (error == Errors.NONE && differs(request.protocolType(), CONSUMER)) {
@@ -188,18 +192,20 @@ final class ClassicMembers {
         if (differs(request.protocolName(), protocol.name())) {
             return new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
         }
-        heard(group, member, updater.turn().nowMs());
+        renewSession(group, member, updater.context().nowMs());
         if (member.state() == MemberState.UNREVOKED_PARTITIONS) {
             // The member receives the partitions that it may keep, revokes the rest, and rejoins unprompted.
-            restart(updater, member);
+            restartRebalanceTimeout(updater, member);
         } else {
-            group.clocks().endRebalance(member.memberId());
+            group.deadlines().endRebalance(member.memberId());
         }
         return new SyncGroupResponseData()
                 .setProtocolType(CONSUMER)
                 .setProtocolName(protocol.name())
-                .setAssignment(ClassicBytes.assignment(
-                        member.assigned(), protocol.metadata(), updater.turn().image()));
+                .setAssignment(ClassicConsumerCodec.assignment(
+                        member.assigned(),
+                        protocol.metadata(),
+                        updater.context().image()));
     }
 
     private static boolean differs(String subscription, String known) {
@@ -208,26 +214,27 @@ final class ClassicMembers {
 
     // ---- heartbeat and leave
 
-    static HeartbeatResponseData heartbeat(GroupTurn updater, HeartbeatRequestData request) {
+    static HeartbeatResponseData heartbeat(GroupUpdater updater, HeartbeatRequestData request) {
         ServerAssignedGroup group = updater.group();
         Errors error = check(group, request.memberId(), request.groupInstanceId(), request.generationId());
         if (error == Errors.NONE) {
             updater.refresh();
             updater.assign();
             Member member = group.member(request.memberId());
-            heard(group, member, updater.turn().nowMs());
-            if (hasToJoin(group, member)) {
-                group.clocks()
+            renewSession(group, member, updater.context().nowMs());
+            if (mustRejoin(group, member)) {
+                group.deadlines()
                         .startRebalance(
                                 member.memberId(),
-                                updater.turn().nowMs() + member.subscription().rebalanceTimeoutMs());
+                                updater.context().nowMs()
+                                        + member.subscription().rebalanceTimeoutMs());
                 error = Errors.REBALANCE_IN_PROGRESS;
             }
         }
         return new HeartbeatResponseData().setErrorCode(error.code());
     }
 
-    private static boolean hasToJoin(ServerAssignedGroup group, Member member) {
+    private static boolean mustRejoin(ServerAssignedGroup group, Member member) {
         if (member.epoch() != group.assignmentEpoch() || member.state() == MemberState.UNREVOKED_PARTITIONS) {
             return true;
         }
@@ -236,7 +243,7 @@ final class ClassicMembers {
                         .isEmpty();
     }
 
-    static Errors leave(GroupTurn updater, MemberIdentity identity) {
+    static Errors leave(GroupUpdater updater, MemberIdentity identity) {
         ServerAssignedGroup group = updater.group();
         String instanceId = Objects.requireNonNullElse(identity.groupInstanceId(), "");
         Member member = instanceId.isEmpty() ? group.member(identity.memberId()) : group.memberOfInstance(instanceId);
@@ -265,17 +272,18 @@ final class ClassicMembers {
         return member.epoch() == generation ? Errors.NONE : Errors.ILLEGAL_GENERATION;
     }
 
-    private static void heard(ServerAssignedGroup group, Member member, long nowMs) {
-        group.clocks().heard(member.memberId(), nowMs + classic(member).sessionTimeoutMs());
+    private static void renewSession(ServerAssignedGroup group, Member member, long nowMs) {
+        group.deadlines()
+                .renewSession(member.memberId(), nowMs + classic(member).sessionTimeoutMs());
     }
 
-    private static void restart(GroupTurn updater, Member member) {
-        updater.group().clocks().endRebalance(member.memberId());
+    private static void restartRebalanceTimeout(GroupUpdater updater, Member member) {
+        updater.group().deadlines().endRebalance(member.memberId());
         updater.group()
-                .clocks()
+                .deadlines()
                 .startRebalance(
                         member.memberId(),
-                        updater.turn().nowMs() + member.subscription().rebalanceTimeoutMs());
+                        updater.context().nowMs() + member.subscription().rebalanceTimeoutMs());
     }
 
     private static Classic classic(Member member) {

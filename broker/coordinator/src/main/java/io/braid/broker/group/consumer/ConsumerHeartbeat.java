@@ -28,14 +28,14 @@ final class ConsumerHeartbeat {
     /** The heartbeat interval of a member that waits for other members or for the assignor. */
     private static final int WAITING_INTERVAL_MS = 500;
 
-    private final GroupTurn updater;
+    private final GroupUpdater updater;
     private final ServerAssignedGroup group;
     private final ConsumerGroupHeartbeatRequestData request;
     private final RequestInfo from;
     private final String memberId;
 
     private ConsumerHeartbeat(
-            GroupTurn updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from, String memberId) {
+            GroupUpdater updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from, String memberId) {
         this.updater = updater;
         this.group = updater.group();
         this.request = request;
@@ -45,24 +45,24 @@ final class ConsumerHeartbeat {
 
     /** Processes a request that passed {@link HeartbeatCheck}. */
     static ConsumerGroupHeartbeatResponseData decide(
-            GroupTurn updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
+            GroupUpdater updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
         String memberId =
-                request.memberId().isEmpty() ? updater.turn().newUuid().toString() : request.memberId();
+                request.memberId().isEmpty() ? updater.context().newUuid().toString() : request.memberId();
         ConsumerHeartbeat heartbeat = new ConsumerHeartbeat(updater, request, from, memberId);
         if (request.memberEpoch() < 0) {
             return heartbeat.leave();
         }
-        return request.memberEpoch() == 0 ? heartbeat.join() : heartbeat.goOn();
+        return request.memberEpoch() == 0 ? heartbeat.join() : heartbeat.heartbeat();
     }
 
-    static ConsumerGroupHeartbeatResponseData refusal(Errors error, String message) {
+    static ConsumerGroupHeartbeatResponseData errorResponse(Errors error, String message) {
         return new ConsumerGroupHeartbeatResponseData()
                 .setErrorCode(error.code())
                 .setErrorMessage(message);
     }
 
     static ConsumerGroupHeartbeatResponseData outOfMemory() {
-        return refusal(Errors.GROUP_MAX_SIZE_REACHED, MemoryAccount.EXHAUSTED);
+        return errorResponse(Errors.GROUP_MAX_SIZE_REACHED, MemoryAccount.EXHAUSTED);
     }
 
     /** Returns the size of the group that a joining member would create. */
@@ -78,15 +78,15 @@ final class ConsumerHeartbeat {
         Member present = group.member(memberId);
         Member staticMember = instanceId.isEmpty() ? null : group.memberOfInstance(instanceId);
         if (staticMember != null && !staticMember.memberId().equals(memberId)) {
-            if (staticMember.epoch() != Member.LEFT_TO_RETURN && !staticMember.isClassic()) {
-                return refusal(
+            if (staticMember.epoch() != Member.STATIC_LEAVE_EPOCH && !staticMember.isClassic()) {
+                return errorResponse(
                         Errors.UNRELEASED_INSTANCE_ID,
                         "Static member " + memberId + " with instance id " + instanceId
                                 + " cannot join the group because the instance id is owned by member "
                                 + staticMember.memberId() + ".");
             }
         } else if (present == null && group.memberCount() >= group.config().maxSize()) {
-            return refusal(
+            return errorResponse(
                     Errors.GROUP_MAX_SIZE_REACHED,
                     "The consumer group has reached its maximum capacity of "
                             + group.config().maxSize() + " members.");
@@ -98,18 +98,18 @@ final class ConsumerHeartbeat {
         }
         if (staticMember != null && !staticMember.memberId().equals(memberId)) {
             present = replace(staticMember);
-        } else if (present != null && present.epoch() == Member.LEFT_TO_RETURN) {
-            present = back(present);
+        } else if (present != null && present.epoch() == Member.STATIC_LEAVE_EPOCH) {
+            present = rejoined(present);
         }
         Member before = present == null ? Member.joining(memberId, MemberSubscription.NONE) : present;
-        return answer(before, update(before, present == null, updated, owned), true);
+        return response(before, update(before, present == null, updated, owned), true);
     }
 
-    private ConsumerGroupHeartbeatResponseData goOn() {
+    private ConsumerGroupHeartbeatResponseData heartbeat() {
         Member member = group.member(memberId);
         Errors error = group.checkMember(memberId, request.instanceId());
         if (error != Errors.NONE || member == null) {
-            return refusal(
+            return errorResponse(
                     error == Errors.NONE ? Errors.UNKNOWN_MEMBER_ID : error,
                     "Member " + memberId + " is not a member of group " + group.groupId() + ".");
         }
@@ -117,10 +117,10 @@ final class ConsumerHeartbeat {
         try {
             owned = owned();
         } catch (IllegalArgumentException e) {
-            return refusal(Errors.INVALID_REQUEST, "TopicPartitions has an invalid partition.");
+            return errorResponse(Errors.INVALID_REQUEST, "TopicPartitions has an invalid partition.");
         }
-        if (!isOfEpoch(member, owned)) {
-            return refusal(
+        if (!hasValidEpoch(member, owned)) {
+            return errorResponse(
                     Errors.FENCED_MEMBER_EPOCH,
                     "The consumer group member has epoch " + member.epoch() + ", not " + request.memberEpoch()
                             + ". The member must abandon all its partitions and rejoin.");
@@ -129,7 +129,7 @@ final class ConsumerHeartbeat {
         if (!updater.admits(member, memberId, updated, from.user())) {
             return outOfMemory();
         }
-        if (group.pending().tooLarge.contains(updated.regex())
+        if (group.transientState().tooLarge.contains(updated.regex())
                 && group.regexTopics(updated.regex()).isEmpty()) {
             updater.refresh(); // resolves the expression again if the metadata has changed
             return outOfMemory();
@@ -137,31 +137,32 @@ final class ConsumerHeartbeat {
         boolean full = request.rebalanceTimeoutMs() >= 0
                 && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
                 && owned != null;
-        return answer(member, update(member, false, updated, owned), full);
+        return response(member, update(member, false, updated, owned), full);
     }
 
     private ConsumerGroupHeartbeatResponseData leave() {
         Errors error = group.checkMember(memberId, request.instanceId());
         Member member = group.member(memberId);
         if (error != Errors.NONE || member == null) {
-            return refusal(
+            return errorResponse(
                     error == Errors.NONE ? Errors.UNKNOWN_MEMBER_ID : error,
                     "Member " + memberId + " is not a member of group " + group.groupId() + ".");
         }
-        if (request.memberEpoch() == Member.LEFT) {
+        if (request.memberEpoch() == Member.LEAVE_EPOCH) {
             updater.remove(List.of(member));
         } else {
             updater.refresh();
             updater.write(new Reconciled(
                     group.groupId(),
                     memberId,
-                    Member.LEFT_TO_RETURN,
+                    Member.STATIC_LEAVE_EPOCH,
                     member.epoch(),
                     MemberState.STABLE,
                     member.assigned(),
                     PartitionSet.EMPTY));
-            group.clocks().endRebalance(memberId);
-            group.clocks().heard(memberId, updater.turn().nowMs() + group.pending().sessionTimeoutMs);
+            group.deadlines().endRebalance(memberId);
+            group.deadlines()
+                    .renewSession(memberId, updater.context().nowMs() + group.transientState().sessionTimeoutMs);
         }
         return new ConsumerGroupHeartbeatResponseData().setMemberId(memberId).setMemberEpoch(request.memberEpoch());
     }
@@ -172,9 +173,9 @@ final class ConsumerHeartbeat {
      * Accepts the current epoch, or the previous one if the member missed a response and owns no partitions that it
      * should not.
      */
-    private boolean isOfEpoch(Member member, PartitionSet owned) {
+    private boolean hasValidEpoch(Member member, PartitionSet owned) {
         int epoch = request.memberEpoch();
-        if (member.isClassic() || member.epoch() == Member.LEFT_TO_RETURN) {
+        if (member.isClassic() || member.epoch() == Member.STATIC_LEAVE_EPOCH) {
             return false;
         }
         return epoch == member.epoch() || (epoch == member.previousEpoch() && owned != null && member.holds(owned));
@@ -183,20 +184,20 @@ final class ConsumerHeartbeat {
     /** Replaces a static member with its new incarnation, which inherits the assignment (KIP-345). */
     private Member replace(Member staticMember) {
         PartitionSet target = group.target(staticMember.memberId());
-        updater.forget(staticMember);
+        updater.removeMemberRecords(staticMember);
         updater.write(new Subscribed(group.groupId(), memberId, staticMember.subscription()));
         updater.write(new Targeted(group.groupId(), memberId, target));
         Member back = Member.joining(memberId, staticMember.subscription());
-        updater.write(Reconciled.of(group.groupId(), back(back, staticMember.assigned())));
+        updater.write(Reconciled.of(group.groupId(), rejoined(back, staticMember.assigned())));
         return group.member(memberId);
     }
 
-    private Member back(Member member) {
-        updater.write(Reconciled.of(group.groupId(), back(member, member.assigned())));
+    private Member rejoined(Member member) {
+        updater.write(Reconciled.of(group.groupId(), rejoined(member, member.assigned())));
         return group.member(memberId);
     }
 
-    private static Member back(Member member, PartitionSet assigned) {
+    private static Member rejoined(Member member, PartitionSet assigned) {
         return new Member(
                 member.memberId(), member.subscription(), 0, 0, MemberState.STABLE, assigned, PartitionSet.EMPTY);
     }
@@ -212,9 +213,9 @@ final class ConsumerHeartbeat {
             updater.write(new Subscribed(group.groupId(), memberId, updated));
         }
         if (otherTopics) {
-            updater.forgetUnusedRegexes();
+            updater.removeUnusedRegexes();
         }
-        group.readers().heard(memberId, updated.regex(), from.topics());
+        group.regexSubscribers().onHeartbeat(memberId, updated.regex(), from.topics());
         int epoch = group.epoch();
         updater.refresh();
         boolean changed = isNew || otherTopics || !assignor.equals(group.assignor());
@@ -224,21 +225,21 @@ final class ConsumerHeartbeat {
         updater.resolveRegexes();
         updater.assign();
         Member now = updater.reconcile(group.member(memberId), owned, otherTopics);
-        long nowMs = updater.turn().nowMs();
-        group.clocks().heard(memberId, nowMs + group.pending().sessionTimeoutMs);
+        long nowMs = updater.context().nowMs();
+        group.deadlines().renewSession(memberId, nowMs + group.transientState().sessionTimeoutMs);
         if (now.state() == MemberState.UNREVOKED_PARTITIONS) {
             if (before.state() != MemberState.UNREVOKED_PARTITIONS
                     || !before.pendingRevocation().equals(now.pendingRevocation())) {
-                group.clocks().endRebalance(memberId);
+                group.deadlines().endRebalance(memberId);
             }
-            group.clocks().startRebalance(memberId, nowMs + updated.rebalanceTimeoutMs());
+            group.deadlines().startRebalance(memberId, nowMs + updated.rebalanceTimeoutMs());
         } else if (before.state() == MemberState.UNREVOKED_PARTITIONS || before.isClassic()) {
-            group.clocks().endRebalance(memberId);
+            group.deadlines().endRebalance(memberId);
         }
         return now;
     }
 
-    private ConsumerGroupHeartbeatResponseData answer(Member before, Member now, boolean full) {
+    private ConsumerGroupHeartbeatResponseData response(Member before, Member now, boolean full) {
         ConsumerGroupHeartbeatResponseData response = new ConsumerGroupHeartbeatResponseData()
                 .setMemberId(memberId)
                 .setMemberEpoch(now.epoch())
@@ -256,10 +257,10 @@ final class ConsumerHeartbeat {
     }
 
     private int intervalMs(Member member) {
-        int interval = group.pending().heartbeatIntervalMs;
+        int interval = group.transientState().heartbeatIntervalMs;
         boolean waits = member.state() == MemberState.UNRELEASED_PARTITIONS
                 || group.epoch() > group.assignmentEpoch()
-                || (group.pending().resolving
+                || (group.transientState().resolving
                         && group.regexTopics(member.subscription().regex()) == null);
         return waits ? Math.min(interval, WAITING_INTERVAL_MS) : interval;
     }

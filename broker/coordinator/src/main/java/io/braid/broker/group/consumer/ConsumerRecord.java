@@ -29,7 +29,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
     String subject();
 
     @Override
-    default boolean removes() {
+    default boolean isTombstone() {
         return false;
     }
 
@@ -247,7 +247,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
     /** A tombstone. */
     record Removed(byte type, String groupId, String subject) implements ConsumerRecord {
         @Override
-        public boolean removes() {
+        public boolean isTombstone() {
             return true;
         }
 

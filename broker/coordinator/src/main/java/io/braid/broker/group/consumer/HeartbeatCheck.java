@@ -8,24 +8,24 @@ import org.apache.kafka.common.protocol.Errors;
 /** Validates a ConsumerGroupHeartbeat independently of the group's state (KIP-848, "request validation"). */
 public final class HeartbeatCheck {
     /** The first version in which the client must generate the member id (KIP-1082). */
-    private static final short CLIENT_MAKES_MEMBER_ID = 1;
+    private static final short CLIENT_MEMBER_ID_VERSION = 1;
 
     /** The maximum size of a subscription, in characters, because it is stored as one record. */
     public static final int MAX_SUBSCRIPTION_LENGTH = 8 << 20;
 
     private HeartbeatCheck() {}
 
-    /** A validation error, or {@link Refusal#NONE}. */
-    record Refusal(Errors error, String message) {
-        static final Refusal NONE = new Refusal(Errors.NONE, null);
+    /** A validation error, or {@link Rejection#NONE}. */
+    record Rejection(Errors error, String message) {
+        static final Rejection NONE = new Rejection(Errors.NONE, null);
     }
 
-    static Refusal check(ConsumerGroupHeartbeatRequestData request, short version, List<String> assignors) {
+    static Rejection check(ConsumerGroupHeartbeatRequestData request, short version, List<String> assignors) {
         int epoch = request.memberEpoch();
         if (request.groupId().isBlank()) {
             return invalid("GroupId can't be empty.");
         }
-        if (request.memberId().isBlank() && (epoch != 0 || version >= CLIENT_MAKES_MEMBER_ID)) {
+        if (request.memberId().isBlank() && (epoch != 0 || version >= CLIENT_MEMBER_ID_VERSION)) {
             return invalid("MemberId can't be empty.");
         }
         if (blank(request.instanceId())) {
@@ -37,14 +37,14 @@ public final class HeartbeatCheck {
         if (length(request) > MAX_SUBSCRIPTION_LENGTH) {
             return invalid("The subscription is longer than " + MAX_SUBSCRIPTION_LENGTH + " characters.");
         }
-        if (epoch < Member.LEFT_TO_RETURN) {
+        if (epoch < Member.STATIC_LEAVE_EPOCH) {
             return invalid("MemberEpoch is invalid.");
         }
-        if (epoch == Member.LEFT_TO_RETURN && request.instanceId() == null) {
+        if (epoch == Member.STATIC_LEAVE_EPOCH && request.instanceId() == null) {
             return invalid("InstanceId can't be null.");
         }
         if (epoch < 0) {
-            return Refusal.NONE;
+            return Rejection.NONE;
         }
         if (epoch == 0 && request.rebalanceTimeoutMs() < 0) {
             return invalid("RebalanceTimeoutMs must be provided in first request.");
@@ -59,7 +59,7 @@ public final class HeartbeatCheck {
         }
         String assignor = request.serverAssignor();
         if (assignor != null && !assignors.contains(assignor)) {
-            return new Refusal(
+            return new Rejection(
                     Errors.UNSUPPORTED_ASSIGNOR,
                     "ServerAssignor " + assignor + " is not supported. Supported assignors: "
                             + String.join(", ", assignors) + ".");
@@ -67,16 +67,16 @@ public final class HeartbeatCheck {
         return checkRegex(request.subscribedTopicRegex());
     }
 
-    private static Refusal checkRegex(String regex) {
+    private static Rejection checkRegex(String regex) {
         if (regex == null || regex.isEmpty()) {
-            return Refusal.NONE;
+            return Rejection.NONE;
         }
         try {
             TopicPattern.compile(regex);
-            return Refusal.NONE;
+            return Rejection.NONE;
         } catch (IllegalArgumentException e) {
             String quoted = regex.length() > ClientPattern.MAX_LENGTH ? "" : "`" + regex + "` ";
-            return new Refusal(
+            return new Rejection(
                     Errors.INVALID_REGULAR_EXPRESSION,
                     "SubscribedTopicRegex " + quoted + "is not a valid regular expression: " + e.getMessage() + ".");
         }
@@ -103,7 +103,7 @@ public final class HeartbeatCheck {
         return text != null && text.isBlank();
     }
 
-    private static Refusal invalid(String message) {
-        return new Refusal(Errors.INVALID_REQUEST, message);
+    private static Rejection invalid(String message) {
+        return new Rejection(Errors.INVALID_REQUEST, message);
     }
 }

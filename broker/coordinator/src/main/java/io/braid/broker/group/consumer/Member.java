@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * A member of a consumer group, with its subscription and current assignment. Immutable.
  *
- * @param epoch the member epoch; 0 before the first assignment, or {@link #LEFT_TO_RETURN} for a static member that
+ * @param epoch the member epoch; 0 before the first assignment, or {@link #STATIC_LEAVE_EPOCH} for a static member that
  *     left temporarily
  * @param previousEpoch the previous epoch, which the member still uses if it missed the response with {@code epoch}
  * @param assigned the partitions that it may consume
@@ -22,10 +22,10 @@ public record Member(
         PartitionSet pendingRevocation) {
 
     /** The epoch with which a static member leaves temporarily (KIP-848). */
-    public static final int LEFT_TO_RETURN = -2;
+    public static final int STATIC_LEAVE_EPOCH = -2;
 
     /** The epoch with which a member leaves permanently. */
-    public static final int LEFT = -1;
+    public static final int LEAVE_EPOCH = -1;
 
     public Member {
         Objects.requireNonNull(memberId);

@@ -32,7 +32,7 @@ final class Reconciler {
         boolean waits =
                 switch (member.state()) {
                     case STABLE -> member.epoch() == targetEpoch && !force;
-                    case UNREVOKED_PARTITIONS -> mayHave(owned, member.pendingRevocation());
+                    case UNREVOKED_PARTITIONS -> mayOwn(owned, member.pendingRevocation());
                     case UNRELEASED_PARTITIONS -> false;
                 };
         return waits ? member : towards(member, targetEpoch, target, owned, free);
@@ -42,7 +42,7 @@ final class Reconciler {
             Member member, int targetEpoch, PartitionSet target, PartitionSet owned, UnaryOperator<PartitionSet> free) {
         PartitionSet keep = member.assigned().intersect(target);
         PartitionSet revoke = member.assigned().minus(target);
-        if (!revoke.isEmpty() && mayHave(owned, revoke)) {
+        if (!revoke.isEmpty() && mayOwn(owned, revoke)) {
             return new Member(
                     member.memberId(),
                     member.subscription(),
@@ -75,7 +75,7 @@ final class Reconciler {
                 PartitionSet.EMPTY);
     }
 
-    private static boolean mayHave(PartitionSet owned, PartitionSet partitions) {
+    private static boolean mayOwn(PartitionSet owned, PartitionSet partitions) {
         return owned == null || owned.intersects(partitions);
     }
 }

@@ -32,22 +32,22 @@ final class RegexResolution implements Computation<GroupRequest> {
      *
      * @param topics the previous matches, or null if unknown
      * @param readers the topic permissions of each principal
-     * @param ofReaders the previous matches of each principal
+     * @param byPrincipal the previous matches of each principal
      */
     private record Expression(
             String regex,
             List<String> topics,
             Map<String, Predicate<String>> readers,
-            Map<String, List<String>> ofReaders) {}
+            Map<String, List<String>> byPrincipal) {}
 
     /**
      * The matches of a regular expression, as sorted topic names.
      *
      * @param all the matches that at least one subscriber may describe
-     * @param ofReaders the matches of each principal
+     * @param byPrincipal the matches of each principal
      * @param truncated whether the expression was skipped because earlier ones matched too many topics
      */
-    record Topics(List<String> all, Map<String, List<String>> ofReaders, boolean truncated) {}
+    record Topics(List<String> all, Map<String, List<String>> byPrincipal, boolean truncated) {}
 
     private RegexResolution(
             ServerAssignedGroup group,
@@ -69,33 +69,34 @@ final class RegexResolution implements Computation<GroupRequest> {
         if (group.subscriptions().regexes().isEmpty()) {
             return false;
         }
-        ClusterImage before = group.pending().resolvedOn;
+        ClusterImage before = group.transientState().resolvedOn;
         return before == null
                 || before.version() != image.version()
-                || group.readers().changed()
-                || (!group.pending().resolvedForAll && group.allReadersHeard())
+                || group.regexSubscribers().changed()
+                || (!group.transientState().resolvedForAll && group.allPermissionsKnown())
                 || group.subscriptions().regexes().stream().anyMatch(regex -> group.regexTopics(regex) == null);
     }
 
     /** @param maxTopics the total number of matches after which further expressions are skipped */
     static RegexResolution of(ServerAssignedGroup group, ClusterImage image, long maxTopics) {
-        Map<String, Map<String, Predicate<String>>> readers = group.readers().take();
+        Map<String, Map<String, Predicate<String>>> readers =
+                group.regexSubscribers().takePermissions();
         List<Expression> expressions = new ArrayList<>();
         for (String regex : group.subscriptions().regexes()) {
             expressions.add(new Expression(
                     regex,
                     group.regexTopics(regex),
                     readers.getOrDefault(regex, Map.of()),
-                    group.pending().topicsOfReaders.getOrDefault(regex, Map.of())));
+                    group.transientState().matchesByPrincipal.getOrDefault(regex, Map.of())));
         }
         return new RegexResolution(
-                group, image, group.pending().resolvedOn, group.allReadersHeard(), expressions, maxTopics);
+                group, image, group.transientState().resolvedOn, group.allPermissionsKnown(), expressions, maxTopics);
     }
 
     /** Returns the matches by expression. */
     Map<String, Topics> resolve() {
         Map<String, Topics> resolved = new TreeMap<>();
-        ImageChanges changes = before == null || rightsChanged() ? null : image.changesSince(before);
+        ImageChanges changes = before == null || aclsChanged() ? null : image.changesSince(before);
         long matched = 0;
         for (Expression expression : expressions) {
             Topics topics = matched > maxTopics ? new Topics(List.of(), Map.of(), true) : resolve(expression, changes);
@@ -106,7 +107,7 @@ final class RegexResolution implements Computation<GroupRequest> {
     }
 
     @SuppressWarnings("ReferenceEquality") // images share what did not change
-    private boolean rightsChanged() {
+    private boolean aclsChanged() {
         return image.acls() != before.acls();
     }
 
@@ -121,7 +122,7 @@ final class RegexResolution implements Computation<GroupRequest> {
         }
         Map<String, List<String>> ofReaders = new HashMap<>();
         expression.readers().forEach((principal, describes) -> {
-            List<String> known = expression.ofReaders().get(principal);
+            List<String> known = expression.byPrincipal().get(principal);
             ofReaders.put(
                     principal,
                     known == null || changes == null

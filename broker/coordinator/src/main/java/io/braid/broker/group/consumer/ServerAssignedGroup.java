@@ -3,10 +3,10 @@ package io.braid.broker.group.consumer;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.ConsumerGroup;
 import io.braid.broker.group.ConsumerGroupRecord;
+import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRecord;
-import io.braid.broker.group.Holding;
+import io.braid.broker.group.MemberAssignment;
 import io.braid.broker.group.RequestInfo;
-import io.braid.broker.group.Turn;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
@@ -44,7 +44,7 @@ import org.apache.kafka.common.protocol.Errors;
  * A group whose partitions the broker assigns (KIP-848), with its members, target assignment and three epochs. The
  * group epoch increases with every change to members, subscriptions or topics. The assignment epoch is the group epoch
  * for which the target assignment was computed. A member's epoch is the assignment epoch that it has reached. Only
- * {@link #apply} changes persistent state; {@link GroupTurn} makes the decisions. Owned by the core's thread.
+ * {@link #apply} changes persistent state; {@link GroupUpdater} makes the decisions. Owned by the core's thread.
  */
 final class ServerAssignedGroup implements ConsumerGroup {
     /** The epoch of a group that never had members, whose assignment is empty. */
@@ -66,15 +66,15 @@ final class ServerAssignedGroup implements ConsumerGroup {
     // Derived state.
     private final Map<String, String> memberIdByInstance = new HashMap<>();
     private final Subscriptions subscriptions = new Subscriptions();
-    private final Map<String, Tenure> tenures = new HashMap<>();
+    private final Map<String, OwnershipEpochs> ownershipEpochs = new HashMap<>();
     private int unstableMembers;
-    private Holdings assignments;
+    private OwnedPartitions assignments;
     private final GroupFootprint footprint;
 
     // Transient state, lost on restart.
-    private final MemberClocks clocks = new MemberClocks();
-    private final PatternReaders readers = new PatternReaders();
-    private final Pending pending = new Pending();
+    private final MemberDeadlines deadlines = new MemberDeadlines();
+    private final RegexSubscribers regexSubscribers = new RegexSubscribers();
+    private final TransientState transientState = new TransientState();
 
     ServerAssignedGroup(String groupId, ConsumerGroupConfig config) {
         this.groupId = groupId;
@@ -83,7 +83,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     /** Cached settings and the status of background work; not persisted. */
-    static final class Pending {
+    static final class TransientState {
         /** The image version from which topics and settings were last read. */
         long imageVersion = -1;
 
@@ -102,7 +102,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         /** Whether the permissions of all regex subscribers were known at that time. */
         boolean resolvedForAll;
         /** The matches by expression and principal. */
-        final Map<String, Map<String, List<String>>> topicsOfReaders = new HashMap<>();
+        final Map<String, Map<String, List<String>>> matchesByPrincipal = new HashMap<>();
 
         /** Expressions whose latest matches did not fit in memory. */
         final Set<String> tooLarge = new HashSet<>();
@@ -147,7 +147,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public boolean isWaiting() {
+    public boolean hasPendingMembers() {
         return false;
     }
 
@@ -157,7 +157,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public boolean isGone() {
+    public boolean isDeleted() {
         return !epochInLog && members.isEmpty() && targets.isEmpty() && regexTopics.isEmpty();
     }
 
@@ -203,18 +203,18 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public List<Holding> holdings(int from, int max) {
+    public List<MemberAssignment> memberAssignments(int from, int max) {
         return members.values().stream()
                 .skip(from)
                 .limit(max)
-                .map(ServerAssignedGroup::holding)
+                .map(ServerAssignedGroup::assignmentOf)
                 .toList();
     }
 
-    private static Holding holding(Member member) {
+    private static MemberAssignment assignmentOf(Member member) {
         MemberSubscription subscription = member.subscription();
         PartitionSet assigned = member.assigned();
-        return new Holding(
+        return new MemberAssignment(
                 new GroupMember(
                         member.memberId(),
                         subscription.instanceId(),
@@ -249,7 +249,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
 
     /** Returns the matches that a principal may describe. */
     List<String> regexTopics(String regex, String principal) {
-        Map<String, List<String>> ofReaders = pending.topicsOfReaders.getOrDefault(regex, Map.of());
+        Map<String, List<String>> ofReaders = transientState.matchesByPrincipal.getOrDefault(regex, Map.of());
         return ofReaders.getOrDefault(principal, regexTopics.get(regex));
     }
 
@@ -262,33 +262,33 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return subscriptions;
     }
 
-    PatternReaders readers() {
-        return readers;
+    RegexSubscribers regexSubscribers() {
+        return regexSubscribers;
     }
 
     /** Returns whether every regex subscriber has sent a heartbeat since the group was loaded. */
-    boolean allReadersHeard() {
-        return readers.count() == subscriptions.regexMembers();
+    boolean allPermissionsKnown() {
+        return regexSubscribers.count() == subscriptions.regexMembers();
     }
 
-    MemberClocks clocks() {
-        return clocks;
+    MemberDeadlines deadlines() {
+        return deadlines;
     }
 
-    Pending pending() {
-        return pending;
+    TransientState transientState() {
+        return transientState;
     }
 
     /** Returns the assignor that most members request, or else the broker's default. */
     @Override
     public String assignor() {
-        return subscriptions.mostWantedAssignor().orElse(config.assignors().get(0));
+        return subscriptions.preferredAssignor().orElse(config.assignors().get(0));
     }
 
     /** Returns the partitions in {@code wanted} that are neither assigned nor pending revocation. */
     PartitionSet free(PartitionSet wanted) {
         if (assignments == null) {
-            assignments = Holdings.of(members.values());
+            assignments = OwnedPartitions.of(members.values());
         }
         return assignments.free(wanted);
     }
@@ -300,7 +300,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return Collections.binarySearch(s.topics(), topic.name()) >= 0
                 || (matched != null
                         && Collections.binarySearch(matched, topic.name()) >= 0
-                        && readers.mayKnow(member.memberId(), topic.name()));
+                        && regexSubscribers.mayDescribe(member.memberId(), topic.name()));
     }
 
     /** Returns a hash that changes when a subscribed topic is created, deleted, expanded or recreated. */
@@ -386,8 +386,8 @@ final class ServerAssignedGroup implements ConsumerGroup {
             case ConsumerRecord.TARGETS_COMPLETE -> assignmentEpoch = FIRST_EPOCH;
             default -> {
                 footprint.onPattern(subject, regexTopics.remove(subject), null);
-                pending.tooLarge.remove(subject);
-                pending.topicsOfReaders.remove(subject);
+                transientState.tooLarge.remove(subject);
+                transientState.matchesByPrincipal.remove(subject);
             }
         }
     }
@@ -406,14 +406,16 @@ final class ServerAssignedGroup implements ConsumerGroup {
         if (now == null) {
             if (before != null) {
                 members.remove(before.memberId());
-                tenures.remove(before.memberId());
-                clocks.remove(before.memberId());
-                readers.remove(before.memberId());
+                ownershipEpochs.remove(before.memberId());
+                deadlines.remove(before.memberId());
+                regexSubscribers.remove(before.memberId());
             }
             return;
         }
         members.put(now.memberId(), now);
-        tenures.computeIfAbsent(now.memberId(), id -> new Tenure()).update(now);
+        ownershipEpochs
+                .computeIfAbsent(now.memberId(), id -> new OwnershipEpochs())
+                .update(now);
         if (now.isStatic()) {
             memberIdByInstance.put(now.subscription().instanceId(), now.memberId());
         }
@@ -440,7 +442,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public void remove(Turn context) {
+    public void remove(DecisionContext context) {
         List<Removed> records = new ArrayList<>();
         BiConsumer<Byte, String> removed = (type, subject) -> records.add(new Removed(type, groupId, subject));
         members.keySet().forEach(id -> {
@@ -477,7 +479,7 @@ final class ServerAssignedGroup implements ConsumerGroup {
         if (member.epoch() != memberEpoch) {
             return staleEpoch(member);
         }
-        member.subscription().classic().ifPresent(c -> clocks.heard(memberId, nowMs + c.sessionTimeoutMs()));
+        member.subscription().classic().ifPresent(c -> deadlines.renewSession(memberId, nowMs + c.sessionTimeoutMs()));
         return Errors.NONE;
     }
 
@@ -505,49 +507,49 @@ final class ServerAssignedGroup implements ConsumerGroup {
         Member member = members.get(memberId);
         return member != null
                 && memberEpoch < member.epoch()
-                && tenures.get(memberId).holdsSince(memberEpoch, topicId, partition);
+                && ownershipEpochs.get(memberId).holdsSince(memberEpoch, topicId, partition);
     }
 
     // ---- life cycle
 
     @Override
     public long nextDeadlineMs() {
-        return Math.min(clocks.nextMs(), pending.assignMs);
+        return Math.min(deadlines.nextMs(), transientState.assignMs);
     }
 
     @Override
-    public void onDeadline(Turn context) {
-        if (context.nowMs() >= pending.assignMs) {
-            pending.assignMs = NEVER;
-            new GroupTurn(this, context).assign();
+    public void onDeadline(DecisionContext context) {
+        if (context.nowMs() >= transientState.assignMs) {
+            transientState.assignMs = NEVER;
+            new GroupUpdater(this, context).assign();
         }
-        if (context.nowMs() < clocks.nextMs()) {
+        if (context.nowMs() < deadlines.nextMs()) {
             return;
         }
         List<Member> due = members.values().stream()
-                .filter(m -> clocks.isDue(m.memberId(), context.nowMs()))
+                .filter(m -> deadlines.isDue(m.memberId(), context.nowMs()))
                 .toList();
         if (!due.isEmpty()) {
-            new GroupTurn(this, context).remove(due);
+            new GroupUpdater(this, context).remove(due);
         }
-        clocks.findNext();
+        deadlines.findNext();
     }
 
     @Override
     public void onLoaded(long nowMs) {
         for (Member member : members.values()) {
             MemberSubscription s = member.subscription();
-            clocks.heard(
+            deadlines.renewSession(
                     member.memberId(),
                     nowMs + s.classic().map(c -> c.sessionTimeoutMs()).orElse(config.sessionTimeoutMs()));
             if (member.state() == MemberState.UNREVOKED_PARTITIONS) {
-                clocks.startRebalance(member.memberId(), nowMs + s.rebalanceTimeoutMs());
+                deadlines.startRebalance(member.memberId(), nowMs + s.rebalanceTimeoutMs());
             }
         }
     }
 
     @Override
-    public void failWaiting(Turn context, Errors error) {
+    public void failWaiting(DecisionContext context, Errors error) {
         // Requests of this protocol never wait in the group.
     }
 
@@ -555,25 +557,34 @@ final class ServerAssignedGroup implements ConsumerGroup {
 
     @Override
     public void classicJoin(
-            Turn context, JoinGroupRequestData request, RequestInfo from, Reply<JoinGroupResponseData> reply) {
-        context.answer(reply, ClassicMembers.join(new GroupTurn(this, context), request, from));
+            DecisionContext context,
+            JoinGroupRequestData request,
+            RequestInfo from,
+            Reply<JoinGroupResponseData> reply) {
+        context.respond(reply, ClassicMembers.join(new GroupUpdater(this, context), request, from));
     }
 
     @Override
     public void classicSync(
-            Turn context, SyncGroupRequestData request, RequestInfo from, Reply<SyncGroupResponseData> reply) {
-        context.answer(reply, ClassicMembers.sync(new GroupTurn(this, context), request));
+            DecisionContext context,
+            SyncGroupRequestData request,
+            RequestInfo from,
+            Reply<SyncGroupResponseData> reply) {
+        context.respond(reply, ClassicMembers.sync(new GroupUpdater(this, context), request));
     }
 
     @Override
     public void classicHeartbeat(
-            Turn context, HeartbeatRequestData request, RequestInfo from, Reply<HeartbeatResponseData> reply) {
-        context.answer(reply, ClassicMembers.heartbeat(new GroupTurn(this, context), request));
+            DecisionContext context,
+            HeartbeatRequestData request,
+            RequestInfo from,
+            Reply<HeartbeatResponseData> reply) {
+        context.respond(reply, ClassicMembers.heartbeat(new GroupUpdater(this, context), request));
     }
 
     @Override
-    public Errors classicLeave(Turn context, MemberIdentity identity, RequestInfo from) {
-        return ClassicMembers.leave(new GroupTurn(this, context), identity);
+    public Errors classicLeave(DecisionContext context, MemberIdentity identity, RequestInfo from) {
+        return ClassicMembers.leave(new GroupUpdater(this, context), identity);
     }
 
     /** Validates the member id and the instance id of a request (KIP-345). */

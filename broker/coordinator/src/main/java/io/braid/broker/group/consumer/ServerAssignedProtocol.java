@@ -6,9 +6,9 @@ import io.braid.broker.group.ClassicGroup;
 import io.braid.broker.group.ConsumerGroup;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.ConsumerProtocol;
+import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.Group;
 import io.braid.broker.group.RequestInfo;
-import io.braid.broker.group.Turn;
 import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.protocol.message.ByteReader;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
@@ -36,24 +36,24 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
 
     @Override
     public void heartbeat(
-            Turn context,
+            DecisionContext context,
             ConsumerGroupHeartbeatRequestData request,
             RequestInfo from,
             Reply<ConsumerGroupHeartbeatResponseData> reply) {
-        context.answer(reply, heartbeat(context, request, from));
+        context.respond(reply, heartbeat(context, request, from));
     }
 
     private ConsumerGroupHeartbeatResponseData heartbeat(
-            Turn context, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
-        HeartbeatCheck.Refusal refusal = HeartbeatCheck.check(request, from.version(), config.assignors());
-        if (refusal.error() != Errors.NONE) {
-            return ConsumerHeartbeat.refusal(refusal.error(), refusal.message());
+            DecisionContext context, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
+        HeartbeatCheck.Rejection rejection = HeartbeatCheck.check(request, from.version(), config.assignors());
+        if (rejection.error() != Errors.NONE) {
+            return ConsumerHeartbeat.errorResponse(rejection.error(), rejection.message());
         }
         String groupId = request.groupId();
         Group group = context.group(groupId).orElse(null);
         if (!(group instanceof ServerAssignedGroup)) {
             if (request.memberEpoch() != 0) {
-                return ConsumerHeartbeat.refusal(Errors.GROUP_ID_NOT_FOUND, notFound(groupId, group != null));
+                return ConsumerHeartbeat.errorResponse(Errors.GROUP_ID_NOT_FOUND, notFound(groupId, group != null));
             }
             // Members of a classic group need up to three times their memory after the conversion.
             long moreBytes = ConsumerHeartbeat.bytesOfNewGroup(request, from)
@@ -62,26 +62,26 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
                 return ConsumerHeartbeat.outOfMemory();
             }
             if (group instanceof ClassicGroup classic && !classic.isEmpty()) {
-                String why = ClassicConversion.whyNotUpgraded(classic, config);
-                if (!why.isEmpty()) {
-                    return ConsumerHeartbeat.refusal(Errors.GROUP_ID_NOT_FOUND, why);
+                String reason = ClassicConversion.upgradeError(classic, config);
+                if (!reason.isEmpty()) {
+                    return ConsumerHeartbeat.errorResponse(Errors.GROUP_ID_NOT_FOUND, reason);
                 }
                 ClassicConversion.upgrade(context, classic);
             } else {
                 if (group instanceof ClassicGroup classic) {
-                    classic.convertTo(context);
+                    classic.removeForUpgrade(context);
                 }
                 context.write(new EpochChanged(groupId, ServerAssignedGroup.FIRST_EPOCH, 0, context.nowMs()));
             }
         }
         ServerAssignedGroup now = (ServerAssignedGroup) context.group(groupId).orElseThrow();
-        return ConsumerHeartbeat.decide(new GroupTurn(now, context), request, from);
+        return ConsumerHeartbeat.decide(new GroupUpdater(now, context), request, from);
     }
 
     @Override
-    public DescribedGroup describe(Turn context, String groupId) {
+    public DescribedGroup describe(DecisionContext context, String groupId) {
         if (context.group(groupId).orElse(null) instanceof ServerAssignedGroup group) {
-            return Description.of(group, context.image());
+            return GroupDescriber.of(group, context.image());
         }
         return new DescribedGroup()
                 .setGroupId(groupId)

@@ -45,7 +45,7 @@ final class Subscriptions {
     }
 
     /** Returns the assignor that most members request, with ties broken by name, or empty if no member requests one. */
-    Optional<String> mostWantedAssignor() {
+    Optional<String> preferredAssignor() {
         String most = null;
         for (Map.Entry<String, Integer> entry : assignors.entrySet()) {
             if (most == null || entry.getValue() > assignors.get(most)) {

@@ -40,7 +40,7 @@ final class UniformAssignor implements Assignor {
 
         PartitionSet[] result = new PartitionSet[input.members().size()];
         for (Shares shares : all) {
-            shares.handOut(input, owned, result);
+            shares.assignPartitions(input, owned, result);
         }
         Map<String, PartitionSet> byMember = new LinkedHashMap<>();
         for (int i = 0; i < result.length; i++) {
@@ -96,7 +96,7 @@ final class UniformAssignor implements Assignor {
 
     private static void balance(List<Shares> all, int[] loads) {
         all.forEach(s -> s.addTo(loads));
-        all.forEach(s -> s.pourFree(loads));
+        all.forEach(s -> s.distributeFree(loads));
         boolean moved = true;
         for (int round = 0; moved && round < MAX_ROUNDS; round++) {
             moved = false;
@@ -143,12 +143,12 @@ final class UniformAssignor implements Assignor {
         }
 
         /** Gives the unowned partitions to the least-loaded members. */
-        void pourFree(int[] loads) {
+        void distributeFree(int[] loads) {
             int free = total;
             for (int count : counts) {
                 free -= count;
             }
-            pour(free, loads);
+            distribute(free, loads);
         }
 
         /** Moves partitions directly from members above the subscribers' mean to the least-loaded members. */
@@ -166,7 +166,7 @@ final class UniformAssignor implements Assignor {
                 loads[member] -= taken;
                 shaved += taken;
             }
-            pour(shaved, loads);
+            distribute(shaved, loads);
             return shaved > 0;
         }
 
@@ -176,7 +176,7 @@ final class UniformAssignor implements Assignor {
             for (int i = 0; i < base.length; i++) {
                 base[i] = loads[topics.members()[i]] - counts[i];
             }
-            int[] levelled = Level.pour(base, total, counts);
+            int[] levelled = WaterFilling.distribute(base, total, counts);
             boolean moved = false;
             for (int i = 0; i < base.length; i++) {
                 moved |= levelled[i] != counts[i];
@@ -186,14 +186,14 @@ final class UniformAssignor implements Assignor {
             return moved;
         }
 
-        private void pour(int amount, int[] loads) {
+        private void distribute(int amount, int[] loads) {
             int[] base = new int[counts.length];
             int[] lost = new int[counts.length];
             for (int i = 0; i < base.length; i++) {
                 base[i] = loads[topics.members()[i]];
                 lost[i] = kept[i].size() - counts[i];
             }
-            int[] given = Level.pour(base, amount, lost);
+            int[] given = WaterFilling.distribute(base, amount, lost);
             for (int i = 0; i < base.length; i++) {
                 counts[i] += given[i];
                 loads[topics.members()[i]] += given[i];
@@ -201,7 +201,7 @@ final class UniformAssignor implements Assignor {
         }
 
         /** Converts counts to partitions: each member keeps its lowest ones and takes the rest from the free ones. */
-        void handOut(AssignmentInput input, Map<Uuid, PartitionRanges> owned, PartitionSet[] result) {
+        void assignPartitions(AssignmentInput input, Map<Uuid, PartitionRanges> owned, PartitionSet[] result) {
             for (int i = 0; i < counts.length; i++) {
                 PartitionSet keep = kept[i].size() > counts[i] ? kept[i].lowest(counts[i]) : kept[i];
                 kept[i].minus(keep).forEach((topic, given) -> owned.computeIfPresent(topic, (t, o) -> o.minus(given)));

@@ -3,7 +3,7 @@
  *
  * <p>{@link io.braid.broker.group.consumer.ServerAssignedProtocol} is the entry point,
  * {@link io.braid.broker.group.consumer.ServerAssignedGroup} holds the state, and
- * {@link io.braid.broker.group.consumer.GroupTurn} has the transitions.
+ * {@link io.braid.broker.group.consumer.GroupUpdater} has the transitions.
  * {@link io.braid.broker.group.consumer.ConsumerHeartbeat} stores a member's subscription. If that bumps the group
  * epoch, an {@link io.braid.broker.group.consumer.Assignor} computes a new target assignment, in the background if it
  * is expensive. On each heartbeat, {@link io.braid.broker.group.consumer.Reconciler} moves the member one step toward

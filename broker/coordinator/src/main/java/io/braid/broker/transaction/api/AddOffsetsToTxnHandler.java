@@ -3,8 +3,8 @@ package io.braid.broker.transaction.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.coordinator.CoordinatorTopic;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
@@ -21,8 +21,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles AddOffsetsToTxn, which clients before KIP-890 send before they commit a group's offsets in a transaction. */
 public final class AddOffsetsToTxnHandler
-        implements AnsweringHandler<AddOffsetsToTxnRequestData, AddOffsetsToTxnResponseData> {
-    private static final int KNOWS_FENCED = 2;
+        implements RespondingHandler<AddOffsetsToTxnRequestData, AddOffsetsToTxnResponseData> {
+    private static final int PRODUCER_FENCED_VERSION = 2;
 
     private final TransactionCoordinator transactions;
     private final MetadataSource metadata;
@@ -35,21 +35,21 @@ public final class AddOffsetsToTxnHandler
     }
 
     @Override
-    public CompletableFuture<AddOffsetsToTxnResponseData> answer(
+    public CompletableFuture<AddOffsetsToTxnResponseData> respond(
             Caller caller, short version, AddOffsetsToTxnRequestData request) {
         Optional<TopicImage> offsets = metadata.image().topic(Topic.GROUP_METADATA_TOPIC_NAME);
-        Errors refusal = Errors.NONE;
+        Errors rejection = Errors.NONE;
         if (!TransactionAccess.allows(authorizer, caller, AclOperation.WRITE, request.transactionalId())) {
-            refusal = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+            rejection = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
         } else if (!authorizer.allows(caller, AclOperation.READ, ResourceType.GROUP, request.groupId())) {
-            refusal = Errors.GROUP_AUTHORIZATION_FAILED;
+            rejection = Errors.GROUP_AUTHORIZATION_FAILED;
         } else if (request.transactionalId().isEmpty()) {
-            refusal = Errors.INVALID_REQUEST;
+            rejection = Errors.INVALID_REQUEST;
         } else if (offsets.isEmpty()) {
-            refusal = Errors.COORDINATOR_NOT_AVAILABLE; // FindCoordinator for the group creates the topic
+            rejection = Errors.COORDINATOR_NOT_AVAILABLE; // FindCoordinator for the group creates the topic
         }
-        if (refusal != Errors.NONE) {
-            return CompletableFuture.completedFuture(failure(version, request, refusal));
+        if (rejection != Errors.NONE) {
+            return CompletableFuture.completedFuture(failure(version, request, rejection));
         }
         Participant group = Participant.offsets(CoordinatorTopic.partitionOf(request.groupId(), offsets.get()));
         return transactions
@@ -64,7 +64,7 @@ public final class AddOffsetsToTxnHandler
     @Override
     public AddOffsetsToTxnResponseData failure(short version, AddOffsetsToTxnRequestData request, Errors error) {
         return new AddOffsetsToTxnResponseData()
-                .setErrorCode(TransactionAccess.forVersion(error, version, KNOWS_FENCED)
+                .setErrorCode(TransactionAccess.forVersion(error, version, PRODUCER_FENCED_VERSION)
                         .code());
     }
 }

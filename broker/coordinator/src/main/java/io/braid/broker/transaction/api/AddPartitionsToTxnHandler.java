@@ -2,9 +2,9 @@ package io.braid.broker.transaction.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
@@ -33,9 +33,9 @@ import org.apache.kafka.common.protocol.Errors;
  * coordinator stores their shards. From version 4, the request comes from brokers and may list several transactions.
  */
 public final class AddPartitionsToTxnHandler
-        implements AnsweringHandler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {
-    private static final int KNOWS_FENCED = 2;
-    private static final int BATCHED = 4;
+        implements RespondingHandler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {
+    private static final int PRODUCER_FENCED_VERSION = 2;
+    private static final int BATCHED_VERSION = 4;
 
     private final TransactionCoordinator transactions;
     private final MetadataSource metadata;
@@ -49,9 +49,9 @@ public final class AddPartitionsToTxnHandler
     }
 
     @Override
-    public CompletableFuture<AddPartitionsToTxnResponseData> answer(
+    public CompletableFuture<AddPartitionsToTxnResponseData> respond(
             Caller caller, short version, AddPartitionsToTxnRequestData request) {
-        if (version >= BATCHED && !authorizer.allowsOnCluster(caller, AclOperation.CLUSTER_ACTION)) {
+        if (version >= BATCHED_VERSION && !authorizer.allowsOnCluster(caller, AclOperation.CLUSTER_ACTION)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
         }
         List<CompletableFuture<AddPartitionsToTxnResult>> results = new ArrayList<>();
@@ -63,7 +63,7 @@ public final class AddPartitionsToTxnHandler
 
     private CompletableFuture<AddPartitionsToTxnResult> add(
             Caller caller, short version, AddPartitionsToTxnTransaction transaction) {
-        boolean fromClient = version < BATCHED;
+        boolean fromClient = version < BATCHED_VERSION;
         if (fromClient
                 && !TransactionAccess.allows(authorizer, caller, AclOperation.WRITE, transaction.transactionalId())) {
             return CompletableFuture.completedFuture(all(transaction, Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
@@ -76,7 +76,7 @@ public final class AddPartitionsToTxnHandler
         boolean valid = true;
         for (AddPartitionsToTxnTopic topic : transaction.topics()) {
             for (int partition : topic.partitions()) {
-                valid &= refusal(caller, fromClient, image, topic.name(), partition) == Errors.NONE;
+                valid &= validate(caller, fromClient, image, topic.name(), partition) == Errors.NONE;
                 if (valid) {
                     shards.add(Participant.shard(
                             image.topic(topic.name()).orElseThrow().shardOf(partition)));
@@ -85,7 +85,7 @@ public final class AddPartitionsToTxnHandler
         }
         if (!valid) {
             return CompletableFuture.completedFuture(each(transaction, (topic, partition) -> {
-                Errors error = refusal(caller, fromClient, image, topic, partition);
+                Errors error = validate(caller, fromClient, image, topic, partition);
                 return error == Errors.NONE ? Errors.OPERATION_NOT_ATTEMPTED : error;
             }));
         }
@@ -95,10 +95,12 @@ public final class AddPartitionsToTxnHandler
                 .handle((error, thrown) -> all(
                         transaction,
                         TransactionAccess.forVersion(
-                                thrown == null ? error : Errors.forException(thrown), version, KNOWS_FENCED)));
+                                thrown == null ? error : Errors.forException(thrown),
+                                version,
+                                PRODUCER_FENCED_VERSION)));
     }
 
-    private Errors refusal(Caller caller, boolean fromClient, ClusterImage image, String name, int partition) {
+    private Errors validate(Caller caller, boolean fromClient, ClusterImage image, String name, int partition) {
         if (fromClient && !authorizer.allowsOnTopic(caller, AclOperation.WRITE, name)) {
             return Errors.TOPIC_AUTHORIZATION_FAILED;
         }
@@ -110,7 +112,7 @@ public final class AddPartitionsToTxnHandler
 
     @Override
     public AddPartitionsToTxnResponseData failure(short version, AddPartitionsToTxnRequestData request, Errors error) {
-        if (version >= BATCHED) {
+        if (version >= BATCHED_VERSION) {
             return new AddPartitionsToTxnResponseData().setErrorCode(error.code());
         }
         return response(
@@ -122,7 +124,7 @@ public final class AddPartitionsToTxnHandler
 
     private static List<AddPartitionsToTxnTransaction> transactions(
             short version, AddPartitionsToTxnRequestData request) {
-        if (version >= BATCHED) {
+        if (version >= BATCHED_VERSION) {
             return List.copyOf(request.transactions());
         }
         return List.of(new AddPartitionsToTxnTransaction()
@@ -157,7 +159,7 @@ public final class AddPartitionsToTxnHandler
 
     private static AddPartitionsToTxnResponseData response(short version, List<AddPartitionsToTxnResult> results) {
         AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
-        if (version < BATCHED) {
+        if (version < BATCHED_VERSION) {
             return response.setResultsByTopicV3AndBelow(results.get(0).topicResults());
         }
         AddPartitionsToTxnResultCollection all = new AddPartitionsToTxnResultCollection();

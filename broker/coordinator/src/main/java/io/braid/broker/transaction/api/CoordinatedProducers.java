@@ -24,9 +24,9 @@ public final class CoordinatedProducers implements TransactionalProducers {
 
     @Override
     public CompletableFuture<InitProducerIdResponseData> init(Caller caller, InitProducerIdRequestData request) {
-        Errors refusal = refusal(request);
-        if (refusal != Errors.NONE) {
-            return CompletableFuture.failedFuture(refusal.exception());
+        Errors rejection = validate(request);
+        if (rejection != Errors.NONE) {
+            return CompletableFuture.failedFuture(rejection.exception());
         }
         Optional<Producer> expected = request.producerId() == RecordBatch.NO_PRODUCER_ID
                 ? Optional.empty()
@@ -42,7 +42,7 @@ public final class CoordinatedProducers implements TransactionalProducers {
                         .setProducerEpoch(producer.epoch()));
     }
 
-    private Errors refusal(InitProducerIdRequestData request) {
+    private Errors validate(InitProducerIdRequestData request) {
         if (!transactions.isEnabled()) {
             return Errors.UNSUPPORTED_VERSION; // the cluster still has brokers of an older release
         }

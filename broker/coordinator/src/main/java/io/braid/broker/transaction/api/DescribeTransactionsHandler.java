@@ -8,7 +8,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
-import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.TransactionSummary;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class DescribeTransactionsHandler
     }
 
     @Override
-    public CompletableFuture<DescribeTransactionsResponseData> answer(
+    public CompletableFuture<DescribeTransactionsResponseData> respond(
             Caller caller, short version, DescribeTransactionsRequestData request, ResponseMemory memory) {
         return ChargedRows.collect(
                         request.transactionalIds(),
@@ -86,7 +86,7 @@ public final class DescribeTransactionsHandler
         return topics;
     }
 
-    private static TransactionState state(Described found, TopicDataCollection topics) {
+    private static TransactionState state(TransactionSummary found, TopicDataCollection topics) {
         return new TransactionState()
                 .setTransactionalId(found.transactionalId())
                 .setTransactionState(found.state())

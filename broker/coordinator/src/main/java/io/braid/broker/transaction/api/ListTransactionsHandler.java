@@ -2,9 +2,9 @@ package io.braid.broker.transaction.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
-import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.TransactionSummary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
  * duration and pattern.
  */
 public final class ListTransactionsHandler
-        implements AnsweringHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
+        implements RespondingHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
     private final TransactionCoordinator transactions;
     private final Authorizer authorizer;
     private final LongSupplier clockMs;
@@ -32,7 +32,7 @@ public final class ListTransactionsHandler
     }
 
     @Override
-    public CompletableFuture<ListTransactionsResponseData> answer(
+    public CompletableFuture<ListTransactionsResponseData> respond(
             Caller caller, short version, ListTransactionsRequestData request) {
         List<String> unknown = new ArrayList<>(request.stateFilters());
         unknown.removeIf(TransactionCoordinator::isState);
@@ -47,7 +47,7 @@ public final class ListTransactionsHandler
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REGULAR_EXPRESSION));
         }
         return transactions.list().thenApply(all -> {
-            for (Described one : all) {
+            for (TransactionSummary one : all) {
                 if (filter.test(one)
                         && TransactionAccess.allows(
                                 authorizer.quietly(), caller, AclOperation.DESCRIBE, one.transactionalId())) {
@@ -58,7 +58,7 @@ public final class ListTransactionsHandler
         });
     }
 
-    static TransactionState state(Described one) {
+    static TransactionState state(TransactionSummary one) {
         return new TransactionState()
                 .setTransactionalId(one.transactionalId())
                 .setProducerId(one.producer().id())

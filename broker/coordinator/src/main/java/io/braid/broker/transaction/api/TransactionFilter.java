@@ -1,13 +1,13 @@
 package io.braid.broker.transaction.api;
 
 import io.braid.broker.pattern.ClientPattern;
-import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.TransactionSummary;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 
 /** The filters of a ListTransactions request. Immutable as long as the request is not modified. */
 record TransactionFilter(ListTransactionsRequestData request, ClientPattern pattern, long nowMs)
-        implements Predicate<Described> {
+        implements Predicate<TransactionSummary> {
 
     /** @throws IllegalArgumentException if the pattern is invalid or exceeds a limit */
     static TransactionFilter of(ListTransactionsRequestData request, long nowMs) {
@@ -17,7 +17,7 @@ record TransactionFilter(ListTransactionsRequestData request, ClientPattern patt
     }
 
     @Override
-    public boolean test(Described one) {
+    public boolean test(TransactionSummary one) {
         return (request.stateFilters().isEmpty() || request.stateFilters().contains(one.state()))
                 && (request.producerIdFilters().isEmpty()
                         || request.producerIdFilters().contains(one.producer().id()))

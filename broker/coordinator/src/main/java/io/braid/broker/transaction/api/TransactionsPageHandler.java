@@ -2,9 +2,9 @@ package io.braid.broker.transaction.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.AnsweringHandler;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
-import io.braid.broker.transaction.coordinator.TransactionCoordinator.Described;
+import io.braid.broker.transaction.coordinator.TransactionCoordinator.TransactionSummary;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListTransactionsPage, which is ListTransactions with pagination, ordered by id. */
-final class TransactionsPageHandler implements AnsweringHandler<ListPageRequest, ListPageResponse> {
+final class TransactionsPageHandler implements RespondingHandler<ListPageRequest, ListPageResponse> {
     private final TransactionCoordinator transactions;
     private final Authorizer authorizer;
     private final LongSupplier clockMs;
@@ -29,20 +29,20 @@ final class TransactionsPageHandler implements AnsweringHandler<ListPageRequest,
     }
 
     @Override
-    public CompletableFuture<ListPageResponse> answer(Caller caller, short version, ListPageRequest request) {
+    public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {
         TransactionFilter filter;
         try {
-            filter = TransactionFilter.of((ListTransactionsRequestData) request.question(), clockMs.getAsLong());
+            filter = TransactionFilter.of((ListTransactionsRequestData) request.request(), clockMs.getAsLong());
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REGULAR_EXPRESSION));
         }
         // Hidden ids are excluded before the page is cut, because its last id becomes the cursor.
-        Predicate<Described> visible = one ->
+        Predicate<TransactionSummary> visible = one ->
                 TransactionAccess.allows(authorizer.quietly(), caller, AclOperation.DESCRIBE, one.transactionalId());
         return transactions.page(request.after(), visible.and(filter)).thenApply(page -> {
-            ListTransactionsResponseData answer = new ListTransactionsResponseData();
-            page.entries().forEach(one -> answer.transactionStates().add(ListTransactionsHandler.state(one)));
-            return new ListPageResponse(PageApis.TRANSACTIONS, answer, page.next());
+            ListTransactionsResponseData response = new ListTransactionsResponseData();
+            page.entries().forEach(one -> response.transactionStates().add(ListTransactionsHandler.state(one)));
+            return new ListPageResponse(PageApis.TRANSACTIONS, response, page.next());
         });
     }
 

@@ -22,36 +22,36 @@ record AddParticipants(
     }
 
     @Override
-    public void refuse(Errors error) {
+    public void reject(Errors error) {
         reply.fail(error);
     }
 
     @Override
-    public void decide(TransactionTurn context) {
+    public void decide(TransactionContext context) {
         TransactionState state = context.state(key).orElse(null);
         Errors error = state == null ? Errors.INVALID_PRODUCER_ID_MAPPING : producer.check(state);
         if (error != Errors.NONE) {
-            context.answer(reply, error);
+            context.respond(reply, error);
         } else if (state.status().isEnding()) {
             context.awaitEnd(this);
         } else if (participants.stream().anyMatch(state::hasDeferredMarker)) {
-            context.answer(reply, Errors.CONCURRENT_TRANSACTIONS);
+            context.respond(reply, Errors.CONCURRENT_TRANSACTIONS);
         } else {
             boolean open = state.status() == TransactionStatus.ONGOING;
             boolean all = open && participants.stream().allMatch(state.participants()::contains);
             if (!all && verifyOnly) {
-                context.answer(reply, Errors.TRANSACTION_ABORTABLE);
+                context.respond(reply, Errors.TRANSACTION_ABORTABLE);
                 return;
             }
             if (!all) {
                 TransactionState next = state.with(participants, false, context.nowMs());
                 if (!context.admits(key, "", next)) {
-                    context.answer(reply, Errors.POLICY_VIOLATION);
+                    context.respond(reply, Errors.POLICY_VIOLATION);
                     return;
                 }
                 context.write(key, next);
             }
-            context.answer(reply, Errors.NONE);
+            context.respond(reply, Errors.NONE);
         }
     }
 }

@@ -12,15 +12,15 @@ record DescribeTransaction(String key, Reply<TransactionState> reply) implements
     }
 
     @Override
-    public void refuse(Errors error) {
+    public void reject(Errors error) {
         reply.fail(error);
     }
 
     @Override
-    public void decide(TransactionTurn context) {
+    public void decide(TransactionContext context) {
         context.state(key)
                 .ifPresentOrElse(
-                        state -> context.answer(reply, state),
+                        state -> context.respond(reply, state),
                         () -> context.fail(reply, Errors.TRANSACTIONAL_ID_NOT_FOUND));
     }
 }

@@ -12,21 +12,21 @@ import java.util.function.LongFunction;
  */
 interface Effects {
     /**
-     * A request to send a transaction's outcome to participants. The result returns as a {@link ParticipantsAnswered}.
+     * A request to send a transaction's outcome to participants. The result returns as a {@link MarkerResults}.
      * Immutable.
      *
-     * @param to the participants; never empty
+     * @param participants the participants; never empty
      */
-    record Order(String transactionalId, TransactionEnd end, List<Participant> to) {
-        public Order {
-            to = List.copyOf(to);
+    record MarkerRequest(String transactionalId, TransactionEnd end, List<Participant> participants) {
+        public MarkerRequest {
+            participants = List.copyOf(participants);
         }
     }
 
-    Reply<Order> ending();
+    Reply<MarkerRequest> sendMarkers();
 
     /** Reports that a transaction completed without these participants; see {@link DeferredMarker}. */
-    Reply<Order> deferred();
+    Reply<MarkerRequest> deferred();
 
     /** Reports that the transaction of an id was aborted because it timed out. */
     Reply<String> timedOut();

@@ -8,14 +8,14 @@ import org.apache.kafka.common.protocol.Errors;
  * Processes EndTxn, which commits or aborts. The response is sent once the decision is in the log, and carries the
  * producer id and epoch to use next.
  *
- * @param epochs whether every transaction bumps the producer epoch (KIP-890)
+ * @param bumpsEpoch whether every transaction bumps the producer epoch (KIP-890)
  * @param freshId as in {@link InitProducer}
  */
 record EndTransaction(
         String key,
         ProducerIdentity producer,
         boolean commit,
-        boolean epochs,
+        boolean bumpsEpoch,
         long freshId,
         Reply<ProducerIdentity> reply)
         implements TransactionRequest {
@@ -26,25 +26,25 @@ record EndTransaction(
     }
 
     @Override
-    public void refuse(Errors error) {
+    public void reject(Errors error) {
         reply.fail(error);
     }
 
     @Override
-    public void decide(TransactionTurn context) {
+    public void decide(TransactionContext context) {
         TransactionState state = context.state(key).orElse(null);
         if (state == null) {
             context.fail(reply, Errors.INVALID_PRODUCER_ID_MAPPING);
         } else if (isDecided(state) && state.isRetryAfterEnd(producer.id(), producer.epoch())) {
-            repeat(context, state);
+            handleRetry(context, state);
         } else if (producer.check(state) != Errors.NONE) {
             context.fail(reply, producer.check(state));
         } else if (state.status() == TransactionStatus.ONGOING) {
             end(context, state);
-        } else if (epochs) {
-            endNothing(context, state);
+        } else if (bumpsEpoch) {
+            endEmpty(context, state);
         } else if (isDecided(state)) {
-            repeat(context, state);
+            handleRetry(context, state);
         } else {
             context.fail(reply, Errors.INVALID_TXN_STATE);
         }
@@ -55,19 +55,19 @@ record EndTransaction(
     }
 
     /** Handles a retry from a client that missed the response. */
-    private void repeat(TransactionTurn context, TransactionState state) {
+    private void handleRetry(TransactionContext context, TransactionState state) {
         if (commit != state.status().commits()) {
             context.fail(reply, Errors.INVALID_TXN_STATE);
         } else if (state.producerEpoch() > TransactionState.LAST_EPOCH
                 && state.nextProducerId() == TransactionState.NO_PRODUCER) {
             // The coordinator's abort used up the last epoch, so the producer needs a new id.
-            if (epochs && producer.epoch() == state.lastEpoch()) {
-                endNothing(context, state);
+            if (bumpsEpoch && producer.epoch() == state.lastEpoch()) {
+                endEmpty(context, state);
             } else {
                 context.fail(reply, Errors.PRODUCER_FENCED);
             }
         } else {
-            answer(context, state);
+            respond(context, state);
         }
     }
 
@@ -75,7 +75,7 @@ record EndTransaction(
      * Handles an EndTxn without an open transaction. A KIP-890 client may not know whether any of its writes arrived,
      * so it needs a new epoch that fences late ones.
      */
-    private void endNothing(TransactionTurn context, TransactionState state) {
+    private void endEmpty(TransactionContext context, TransactionState state) {
         if (commit) {
             context.fail(reply, Errors.INVALID_TXN_STATE);
         } else if (state.status().isEnding()) {
@@ -85,10 +85,10 @@ record EndTransaction(
         }
     }
 
-    private void end(TransactionTurn context, TransactionState state) {
-        boolean needsId = epochs && state.isExhausted();
-        if (needsId && freshId == InitProducer.NOT_ASKED) {
-            context.withProducerId(id -> new EndTransaction(key, producer, commit, epochs, id, reply));
+    private void end(TransactionContext context, TransactionState state) {
+        boolean needsId = bumpsEpoch && state.isExhausted();
+        if (needsId && freshId == InitProducer.NOT_REQUESTED) {
+            context.withProducerId(id -> new EndTransaction(key, producer, commit, bumpsEpoch, id, reply));
             return;
         }
         if (needsId && freshId < 0) {
@@ -98,19 +98,19 @@ record EndTransaction(
         short epoch = (short) Math.min(state.producerEpoch(), TransactionState.LAST_EPOCH);
         TransactionState ending = state.ending(
                 commit,
-                epochs ? (short) (epoch + 1) : epoch,
-                epochs ? epoch : state.lastEpoch(),
+                bumpsEpoch ? (short) (epoch + 1) : epoch,
+                bumpsEpoch ? epoch : state.lastEpoch(),
                 needsId ? freshId : TransactionState.NO_PRODUCER,
-                epochs,
+                bumpsEpoch,
                 context.nowMs());
         context.write(key, ending);
-        answer(context, ending);
+        respond(context, ending);
         context.end(key);
     }
 
-    private void answer(TransactionTurn context, TransactionState state) {
+    private void respond(TransactionContext context, TransactionState state) {
         boolean rotates = state.nextProducerId() != TransactionState.NO_PRODUCER;
-        context.answer(
+        context.respond(
                 reply,
                 rotates
                         ? new ProducerIdentity(state.nextProducerId(), (short) 0)

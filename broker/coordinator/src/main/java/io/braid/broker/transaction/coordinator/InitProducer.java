@@ -10,32 +10,32 @@ import org.apache.kafka.common.protocol.Errors;
  * An open transaction is aborted first.
  *
  * @param user the principal that sent the request
- * @param as the producer's current id and epoch, if it is recovering from an error (KIP-360)
- * @param freshId a new producer id, {@link #NOT_ASKED}, or -1 if none was available
+ * @param expected the producer's current id and epoch, if it is recovering from an error (KIP-360)
+ * @param freshId a new producer id, {@link #NOT_REQUESTED}, or -1 if none was available
  */
 record InitProducer(
         String key,
         String user,
         int timeoutMs,
-        Optional<ProducerIdentity> as,
+        Optional<ProducerIdentity> expected,
         long freshId,
         Reply<ProducerIdentity> reply)
         implements TransactionRequest {
-    static final long NOT_ASKED = -2;
+    static final long NOT_REQUESTED = -2;
 
     InitProducer {
         Objects.requireNonNull(key);
-        Objects.requireNonNull(as);
+        Objects.requireNonNull(expected);
         Objects.requireNonNull(reply);
     }
 
     @Override
-    public void refuse(Errors error) {
+    public void reject(Errors error) {
         reply.fail(error);
     }
 
     @Override
-    public void decide(TransactionTurn context) {
+    public void decide(TransactionContext context) {
         if (timeoutMs <= 0 || timeoutMs > context.config().maxTimeoutMs()) {
             context.fail(reply, Errors.INVALID_TRANSACTION_TIMEOUT);
             return;
@@ -46,7 +46,7 @@ record InitProducer(
             if (!context.admits(key, user, created)) {
                 context.fail(reply, Errors.POLICY_VIOLATION);
             } else if (hasFreshId(context)) {
-                give(context, created);
+                assign(context, created);
             }
         } else if (isFenced(known.get())) {
             context.fail(reply, Errors.PRODUCER_FENCED);
@@ -61,12 +61,12 @@ record InitProducer(
 
     /** Returns whether another producer has taken over the id. A retry of an earlier request is not fenced. */
     private boolean isFenced(TransactionState state) {
-        if (as.isEmpty()) {
+        if (expected.isEmpty()) {
             return false;
         }
-        long id = as.get().id();
-        short epoch = as.get().epoch();
-        boolean current = as.get().check(state) == Errors.NONE;
+        long id = expected.get().id();
+        short epoch = expected.get().epoch();
+        boolean current = expected.get().check(state) == Errors.NONE;
         // An open transaction shows that the producer uses the current epoch, so a delayed retry must not abort it.
         boolean former = epoch == state.lastEpoch()
                 && state.status() != TransactionStatus.ONGOING
@@ -76,8 +76,8 @@ record InitProducer(
     }
 
     /** Aborts the open transaction, and processes this request again once the abort has completed. */
-    private void abort(TransactionTurn context, TransactionState state) {
-        short former = as.isPresent() ? state.producerEpoch() : TransactionState.NO_EPOCH;
+    private void abort(TransactionContext context, TransactionState state) {
+        short former = expected.isPresent() ? state.producerEpoch() : TransactionState.NO_EPOCH;
         TransactionCore.abort(context, key, state, former);
         if (context.state(key).orElseThrow().status().isEnding()) {
             context.awaitEnd(this);
@@ -86,34 +86,34 @@ record InitProducer(
         }
     }
 
-    private void renew(TransactionTurn context, TransactionState state) {
-        boolean current = as.isEmpty() || as.get().epoch() == state.producerEpoch();
-        short former = as.map(ProducerIdentity::epoch).orElse(TransactionState.NO_EPOCH);
+    private void renew(TransactionContext context, TransactionState state) {
+        boolean current = expected.isEmpty() || expected.get().epoch() == state.producerEpoch();
+        short former = expected.map(ProducerIdentity::epoch).orElse(TransactionState.NO_EPOCH);
         if (!current && state.producerEpoch() <= TransactionState.LAST_EPOCH) {
-            answer(context, state); // the producer missed a response, or its transaction timed out
+            respond(context, state); // the producer missed a response, or its transaction timed out
         } else if (!state.isExhausted()) {
-            give(context, state.renewed(former, timeoutMs, context.nowMs()));
+            assign(context, state.renewed(former, timeoutMs, context.nowMs()));
         } else if (hasFreshId(context)) {
-            give(context, state.rotated(freshId, former, timeoutMs, context.nowMs()));
+            assign(context, state.rotated(freshId, former, timeoutMs, context.nowMs()));
         }
     }
 
     /** Returns whether a new producer id is available. If not, requests one or fails the request. */
-    private boolean hasFreshId(TransactionTurn context) {
-        if (freshId == NOT_ASKED) {
-            context.withProducerId(id -> new InitProducer(key, user, timeoutMs, as, id, reply));
+    private boolean hasFreshId(TransactionContext context) {
+        if (freshId == NOT_REQUESTED) {
+            context.withProducerId(id -> new InitProducer(key, user, timeoutMs, expected, id, reply));
         } else if (freshId < 0) {
             context.fail(reply, Errors.COORDINATOR_LOAD_IN_PROGRESS);
         }
         return freshId >= 0;
     }
 
-    private void give(TransactionTurn context, TransactionState state) {
+    private void assign(TransactionContext context, TransactionState state) {
         context.write(key, state);
-        answer(context, state);
+        respond(context, state);
     }
 
-    private void answer(TransactionTurn context, TransactionState state) {
-        context.answer(reply, new ProducerIdentity(state.producerId(), state.producerEpoch()));
+    private void respond(TransactionContext context, TransactionState state) {
+        context.respond(reply, new ProducerIdentity(state.producerId(), state.producerEpoch()));
     }
 }

@@ -20,38 +20,38 @@ record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionReq
     }
 
     @Override
-    public void refuse(Errors error) {
+    public void reject(Errors error) {
         reply.send(Joined.failed(error));
     }
 
     @Override
-    public void decide(TransactionTurn context) {
+    public void decide(TransactionContext context) {
         TransactionState state = context.state(key()).orElse(null);
         Errors error = state == null
                 ? Errors.INVALID_PRODUCER_ID_MAPPING
                 : new ProducerIdentity(join.producerId(), join.producerEpoch()).check(state);
         if (error != Errors.NONE) {
-            context.answer(reply, Joined.failed(error));
+            context.respond(reply, Joined.failed(error));
         } else if (state.status().isEnding()) {
             context.awaitEnd(this);
         } else if (state.hasDeferredMarker(join.participant())) {
-            context.answer(reply, Joined.failed(Errors.CONCURRENT_TRANSACTIONS));
+            context.respond(reply, Joined.failed(Errors.CONCURRENT_TRANSACTIONS));
         } else {
             boolean open = state.status() == TransactionStatus.ONGOING;
             boolean known = open && state.participants().contains(join.participant());
             if (!known && join.announced()) {
-                context.answer(reply, Joined.failed(Errors.INVALID_TXN_STATE));
+                context.respond(reply, Joined.failed(Errors.INVALID_TXN_STATE));
                 return;
             }
             if (!known) {
                 TransactionState next = state.with(List.of(join.participant()), true, context.nowMs());
                 if (!context.admits(key(), "", next)) {
-                    context.answer(reply, Joined.failed(Errors.POLICY_VIOLATION));
+                    context.respond(reply, Joined.failed(Errors.POLICY_VIOLATION));
                     return;
                 }
                 context.write(key(), next);
             }
-            context.answer(reply, new Joined(Errors.NONE, context.stamp(key())));
+            context.respond(reply, new Joined(Errors.NONE, context.stamp(key())));
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.handler.Futures;
-import io.braid.broker.peer.TransactionEndRequest.Told;
+import io.braid.broker.peer.TransactionEndRequest.Recipient;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionEnd;
@@ -23,19 +23,19 @@ final class LocalParticipants {
     }
 
     /** Sends an outcome to local participants and returns their error codes in order. */
-    CompletableFuture<List<Errors>> end(TransactionEnd end, List<Told> targets) {
-        List<CompletableFuture<Errors>> answers = new ArrayList<>(targets.size());
-        for (Told one : targets) {
-            CompletableFuture<Errors> answer = new CompletableFuture<>();
+    CompletableFuture<List<Errors>> end(TransactionEnd end, List<Recipient> targets) {
+        List<CompletableFuture<Errors>> responses = new ArrayList<>(targets.size());
+        for (Recipient one : targets) {
+            CompletableFuture<Errors> response = new CompletableFuture<>();
             Participant participant = one.participant();
             if (participant.kind() == Participant.Kind.SHARD) {
-                shards.end(participant.id(), one.leaderEpoch(), end, answer::complete);
+                shards.end(participant.id(), one.leaderEpoch(), end, response::complete);
             } else {
-                offsets.end(participant.id(), end, answer::complete);
+                offsets.end(participant.id(), end, response::complete);
             }
-            answers.add(answer);
+            responses.add(response);
         }
-        return Futures.all(answers);
+        return Futures.all(responses);
     }
 
     /**
@@ -43,18 +43,18 @@ final class LocalParticipants {
      * another broker leads one of the shards.
      */
     CompletableFuture<List<OpenPartition>> open(long producerId, List<Integer> shardIds) {
-        List<CompletableFuture<List<OpenPartition>>> answers = new ArrayList<>(shardIds.size());
+        List<CompletableFuture<List<OpenPartition>>> responses = new ArrayList<>(shardIds.size());
         for (int shardId : shardIds) {
-            CompletableFuture<List<OpenPartition>> answer = new CompletableFuture<>();
+            CompletableFuture<List<OpenPartition>> response = new CompletableFuture<>();
             shards.open(shardId, producerId, (error, found) -> {
                 if (error == Errors.NONE) {
-                    answer.complete(found);
+                    response.complete(found);
                 } else {
-                    answer.completeExceptionally(error.exception());
+                    response.completeExceptionally(error.exception());
                 }
             });
-            answers.add(answer);
+            responses.add(response);
         }
-        return Futures.concat(answers);
+        return Futures.concat(responses);
     }
 }

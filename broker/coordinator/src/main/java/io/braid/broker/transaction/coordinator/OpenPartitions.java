@@ -46,9 +46,10 @@ final class OpenPartitions {
                 byLeader.computeIfAbsent(leader, any -> new ArrayList<>()).add(id);
             }
         }
-        List<CompletableFuture<List<OpenPartition>>> answers = new ArrayList<>();
-        byLeader.forEach((leader, shards) -> answers.add(ask(leader, now.clusterId(), state.producerId(), shards)));
-        return Futures.concat(answers).handle((found, failure) -> {
+        List<CompletableFuture<List<OpenPartition>>> responses = new ArrayList<>();
+        byLeader.forEach(
+                (leader, shards) -> responses.add(queryLeader(leader, now.clusterId(), state.producerId(), shards)));
+        return Futures.concat(responses).handle((found, failure) -> {
             if (failure != null) {
                 throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
             }
@@ -56,21 +57,21 @@ final class OpenPartitions {
         });
     }
 
-    private CompletableFuture<List<OpenPartition>> ask(
+    private CompletableFuture<List<OpenPartition>> queryLeader(
             int leader, String clusterId, long producerId, List<Integer> shards) {
         if (leader == nodeId) {
             return local.open(producerId, shards);
         }
-        return peers.ask(
+        return peers.send(
                         leader,
                         ReplicationApis.OPEN_PARTITIONS,
                         new OpenPartitionsRequest(clusterId, producerId, shards),
                         TIMEOUT)
-                .handle((answer, failure) -> {
+                .handle((reply, failure) -> {
                     if (failure != null) {
                         return List.of();
                     }
-                    OpenPartitionsResponse response = (OpenPartitionsResponse) answer;
+                    OpenPartitionsResponse response = (OpenPartitionsResponse) reply;
                     if (response.error() != Errors.NONE) {
                         throw response.error().exception();
                     }

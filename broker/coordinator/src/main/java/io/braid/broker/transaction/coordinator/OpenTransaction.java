@@ -17,20 +17,20 @@ import java.util.Set;
  */
 final class OpenTransaction {
     /** The maximum time that a request waits for the previous transaction to complete. */
-    static final long PATIENCE_MS = 2000;
+    static final long MAX_WAIT_MS = 2000;
 
     /** How long a transaction waits for shards without a leader before it completes with {@link DeferredMarker}s. */
     static final long DEFER_AFTER_MS = 10_000;
 
     private static final long FIRST_RETRY_MS = 100;
-    private static final long LONGEST_RETRY_MS = 2000;
+    private static final long MAX_RETRY_MS = 2000;
 
     private record Waiting(TransactionRequest request, long untilMs) {}
 
     private final long stamp;
     private final List<Waiting> waiting = new ArrayList<>();
     /** The participants that have not acknowledged the outcome yet. */
-    private final Set<Participant> left = new LinkedHashSet<>();
+    private final Set<Participant> unacknowledged = new LinkedHashSet<>();
     /** The subset of these that needs a retry. */
     private final Set<Participant> failed = new LinkedHashSet<>();
 
@@ -59,16 +59,16 @@ final class OpenTransaction {
     // ---- requests that wait for completion
 
     void await(TransactionRequest request, long nowMs) {
-        waiting.add(new Waiting(request, nowMs + PATIENCE_MS));
+        waiting.add(new Waiting(request, nowMs + MAX_WAIT_MS));
     }
 
     /** Removes and returns all waiting requests. */
     List<TransactionRequest> takeWaiting() {
-        return takeImpatient(DeadlineHeap.NEVER);
+        return takeTimedOut(DeadlineHeap.NEVER);
     }
 
     /** Removes and returns the requests whose wait has timed out. */
-    List<TransactionRequest> takeImpatient(long nowMs) {
+    List<TransactionRequest> takeTimedOut(long nowMs) {
         List<TransactionRequest> taken = new ArrayList<>();
         waiting.removeIf(one -> one.untilMs() <= nowMs && taken.add(one.request()));
         return taken;
@@ -76,36 +76,36 @@ final class OpenTransaction {
 
     // ---- sending the outcome to participants
 
-    void tell(Collection<Participant> participants, long nowMs) {
-        left.addAll(participants);
+    void awaitMarkers(Collection<Participant> participants, long nowMs) {
+        unacknowledged.addAll(participants);
         deferAtMs = nowMs + DEFER_AFTER_MS;
     }
 
     /** Records the participants' responses, and schedules a retry with backoff for those that failed. */
-    void answered(Collection<Participant> ended, Collection<Participant> notYet, long nowMs) {
-        ended.forEach(left::remove);
+    void onMarkerResults(Collection<Participant> ended, Collection<Participant> notYet, long nowMs) {
+        ended.forEach(unacknowledged::remove);
         ended.forEach(failed::remove);
         for (Participant one : notYet) {
-            if (left.contains(one)) {
+            if (unacknowledged.contains(one)) {
                 failed.add(one);
             }
         }
         if (!failed.isEmpty() && retryAtMs == DeadlineHeap.NEVER) {
             retryAtMs = nowMs + retryMs;
-            retryMs = Math.min(LONGEST_RETRY_MS, 2 * retryMs);
+            retryMs = Math.min(MAX_RETRY_MS, 2 * retryMs);
         }
     }
 
     boolean allHaveEnded() {
-        return left.isEmpty();
+        return unacknowledged.isEmpty();
     }
 
     /** Returns the remaining participants if they are overdue and all of them are shards without a leader; otherwise none. */
     List<Participant> deferrable(ClusterImage image, long nowMs) {
         boolean defer = nowMs >= deferAtMs
                 && image.metadataVersion() >= MetadataVersion.DEFERRED_MARKERS
-                && left.stream().allMatch(participant -> isLeaderlessShard(participant, image));
-        return defer ? List.copyOf(left) : List.of();
+                && unacknowledged.stream().allMatch(participant -> isLeaderlessShard(participant, image));
+        return defer ? List.copyOf(unacknowledged) : List.of();
     }
 
     private static boolean isLeaderlessShard(Participant participant, ClusterImage image) {

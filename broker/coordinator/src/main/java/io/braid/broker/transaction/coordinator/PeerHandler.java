@@ -37,11 +37,11 @@ public final class PeerHandler implements RequestHandler {
 
     @Override
     public void handle(RequestContext context) {
-        Optional<CompletableFuture<ApiMessage>> answer = answer(context.apiKey(), context.body());
-        if (answer.isEmpty()) {
+        Optional<CompletableFuture<ApiMessage>> response = respond(context.apiKey(), context.body());
+        if (response.isEmpty()) {
             context.close("no handler for API key " + context.apiKey());
         } else {
-            var unused = answer.get().thenAccept(context::reply);
+            var unused = response.get().thenAccept(context::reply);
         }
     }
 
@@ -49,7 +49,7 @@ public final class PeerHandler implements RequestHandler {
      * Returns the response, which completes on any thread and never exceptionally, or empty if the API is not a
      * transaction API.
      */
-    public Optional<CompletableFuture<ApiMessage>> answer(short apiKey, ApiMessage request) {
+    public Optional<CompletableFuture<ApiMessage>> respond(short apiKey, ApiMessage request) {
         return switch (apiKey) {
             case ReplicationApis.TRANSACTION_JOIN -> Optional.of(join((TransactionJoinRequest) request));
             case ReplicationApis.TRANSACTION_END -> Optional.of(end((TransactionEndRequest) request));
@@ -67,9 +67,9 @@ public final class PeerHandler implements RequestHandler {
 
     private CompletableFuture<ApiMessage> end(TransactionEndRequest request) {
         CompletableFuture<List<Errors>> ended = isOurs(request.clusterId())
-                ? local.end(request.end(), request.told())
+                ? local.end(request.end(), request.recipients())
                 : CompletableFuture.completedFuture(
-                        Collections.nCopies(request.told().size(), Errors.INCONSISTENT_CLUSTER_ID));
+                        Collections.nCopies(request.recipients().size(), Errors.INCONSISTENT_CLUSTER_ID));
         return ended.thenApply(TransactionEndResponse::new);
     }
 

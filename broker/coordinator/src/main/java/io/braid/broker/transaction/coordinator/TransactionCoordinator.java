@@ -5,7 +5,7 @@ import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.coordinator.FutureReply;
 import io.braid.broker.coordinator.Reply;
-import io.braid.broker.handler.NextEntries;
+import io.braid.broker.handler.PageCollector;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.Participant;
 import io.braid.controller.MetadataVersion;
@@ -23,9 +23,9 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Thread-safe and non-blocking. Futures complete on any thread, and fail with the exception of a Kafka error.
  */
 public final class TransactionCoordinator {
-    private static final int IDS_A_PAGE = 10_000;
+    private static final int IDS_PER_PAGE = 10_000;
     /** Applies regardless of the number of partitions. */
-    private static final int MIN_IDS_A_PART = 100;
+    private static final int MIN_IDS_PER_PARTITION = 100;
 
     private final CoordinatorPartitions<TransactionCore, TransactionRecord, TransactionRequest> partitions;
     private final CoordinatorTopic topic;
@@ -56,10 +56,10 @@ public final class TransactionCoordinator {
      *
      * @param startedMs the start of its latest transaction, or -1 if there was none
      */
-    public record Described(
+    public record TransactionSummary(
             String transactionalId, Producer producer, String state, int timeoutMs, long startedMs, boolean open) {
-        private static Described of(String id, TransactionState state) {
-            return new Described(
+        private static TransactionSummary of(String id, TransactionState state) {
+            return new TransactionSummary(
                     id,
                     new Producer(state.producerId(), state.producerEpoch()),
                     state.status().protocolName(),
@@ -87,12 +87,12 @@ public final class TransactionCoordinator {
      */
     public CompletableFuture<Producer> init(
             String transactionalId, String user, int timeoutMs, Optional<Producer> expected) {
-        return this.<ProducerIdentity>ask(reply -> new InitProducer(
+        return this.<ProducerIdentity>submit(reply -> new InitProducer(
                         transactionalId,
                         user,
                         timeoutMs,
                         expected.map(Producer::identity),
-                        InitProducer.NOT_ASKED,
+                        InitProducer.NOT_REQUESTED,
                         reply))
                 .thenApply(Producer::of);
     }
@@ -104,7 +104,8 @@ public final class TransactionCoordinator {
      */
     public CompletableFuture<Errors> add(
             String transactionalId, Producer producer, List<Participant> participants, boolean verifyOnly) {
-        return ask(reply -> new AddParticipants(transactionalId, producer.identity(), participants, verifyOnly, reply));
+        return submit(
+                reply -> new AddParticipants(transactionalId, producer.identity(), participants, verifyOnly, reply));
     }
 
     /**
@@ -115,19 +116,19 @@ public final class TransactionCoordinator {
      */
     public CompletableFuture<Producer> end(
             String transactionalId, Producer producer, boolean commit, boolean bumpsEpoch) {
-        return this.<ProducerIdentity>ask(reply -> new EndTransaction(
-                        transactionalId, producer.identity(), commit, bumpsEpoch, InitProducer.NOT_ASKED, reply))
+        return this.<ProducerIdentity>submit(reply -> new EndTransaction(
+                        transactionalId, producer.identity(), commit, bumpsEpoch, InitProducer.NOT_REQUESTED, reply))
                 .thenApply(Producer::of);
     }
 
-    public CompletableFuture<Described> describe(String transactionalId) {
-        return this.<TransactionState>ask(reply -> new DescribeTransaction(transactionalId, reply))
-                .thenApply(state -> Described.of(transactionalId, state));
+    public CompletableFuture<TransactionSummary> describe(String transactionalId) {
+        return this.<TransactionState>submit(reply -> new DescribeTransaction(transactionalId, reply))
+                .thenApply(state -> TransactionSummary.of(transactionalId, state));
     }
 
     /** Queries the participating shards for the partitions to which the id's transaction has written. */
     public CompletableFuture<List<OpenPartition>> partitions(String transactionalId) {
-        return this.<TransactionState>ask(reply -> new DescribeTransaction(transactionalId, reply))
+        return this.<TransactionState>submit(reply -> new DescribeTransaction(transactionalId, reply))
                 .thenCompose(openPartitions::of);
     }
 
@@ -135,21 +136,22 @@ public final class TransactionCoordinator {
      * Lists the ids of all partitions that this broker leads. Fails with COORDINATOR_LOAD_IN_PROGRESS while one is
      * loading.
      */
-    public CompletableFuture<List<Described>> list() {
+    public CompletableFuture<List<TransactionSummary>> list() {
         return partitions.inspectAll(core -> core.state().keys().stream()
-                .map(id -> Described.of(id, core.state().get(id).orElseThrow()))
+                .map(id -> TransactionSummary.of(id, core.state().get(id).orElseThrow()))
                 .toList());
     }
 
     /** Returns the next page of this broker's transactional ids, in ascending order. */
-    public CompletableFuture<NextEntries.Page<Described>> page(String after, Predicate<Described> wanted) {
-        int each = Math.max(MIN_IDS_A_PART, IDS_A_PAGE / Math.max(1, partitions.count()));
+    public CompletableFuture<PageCollector.Page<TransactionSummary>> page(
+            String after, Predicate<TransactionSummary> wanted) {
+        int each = Math.max(MIN_IDS_PER_PARTITION, IDS_PER_PAGE / Math.max(1, partitions.count()));
         return partitions
                 .inspectAll(core -> {
-                    NextEntries<Described> next = new NextEntries<>(after, each);
+                    PageCollector<TransactionSummary> next = new PageCollector<>(after, each);
                     core.state().forEach((id, state) -> {
-                        if (next.reaches(id)) {
-                            Described one = Described.of(id, state);
+                        if (next.mayInclude(id)) {
+                            TransactionSummary one = TransactionSummary.of(id, state);
                             if (wanted.test(one)) {
                                 next.offer(id, one);
                             }
@@ -157,7 +159,7 @@ public final class TransactionCoordinator {
                     });
                     return List.of(next);
                 })
-                .thenApply(NextEntries::join);
+                .thenApply(PageCollector::join);
     }
 
     /** Returns whether {@code name} is a transaction state. */
@@ -165,7 +167,7 @@ public final class TransactionCoordinator {
         return TransactionStatus.named(name).isPresent();
     }
 
-    private <R> CompletableFuture<R> ask(Function<Reply<R>, TransactionRequest> request) {
+    private <R> CompletableFuture<R> submit(Function<Reply<R>, TransactionRequest> request) {
         FutureReply<R> reply = new FutureReply<>();
         partitions.submit(request.apply(reply));
         return reply.future();

@@ -1,9 +1,9 @@
 package io.braid.broker.transaction.coordinator;
 
-import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.CoordinatorCore;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.KeySweep;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
@@ -75,8 +75,8 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
             TransactionState state = states.get(id).orElseThrow();
             if (state.status().isEnding()) {
                 List<Participant> all = state.participants().toList();
-                open(id).tell(all, lastMs);
-                open(id).answered(List.of(), all, lastMs);
+                open(id).awaitMarkers(all, lastMs);
+                open(id).onMarkerResults(List.of(), all, lastMs);
             } else if (state.status() == TransactionStatus.ONGOING && state.startedMs() > lastMs) {
                 open(id).timeOutBy(lastMs + state.timeoutMs());
             }
@@ -85,10 +85,10 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     }
 
     @Override
-    public List<Answer<?>> onUnload(Errors error) {
-        List<Answer<?>> answers = new ArrayList<>();
-        open.values().forEach(one -> one.takeWaiting().forEach(request -> answers.add(refusal(request, error))));
-        return answers;
+    public List<DeferredResponse<?>> onUnload(Errors error) {
+        List<DeferredResponse<?>> responses = new ArrayList<>();
+        open.values().forEach(one -> one.takeWaiting().forEach(request -> responses.add(rejection(request, error))));
+        return responses;
     }
 
     // ---- running
@@ -96,7 +96,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     @Override
     public Decision<TransactionRecord, TransactionRequest> decide(
             TransactionRequest request, ClusterImage image, long nowMs) {
-        TransactionTurn context = turn(image, nowMs);
+        TransactionContext context = newContext(image, nowMs);
         request.decide(context);
         reschedule(request.key());
         return context.decision();
@@ -104,7 +104,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
 
     @Override
     public Decision<TransactionRecord, TransactionRequest> tick(ClusterImage image, long nowMs) {
-        TransactionTurn context = turn(image, nowMs);
+        TransactionContext context = newContext(image, nowMs);
         for (String id : deadlines.due(context.nowMs())) {
             onDeadline(context, id);
             reschedule(id);
@@ -118,7 +118,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         return Math.min(deadlines.nextMs(), expiry.nextMs());
     }
 
-    private void removeIfExpired(TransactionTurn context, String id) {
+    private void removeIfExpired(TransactionContext context, String id) {
         states.get(id)
                 .filter(state -> state.status() != TransactionStatus.ONGOING
                         && !state.status().isEnding())
@@ -127,25 +127,25 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
                 .ifPresent(state -> context.remove(id));
     }
 
-    private void onDeadline(TransactionTurn context, String id) {
+    private void onDeadline(TransactionContext context, String id) {
         TransactionState state = states.get(id).orElse(null);
         if (state == null) {
             return;
         }
         if (state.status() == TransactionStatus.ONGOING && timeoutAtMs(id, state) <= context.nowMs()) {
             abort(context, id, state, state.producerEpoch()); // the producer may recover (KIP-588)
-            context.answer(effects.timedOut(), id);
+            context.respond(effects.timedOut(), id);
         }
         for (DeferredMarker marker : state.deferred()) {
-            context.answer(
-                    effects.ending(),
-                    new Effects.Order(id, marker.end(), List.of(Participant.shard(marker.shardId()))));
+            context.respond(
+                    effects.sendMarkers(),
+                    new Effects.MarkerRequest(id, marker.end(), List.of(Participant.shard(marker.shardId()))));
         }
         OpenTransaction transaction = open.get(id);
         if (transaction != null) {
-            tell(context, id, transaction.takeRetries(context.nowMs()));
-            for (TransactionRequest request : transaction.takeImpatient(context.nowMs())) {
-                context.answer(refusing(request), Errors.CONCURRENT_TRANSACTIONS);
+            sendMarkers(context, id, transaction.takeRetries(context.nowMs()));
+            for (TransactionRequest request : transaction.takeTimedOut(context.nowMs())) {
+                context.respond(rejecting(request), Errors.CONCURRENT_TRANSACTIONS);
             }
         }
     }
@@ -155,12 +155,17 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
      *
      * @param formerEpoch the producer's epoch if it may recover, otherwise -1
      */
-    static void abort(TransactionTurn context, String id, TransactionState state, short formerEpoch) {
+    static void abort(TransactionContext context, String id, TransactionState state, short formerEpoch) {
         short fencing = (short) (state.producerEpoch() + 1);
         context.write(
                 id,
                 state.ending(
-                        false, fencing, formerEpoch, TransactionState.NO_PRODUCER, state.epochs(), context.nowMs()));
+                        false,
+                        fencing,
+                        formerEpoch,
+                        TransactionState.NO_PRODUCER,
+                        state.bumpsEpoch(),
+                        context.nowMs()));
         context.end(id);
     }
 
@@ -173,20 +178,20 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
 
     // ---- completing transactions
 
-    /** Starts completing a transaction; see {@link TransactionTurn#end}. */
-    void end(TransactionTurn context, String id) {
+    /** Starts completing a transaction; see {@link TransactionContext#end}. */
+    void end(TransactionContext context, String id) {
         List<Participant> all = states.get(id).orElseThrow().participants().toList();
-        open(id).tell(all, context.nowMs());
+        open(id).awaitMarkers(all, context.nowMs());
         if (all.isEmpty()) {
             ended(context, id, states.get(id).orElseThrow());
         } else {
-            tell(context, id, all);
+            sendMarkers(context, id, all);
         }
     }
 
-    private void tell(TransactionTurn context, String id, List<Participant> participants) {
+    private void sendMarkers(TransactionContext context, String id, List<Participant> participants) {
         if (!participants.isEmpty()) {
-            context.answer(effects.ending(), new Effects.Order(id, outcome(id), participants));
+            context.respond(effects.sendMarkers(), new Effects.MarkerRequest(id, outcome(id), participants));
         }
     }
 
@@ -197,26 +202,26 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     }
 
     /** Processes the responses of some participants. */
-    void answered(TransactionTurn context, ParticipantsAnswered answers) {
-        removeDelivered(context, answers);
-        OpenTransaction transaction = open.get(answers.key());
-        TransactionState state = states.get(answers.key()).orElse(null);
+    void onMarkerResults(TransactionContext context, MarkerResults responses) {
+        removeDelivered(context, responses);
+        OpenTransaction transaction = open.get(responses.key());
+        TransactionState state = states.get(responses.key()).orElse(null);
         if (transaction == null
                 || state == null
-                || transaction.stamp() != answers.stamp()
+                || transaction.stamp() != responses.stamp()
                 || !state.status().isEnding()) {
             return;
         }
-        transaction.answered(answers.ended(), answers.notYet(), context.nowMs());
+        transaction.onMarkerResults(responses.ended(), responses.failed(), context.nowMs());
         if (transaction.allHaveEnded()) {
-            ended(context, answers.key(), state);
+            ended(context, responses.key(), state);
         } else {
-            defer(context, answers.key(), transaction.deferrable(context.image(), context.nowMs()));
+            defer(context, responses.key(), transaction.deferrable(context.image(), context.nowMs()));
         }
     }
 
     /** Completes the transaction without these shards, so that a lost shard does not block the transactional id. */
-    private void defer(TransactionTurn context, String id, List<Participant> shards) {
+    private void defer(TransactionContext context, String id, List<Participant> shards) {
         if (shards.isEmpty()) {
             return;
         }
@@ -224,21 +229,21 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         TransactionEnd end = outcome(id);
         List<DeferredMarker> markers = new ArrayList<>(state.deferred());
         shards.forEach(shard -> markers.add(new DeferredMarker(shard.id(), end)));
-        context.answer(effects.deferred(), new Effects.Order(id, end, shards));
+        context.respond(effects.deferred(), new Effects.MarkerRequest(id, end, shards));
         ended(context, id, state.withDeferred(markers));
     }
 
-    private void removeDelivered(TransactionTurn context, ParticipantsAnswered answers) {
-        states.get(answers.key()).filter(state -> !state.deferred().isEmpty()).ifPresent(state -> {
+    private void removeDelivered(TransactionContext context, MarkerResults responses) {
+        states.get(responses.key()).filter(state -> !state.deferred().isEmpty()).ifPresent(state -> {
             List<DeferredMarker> markers = new ArrayList<>(state.deferred());
-            if (markers.removeIf(marker -> marker.end().stamp() == answers.stamp()
-                    && answers.ended().contains(Participant.shard(marker.shardId())))) {
-                context.write(answers.key(), state.withDeferred(markers));
+            if (markers.removeIf(marker -> marker.end().stamp() == responses.stamp()
+                    && responses.ended().contains(Participant.shard(marker.shardId())))) {
+                context.write(responses.key(), state.withDeferred(markers));
             }
         });
     }
 
-    private void ended(TransactionTurn context, String id, TransactionState state) {
+    private void ended(TransactionContext context, String id, TransactionState state) {
         context.write(id, state.ended(context.nowMs()));
         OpenTransaction over = open.remove(id);
         if (over != null) {
@@ -253,9 +258,9 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
 
     // ---- helpers
 
-    private TransactionTurn turn(ClusterImage image, long nowMs) {
+    private TransactionContext newContext(ClusterImage image, long nowMs) {
         lastMs = Math.max(lastMs, nowMs);
-        return new TransactionTurn(this, image, lastMs);
+        return new TransactionContext(this, image, lastMs);
     }
 
     private long timeoutAtMs(String id, TransactionState state) {
@@ -267,31 +272,31 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     private void reschedule(String id) {
         states.get(id)
                 .filter(state -> state.status() == TransactionStatus.ONGOING)
-                .ifPresent(state -> deadlines.want(id, timeoutAtMs(id, state)));
+                .ifPresent(state -> deadlines.schedule(id, timeoutAtMs(id, state)));
         states.get(id)
                 .filter(state -> !state.deferred().isEmpty())
-                .ifPresent(state -> deadlines.want(id, lastMs + DEFERRED_RETRY_MS));
+                .ifPresent(state -> deadlines.schedule(id, lastMs + DEFERRED_RETRY_MS));
         OpenTransaction transaction = open.get(id);
         if (transaction != null) {
-            deadlines.want(id, transaction.nextDeadlineMs());
+            deadlines.schedule(id, transaction.nextDeadlineMs());
         }
     }
 
-    private static Answer<?> refusal(TransactionRequest request, Errors error) {
-        return Answer.of(refusing(request), error);
+    private static DeferredResponse<?> rejection(TransactionRequest request, Errors error) {
+        return DeferredResponse.of(rejecting(request), error);
     }
 
     /** Returns a reply that rejects the request once earlier records are committed. */
-    private static Reply<Errors> refusing(TransactionRequest request) {
+    private static Reply<Errors> rejecting(TransactionRequest request) {
         return new Reply<>() {
             @Override
             public void send(Errors error) {
-                request.refuse(error);
+                request.reject(error);
             }
 
             @Override
             public void fail(Errors error) {
-                request.refuse(error);
+                request.reject(error);
             }
         };
     }

@@ -29,7 +29,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
     private static final int DEFERRED_MARKERS = 1003;
 
     /** The {@code transaction.version} of clients that bump the epoch with every transaction. */
-    private static final short EPOCHS = 2;
+    private static final short EPOCH_BUMP_VERSION = 2;
 
     @Override
     public RecordLayout<TransactionRecord> layout() {
@@ -72,7 +72,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         int count = 0;
         count += longTag(tags, PREVIOUS_PRODUCER, state.previousProducerId());
         count += longTag(tags, NEXT_PRODUCER, state.nextProducerId());
-        count += shortTag(tags, CLIENT_VERSION, state.epochs() ? EPOCHS : 0, 0);
+        count += shortTag(tags, CLIENT_VERSION, state.bumpsEpoch() ? EPOCH_BUMP_VERSION : 0, 0);
         count += idsTag(tags, SHARDS, state.participants().shards());
         count += idsTag(tags, OFFSETS, state.participants().offsets());
         count += shortTag(tags, LAST_EPOCH, state.lastEpoch(), TransactionState.NO_EPOCH);
@@ -196,7 +196,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
                 Participants.of(shards, offsets),
                 updatedMs,
                 startedMs,
-                version >= EPOCHS,
+                version >= EPOCH_BUMP_VERSION,
                 deferred);
     }
 

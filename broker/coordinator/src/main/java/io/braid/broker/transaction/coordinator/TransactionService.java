@@ -48,12 +48,12 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     private static final long MEASURE_INTERVAL_MS = 5000;
     private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
     /** Slightly longer than a join may wait for the previous transaction. */
-    private static final Duration JOIN_TIMEOUT = Duration.ofMillis(OpenTransaction.PATIENCE_MS + 2000);
+    private static final Duration JOIN_TIMEOUT = Duration.ofMillis(OpenTransaction.MAX_WAIT_MS + 2000);
 
     /**
      * The dependencies that the node provides.
      *
-     * @param held the transactional state in this broker's shards
+     * @param shards the transactional state in this broker's shards
      * @param offsets the transactional offsets in this broker's groups
      * @param logs returns the log of the transaction state topic
      * @param timer closed with the service
@@ -64,7 +64,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
             PoolPolicy pools,
             MetadataSource metadata,
             Function<TopicImage, CoordinatorLog> logs,
-            TransactionalShards held,
+            TransactionalShards shards,
             TransactionalOffsets offsets,
             PeerCalls peers,
             ProducerIds producerIds,
@@ -76,17 +76,17 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     private final Node node;
     private final CoordinatorPartitions<TransactionCore, TransactionRecord, TransactionRequest> partitions;
     private final TransactionCoordinator coordinator;
-    private final ParticipantMessages messages;
+    private final MarkerSender messages;
     private final PeerHandler peerHandler;
 
     public TransactionService(Node node) {
         this.node = node;
         MetadataSource metadata = node.metadata();
-        LocalParticipants local = new LocalParticipants(node.held(), node.offsets());
+        LocalParticipants local = new LocalParticipants(node.shards(), node.offsets());
         TransactionConfig config = config(node.values());
         Effects effects = new ShellEffects();
         TransactionRecordFormat format = new TransactionRecordFormat();
-        messages = new ParticipantMessages(node.nodeId(), metadata::image, local, node.peers());
+        messages = new MarkerSender(node.nodeId(), metadata::image, local, node.peers());
         partitions = new CoordinatorPartitions<>(TOPIC, node.timer(), node.nodeId(), metadata::image, (topic, p) -> {
             Stamps stamps = new Stamps(metadata.image().shardOf(topic, p), node.nodeId());
             return new CoordinatorPartition<>(
@@ -103,35 +103,35 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         CoordinatorTopic topic = new CoordinatorTopic(
                 TOPIC,
                 metadata,
-                new CoordinatorTopic.Plan(
+                new CoordinatorTopic.TopicSpec(
                         node.values().get(TransactionKeys.TOPIC_PARTITIONS),
                         node.values().get(TransactionKeys.TOPIC_REPLICATION_FACTOR),
                         node.pools()));
         coordinator = new TransactionCoordinator(
                 partitions, topic, new OpenPartitions(node.nodeId(), metadata::image, local, node.peers()));
-        peerHandler = new PeerHandler(metadata::image, local, this::joinHere);
+        peerHandler = new PeerHandler(metadata::image, local, this::joinLocally);
     }
 
     /** Executes the side effects that cores request. */
     private final class ShellEffects implements Effects {
-        private final Reply<Order> ending =
-                ParticipantMessages.whenCommitted(order -> messages.tell(order, partitions::submit));
-        private final Reply<LongFunction<TransactionRequest>> producerId = ParticipantMessages.whenCommitted(then -> {
+        private final Reply<MarkerRequest> ending =
+                MarkerSender.whenCommitted(order -> messages.send(order, partitions::submit));
+        private final Reply<LongFunction<TransactionRequest>> producerId = MarkerSender.whenCommitted(then -> {
             var unused = node.producerIds().next().thenAccept(id -> partitions.submit(then.apply(id.orElse(-1))));
         });
 
-        private final Reply<String> timedOut = ParticipantMessages.whenCommitted(id -> {
+        private final Reply<String> timedOut = MarkerSender.whenCommitted(id -> {
             LOG.info("event=transaction_timed_out transactional_id={}", id);
             node.events().timedOut();
         });
 
         @Override
-        public Reply<Order> deferred() {
-            return ParticipantMessages.whenCommitted(order -> LOG.warn(
+        public Reply<MarkerRequest> deferred() {
+            return MarkerSender.whenCommitted(order -> LOG.warn(
                     "event=transaction_markers_deferred transactional_id={} commit={} shards={}",
                     order.transactionalId(),
                     order.end().commit(),
-                    order.to().stream().map(Participant::id).toList()));
+                    order.participants().stream().map(Participant::id).toList()));
         }
 
         @Override
@@ -140,7 +140,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         }
 
         @Override
-        public Reply<Order> ending() {
+        public Reply<MarkerRequest> sendMarkers() {
             return ending;
         }
 
@@ -188,28 +188,28 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         int partition = CoordinatorTopic.partitionOf(request.transactionalId(), topic.get());
         int leader = image.shardOf(topic.get(), partition).leader();
         if (leader == node.nodeId()) {
-            return joinHere(request);
+            return joinLocally(request);
         }
         if (leader == ShardImage.NO_LEADER) {
             return CompletableFuture.completedFuture(Joined.failed(Errors.COORDINATOR_NOT_AVAILABLE));
         }
         return node.peers()
-                .ask(
+                .send(
                         leader,
                         ReplicationApis.TRANSACTION_JOIN,
                         new TransactionJoinRequest(image.clusterId(), request),
                         JOIN_TIMEOUT)
-                .handle((answer, failure) -> failure == null
-                        ? ((TransactionJoinResponse) answer).joined()
+                .handle((response, failure) -> failure == null
+                        ? ((TransactionJoinResponse) response).joined()
                         : Joined.failed(Errors.COORDINATOR_NOT_AVAILABLE));
     }
 
-    private CompletableFuture<Joined> joinHere(Join request) {
+    private CompletableFuture<Joined> joinLocally(Join request) {
         CompletableFuture<Joined> joined = new CompletableFuture<>();
         partitions.submit(new JoinTransaction(request, new Reply<>() {
             @Override
-            public void send(Joined answer) {
-                joined.complete(answer);
+            public void send(Joined response) {
+                joined.complete(response);
             }
 
             @Override

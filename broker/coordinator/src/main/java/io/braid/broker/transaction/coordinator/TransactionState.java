@@ -18,7 +18,7 @@ import java.util.Objects;
  * @param timeoutMs the time after which an open transaction is aborted
  * @param updatedMs the time of the last change, in epoch milliseconds
  * @param startedMs the start of the latest transaction, or -1 if there was none
- * @param epochs whether every transaction bumps the producer epoch (KIP-890)
+ * @param bumpsEpoch whether every transaction bumps the producer epoch (KIP-890)
  * @param deferred outcomes of earlier transactions that shards have not received yet; at most one per shard
  */
 record TransactionState(
@@ -32,7 +32,7 @@ record TransactionState(
         Participants participants,
         long updatedMs,
         long startedMs,
-        boolean epochs,
+        boolean bumpsEpoch,
         List<DeferredMarker> deferred) {
     static final long NO_PRODUCER = -1;
     static final short NO_EPOCH = -1;
@@ -69,7 +69,7 @@ record TransactionState(
 
     /** Returns whether a request with this id and epoch is a retry of the EndTxn that bumped the epoch. */
     boolean isRetryAfterEnd(long id, short epoch) {
-        return epochs
+        return bumpsEpoch
                 && epoch == lastEpoch
                 && ((id == producerId && epoch == producerEpoch - 1)
                         || (id == previousProducerId && epoch == LAST_EPOCH && producerEpoch == 0));
@@ -88,7 +88,7 @@ record TransactionState(
                 Participants.NONE,
                 nowMs,
                 -1,
-                epochs,
+                bumpsEpoch,
                 deferred);
     }
 
@@ -105,7 +105,7 @@ record TransactionState(
                 Participants.NONE,
                 nowMs,
                 -1,
-                epochs,
+                bumpsEpoch,
                 deferred);
     }
 
@@ -123,7 +123,7 @@ record TransactionState(
                 participants.with(more),
                 nowMs,
                 open ? startedMs : nowMs,
-                open ? epochs : bumpEpoch,
+                open ? bumpsEpoch : bumpEpoch,
                 deferred);
     }
 
@@ -164,7 +164,7 @@ record TransactionState(
                 Participants.NONE,
                 nowMs,
                 startedMs,
-                epochs,
+                bumpsEpoch,
                 deferred);
     }
 
@@ -186,7 +186,7 @@ record TransactionState(
                 participants,
                 updatedMs,
                 startedMs,
-                epochs,
+                bumpsEpoch,
                 markers);
     }
 }

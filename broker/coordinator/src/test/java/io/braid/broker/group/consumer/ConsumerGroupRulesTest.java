@@ -1,7 +1,7 @@
 package io.braid.broker.group.consumer;
 
+import static io.braid.broker.group.consumer.Requests.assignment;
 import static io.braid.broker.group.consumer.Requests.beat;
-import static io.braid.broker.group.consumer.Requests.given;
 import static io.braid.broker.group.consumer.Requests.join;
 import static io.braid.broker.group.consumer.Requests.owns;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the rules of KIP-848. */
 class ConsumerGroupRulesTest {
 
-    private GroupHarness h = GroupHarness.thatAssignsAtOnce();
+    private GroupHarness h = GroupHarness.withoutAssignmentInterval();
     private Uuid orders;
 
     @BeforeEach
@@ -67,8 +67,8 @@ class ConsumerGroupRulesTest {
     @ParameterizedTest(name = "{0}: {2}")
     @MethodSource("invalidRequests")
     void invalidRequestIsRejectedWithoutCreatingState(
-            String what, ConsumerGroupHeartbeatRequestData request, Errors error) {
-        assertEquals(error, Errors.forCode(h.heartbeat(request).errorCode()), what);
+            String description, ConsumerGroupHeartbeatRequestData request, Errors error) {
+        assertEquals(error, Errors.forCode(h.heartbeat(request).errorCode()), description);
         assertEquals(List.of(), h.log);
     }
 
@@ -89,7 +89,7 @@ class ConsumerGroupRulesTest {
         assertEquals("a", joined.memberId());
         assertEquals(2, joined.memberEpoch(), "epoch 1 belongs to the empty group");
         assertEquals(5_000, joined.heartbeatIntervalMs());
-        assertEquals("0-5", given(joined).get(orders).toString());
+        assertEquals("0-5", assignment(joined).get(orders).toString());
         assertEquals("Stable", h.group().stateName());
     }
 
@@ -98,19 +98,19 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("a", "orders"));
         ConsumerGroupHeartbeatResponseData b = h.heartbeat(join("b", "orders"));
         assertEquals(3, b.memberEpoch());
-        assertTrue(given(b).isEmpty());
+        assertTrue(assignment(b).isEmpty());
         assertEquals(500, b.heartbeatIntervalMs(), "a waiting member has a shorter interval");
 
         ConsumerGroupHeartbeatResponseData a = h.heartbeat(beat("a", 2));
         assertEquals(2, a.memberEpoch(), "a member that revokes stays in its epoch");
-        assertEquals("0-2", given(a).get(orders).toString());
-        assertNull(given(h.heartbeat(beat("b", 3))), "not yet");
-        assertNull(given(h.heartbeat(beat("a", 2))), "a does not report its owned partitions");
+        assertEquals("0-2", assignment(a).get(orders).toString());
+        assertNull(assignment(h.heartbeat(beat("b", 3))), "not yet");
+        assertNull(assignment(h.heartbeat(beat("a", 2))), "a does not report its owned partitions");
         assertEquals("Reconciling", h.group().stateName());
 
-        a = h.heartbeat(owns("a", 2, given(a)));
+        a = h.heartbeat(owns("a", 2, assignment(a)));
         assertEquals(3, a.memberEpoch());
-        assertEquals("3-5", given(h.heartbeat(beat("b", 3))).get(orders).toString());
+        assertEquals("3-5", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
         assertEquals("Stable", h.group().stateName());
     }
 
@@ -118,19 +118,20 @@ class ConsumerGroupRulesTest {
     void changesWithinAssignmentIntervalShareNextAssignment() {
         h = new GroupHarness(ConsumerGroupConfig.DEFAULT);
         orders = h.createTopic("orders", 6);
-        assertEquals("0-5", given(h.heartbeat(join("a", "orders"))).get(orders).toString());
-        h.pass(400);
+        assertEquals(
+                "0-5", assignment(h.heartbeat(join("a", "orders"))).get(orders).toString());
+        h.advance(400);
         assertEquals(2, h.heartbeat(join("b", "orders")).memberEpoch(), "the existing assignment");
-        h.pass(400);
+        h.advance(400);
         assertEquals(
                 500, h.heartbeat(join("c", "orders")).heartbeatIntervalMs(), "a waiting member has a shorter interval");
         assertEquals(2, h.group().assignmentEpoch());
-        assertNull(given(h.heartbeat(beat("a", 2))));
+        assertNull(assignment(h.heartbeat(beat("a", 2))));
 
-        h.pass(200);
+        h.advance(200);
         assertEquals(4, h.group().assignmentEpoch(), "one assignment covers both joins and needs no heartbeat");
-        assertEquals("0-1", given(h.heartbeat(beat("a", 2))).get(orders).toString());
-        h.pass(1_000);
+        assertEquals("0-1", assignment(h.heartbeat(beat("a", 2))).get(orders).toString());
+        h.advance(1_000);
         h.heartbeat(beat("b", -1));
         assertEquals(5, h.group().assignmentEpoch());
     }
@@ -141,7 +142,8 @@ class ConsumerGroupRulesTest {
         orders = h.createTopic("orders", 6);
         h.heartbeat(join("a", "orders"));
         h.heartbeat(beat("a", -1));
-        assertEquals("0-5", given(h.heartbeat(join("b", "orders"))).get(orders).toString());
+        assertEquals(
+                "0-5", assignment(h.heartbeat(join("b", "orders"))).get(orders).toString());
     }
 
     @Test
@@ -157,19 +159,19 @@ class ConsumerGroupRulesTest {
 
     @Test
     void fullHeartbeatReturnsAssignment() {
-        PartitionSet all = given(h.heartbeat(join("a", "orders")));
+        PartitionSet all = assignment(h.heartbeat(join("a", "orders")));
 
         ConsumerGroupHeartbeatResponseData full =
                 h.heartbeat(owns("a", 2, all).setRebalanceTimeoutMs(30_000).setSubscribedTopicNames(List.of("orders")));
 
-        assertEquals(all, given(full));
+        assertEquals(all, assignment(full));
     }
 
     // ---- fencing
 
     @Test
     void wrongEpochIsFencedUnlessResponseWasLost() {
-        PartitionSet all = given(h.heartbeat(join("a", "orders")));
+        PartitionSet all = assignment(h.heartbeat(join("a", "orders")));
         assertError(Errors.FENCED_MEMBER_EPOCH, beat("a", 3));
         assertError(Errors.UNKNOWN_MEMBER_ID, beat("nobody", 2));
         h.growTopic("orders", 8);
@@ -180,7 +182,7 @@ class ConsumerGroupRulesTest {
         ConsumerGroupHeartbeatResponseData repeated =
                 h.heartbeat(owns("a", 2, all).setRebalanceTimeoutMs(30_000).setSubscribedTopicNames(List.of("orders")));
         assertEquals(3, repeated.memberEpoch());
-        assertEquals("0-7", given(repeated).get(orders).toString());
+        assertEquals("0-7", assignment(repeated).get(orders).toString());
         assertError(Errors.FENCED_MEMBER_EPOCH, owns("a", 2, PartitionSet.of(orders, PartitionRanges.of(0, 9))));
     }
 
@@ -193,7 +195,7 @@ class ConsumerGroupRulesTest {
         ConsumerGroupHeartbeatResponseData retry = h.heartbeat(join("a", "orders"));
 
         assertEquals(3, retry.memberEpoch(), "rejoining releases the member's partitions");
-        assertEquals("0-2", given(retry).get(orders).toString());
+        assertEquals("0-2", assignment(retry).get(orders).toString());
         assertEquals(3, h.group().epoch());
     }
 
@@ -220,10 +222,10 @@ class ConsumerGroupRulesTest {
     void staleEpochCanCommitContinuouslyOwnedPartitions_KIP1251() {
         h.heartbeat(join("a", "orders"));
         h.heartbeat(join("b", "orders"));
-        PartitionSet kept = given(h.heartbeat(beat("a", 2)));
+        PartitionSet kept = assignment(h.heartbeat(beat("a", 2)));
         assertEquals("0-2", kept.get(orders).toString());
         assertEquals(3, h.heartbeat(owns("a", 2, kept)).memberEpoch());
-        assertEquals("3-5", given(h.heartbeat(beat("b", 3))).get(orders).toString());
+        assertEquals("3-5", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
         ServerAssignedGroup g = h.group();
 
         assertEquals(Errors.STALE_MEMBER_EPOCH, g.checkCommit("a", null, 2, (short) 9, h.nowMs));
@@ -247,12 +249,12 @@ class ConsumerGroupRulesTest {
     void memberIsRemovedOnSessionTimeout() {
         h.heartbeat(join("a", "orders"));
         h.heartbeat(join("b", "orders"));
-        h.pass(40_000);
+        h.advance(40_000);
         h.heartbeat(beat("a", 2));
-        h.pass(4_999);
+        h.advance(4_999);
         assertEquals(2, h.group().memberCount());
 
-        h.pass(1);
+        h.advance(1);
 
         assertEquals(1, h.group().memberCount());
         assertError(Errors.UNKNOWN_MEMBER_ID, beat("b", 3));
@@ -266,7 +268,7 @@ class ConsumerGroupRulesTest {
         for (int i = 0; i < 7; i++) {
             h.heartbeat(beat("a", 2)); // must revoke 3-5, but does not for 30 s
             h.heartbeat(beat("b", h.group().member("b").epoch()));
-            h.pass(5_000);
+            h.advance(5_000);
         }
 
         assertNull(h.group().member("a"));
@@ -287,7 +289,7 @@ class ConsumerGroupRulesTest {
         h.restart();
         h.call((context, reply) -> {
             h.group().remove(context);
-            context.answer(reply, "removed");
+            context.respond(reply, "removed");
         });
         assertNull(h.groupOrNull());
         h.restart();
@@ -317,18 +319,18 @@ class ConsumerGroupRulesTest {
     void staticMemberKeepsAssignmentOnRejoin() {
         h.heartbeat(join("a", "orders").setInstanceId("i"));
         h.heartbeat(join("b", "orders"));
-        PartitionSet kept = given(h.heartbeat(beat("a", 2)));
+        PartitionSet kept = assignment(h.heartbeat(beat("a", 2)));
         h.heartbeat(owns("a", 2, kept));
         int epoch = h.group().epoch();
 
         assertError(Errors.UNRELEASED_INSTANCE_ID, join("a2", "orders").setInstanceId("i"));
         assertEquals(-2, h.heartbeat(beat("a", -2).setInstanceId("i")).memberEpoch());
         assertError(Errors.FENCED_MEMBER_EPOCH, owns("a", 3, kept));
-        h.pass(1_000);
+        h.advance(1_000);
         ConsumerGroupHeartbeatResponseData back =
                 h.heartbeat(join("a2", "orders").setInstanceId("i"));
 
-        assertEquals(kept, given(back));
+        assertEquals(kept, assignment(back));
         assertEquals(epoch, h.group().epoch(), "no rebalance");
         assertNull(h.group().member("a"));
         assertError(Errors.FENCED_INSTANCE_ID, beat("a", 3).setInstanceId("i"));
@@ -344,14 +346,14 @@ class ConsumerGroupRulesTest {
         h.heartbeat(beat("a", -2).setInstanceId("i"));
         assertEquals(
                 "3-5",
-                given(h.heartbeat(beat("b", 3))).get(orders).toString(),
+                assignment(h.heartbeat(beat("b", 3))).get(orders).toString(),
                 "the partitions that it was revoking are free");
 
-        h.pass(30_000);
+        h.advance(30_000);
         h.heartbeat(beat("b", 3));
-        h.pass(15_000);
+        h.advance(15_000);
 
-        assertEquals("0-5", given(h.heartbeat(beat("b", 3))).get(orders).toString());
+        assertEquals("0-5", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
     }
 
     // ---- topics
@@ -365,15 +367,15 @@ class ConsumerGroupRulesTest {
         assertEquals(2, h.group().epoch(), "no member subscribes to that topic");
 
         Uuid later = h.createTopic("later", 2);
-        assertEquals("0-1", given(h.heartbeat(beat("a", 2))).get(later).toString());
+        assertEquals("0-1", assignment(h.heartbeat(beat("a", 2))).get(later).toString());
         h.growTopic("later", 4);
         ConsumerGroupHeartbeatResponseData grown = h.heartbeat(beat("a", 3));
         assertEquals(4, grown.memberEpoch());
-        assertEquals("0-3", given(grown).get(later).toString());
+        assertEquals("0-3", assignment(grown).get(later).toString());
         h.deleteTopic("later");
         ConsumerGroupHeartbeatResponseData removed = h.heartbeat(beat("a", 4));
-        assertEquals(List.of(orders), List.copyOf(given(removed).topics()));
-        assertEquals(5, h.heartbeat(owns("a", 4, given(removed))).memberEpoch());
+        assertEquals(List.of(orders), List.copyOf(assignment(removed).topics()));
+        assertEquals(5, h.heartbeat(owns("a", 4, assignment(removed))).memberEpoch());
     }
 
     @Test
@@ -382,11 +384,11 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("a", "orders"));
 
         ConsumerGroupHeartbeatResponseData revoke = h.heartbeat(beat("a", 2).setSubscribedTopicNames(List.of("other")));
-        assertTrue(given(revoke).isEmpty());
+        assertTrue(assignment(revoke).isEmpty());
         ConsumerGroupHeartbeatResponseData moved = h.heartbeat(owns("a", 2, PartitionSet.EMPTY));
 
         assertEquals(3, moved.memberEpoch());
-        assertEquals("0-1", given(moved).get(other).toString());
+        assertEquals("0-1", assignment(moved).get(other).toString());
     }
 
     @Test
@@ -407,11 +409,11 @@ class ConsumerGroupRulesTest {
     void regexSubscriptionTracksTopicChanges() {
         h.defer = true;
         ConsumerGroupHeartbeatResponseData joined = h.heartbeat(join("a").setSubscribedTopicRegex("ord.*|new-[ab]"));
-        assertTrue(given(joined).isEmpty());
+        assertTrue(assignment(joined).isEmpty());
         assertEquals(500, joined.heartbeatIntervalMs());
         h.compute();
         ConsumerGroupHeartbeatResponseData resolved = h.heartbeat(beat("a", joined.memberEpoch()));
-        assertEquals("0-5", given(resolved).get(orders).toString());
+        assertEquals("0-5", assignment(resolved).get(orders).toString());
 
         h.createTopic("new-c", 1);
         h.createTopic("__orders", 1);
@@ -419,7 +421,7 @@ class ConsumerGroupRulesTest {
         h.heartbeat(beat("a", resolved.memberEpoch()));
         h.compute();
         ConsumerGroupHeartbeatResponseData more = h.heartbeat(beat("a", resolved.memberEpoch()));
-        assertEquals(List.of(orders, added), List.copyOf(given(more).topics()));
+        assertEquals(List.of(orders, added), List.copyOf(assignment(more).topics()));
         assertTrue(h.group().isSubscribedTo(added, "new-a"));
 
         h.restart();
@@ -427,7 +429,7 @@ class ConsumerGroupRulesTest {
         ConsumerGroupHeartbeatResponseData less = h.heartbeat(beat("a", more.memberEpoch()));
         h.compute();
         assertEquals(List.of("orders"), h.group().regexTopics("ord.*|new-[ab]"));
-        assertEquals(List.of(orders), List.copyOf(given(less).topics()));
+        assertEquals(List.of(orders), List.copyOf(assignment(less).topics()));
 
         h.heartbeat(beat("a", -1));
         assertNull(h.group().regexTopics("ord.*|new-[ab]"), "an unused expression is removed");
@@ -449,7 +451,7 @@ class ConsumerGroupRulesTest {
         h.restart();
         h.createTopic("other", 1);
 
-        turn("a", new TopicAccess("User:a", topic -> true));
+        acknowledge("a", new TopicAccess("User:a", topic -> true));
 
         assertEquals(List.of("orders"), h.group().regexTopics(huge));
         assertEquals(Set.of(orders), topics(has("a")));
@@ -465,36 +467,36 @@ class ConsumerGroupRulesTest {
         int a = h.heartbeat(join("a").setSubscribedTopicRegex("orders.*"), clerk)
                 .memberEpoch();
         ConsumerGroupHeartbeatResponseData alone = h.heartbeat(beat("a", a), clerk);
-        assertEquals(Set.of(orders), topics(given(alone)));
+        assertEquals(Set.of(orders), topics(assignment(alone)));
         assertEquals(List.of("orders"), h.group().regexTopics("orders.*"), "no member may describe the other topics");
 
         h.heartbeat(join("b").setSubscribedTopicRegex("orders.*"), chief);
         for (int beats = 0; beats < 4; beats++) {
-            turn("a", clerk);
-            turn("b", chief);
+            acknowledge("a", clerk);
+            acknowledge("b", chief);
         }
         assertEquals(Set.of(orders), topics(has("a")));
         assertEquals("0-3", has("b").get(secret).toString(), "all partitions of the topic that a may not describe");
 
         h.restart();
-        turn("a", clerk);
+        acknowledge("a", clerk);
         assertEquals(List.of("orders", "orders-secret"), h.group().regexTopics("orders.*"), "b may still own it");
-        turn("b", chief);
-        turn("a", clerk);
+        acknowledge("b", chief);
+        acknowledge("a", clerk);
         assertEquals(Set.of(orders), topics(has("a")));
         assertEquals("0-3", has("b").get(secret).toString());
 
         ofClerk.add("orders-secret");
-        h.changeRights();
-        turn("b", chief);
+        h.changeAcls();
+        acknowledge("b", chief);
         h.heartbeat(beat("b", -1), chief);
-        turn("a", clerk);
-        turn("a", clerk);
+        acknowledge("a", clerk);
+        acknowledge("a", clerk);
         assertEquals(Set.of(orders, secret), topics(has("a")));
     }
 
     /** Sends a heartbeat that acknowledges the member's current assignment. */
-    private void turn(String memberId, TopicAccess access) {
+    private void acknowledge(String memberId, TopicAccess access) {
         Member member = h.group().member(memberId);
         h.heartbeat(owns(memberId, member.epoch(), member.assigned()), access);
     }
@@ -525,8 +527,8 @@ class ConsumerGroupRulesTest {
 
         assertEquals(3, h.group().assignmentEpoch());
         assertEquals(1, b.memberEpoch());
-        assertEquals("0-2", given(h.heartbeat(beat("a", 1))).get(orders).toString());
-        assertEquals("3-5", given(h.heartbeat(beat("b", 1))).get(orders).toString());
+        assertEquals("0-2", assignment(h.heartbeat(beat("a", 1))).get(orders).toString());
+        assertEquals("3-5", assignment(h.heartbeat(beat("b", 1))).get(orders).toString());
     }
 
     @Test
@@ -571,9 +573,9 @@ class ConsumerGroupRulesTest {
     @Test
     void afterARestartMembersHaveAFullSession() {
         h.heartbeat(join("a", "orders"));
-        h.pass(40_000);
+        h.advance(40_000);
         h.restart();
-        h.pass(44_000);
+        h.advance(44_000);
 
         ConsumerGroupHeartbeatResponseData on = h.heartbeat(beat("a", 2));
 
@@ -587,7 +589,7 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("b", "orders"));
 
         DescribedGroup described =
-                h.call((context, reply) -> context.answer(reply, h.protocol.describe(context, GroupHarness.GROUP)));
+                h.call((context, reply) -> context.respond(reply, h.protocol.describe(context, GroupHarness.GROUP)));
 
         assertEquals("Reconciling", described.groupState());
         assertEquals(3, described.groupEpoch());

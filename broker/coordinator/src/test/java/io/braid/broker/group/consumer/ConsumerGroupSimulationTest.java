@@ -98,7 +98,7 @@ class ConsumerGroupSimulationTest {
             case 6 -> {
                 // Live clients heartbeat on time, so only crashed ones expire.
                 for (int i = 0; i < random.nextInt(12); i++) {
-                    h.pass(5_000);
+                    h.advance(5_000);
                     check();
                     List.copyOf(clients).forEach(Client::live);
                     check();
@@ -155,7 +155,7 @@ class ConsumerGroupSimulationTest {
     private void settle() {
         for (int round = 0; round < 60; round++) {
             h.compute();
-            h.pass(5_000);
+            h.advance(5_000);
             List.copyOf(clients).forEach(c -> {
                 c.prompt();
                 check();
@@ -200,7 +200,7 @@ class ConsumerGroupSimulationTest {
             held = held.plus(mine);
             Integer before = memberEpochs.put(member.memberId(), member.epoch());
             assertTrue(
-                    before == null || member.epoch() >= before || member.epoch() == Member.LEFT_TO_RETURN,
+                    before == null || member.epoch() >= before || member.epoch() == Member.STATIC_LEAVE_EPOCH,
                     "member epoch decreased");
         }
         assertTrue(group.free(held).isEmpty(), "owned partitions must not be free");
@@ -267,7 +267,7 @@ class ConsumerGroupSimulationTest {
             owned = target;
         }
 
-        private void beatOnce(boolean loseAnswer) {
+        private void beatOnce(boolean loseResponse) {
             ConsumerGroupHeartbeatRequestData request = beat(id, epoch);
             if (full || epoch == 0) {
                 request.setRebalanceTimeoutMs(20_000 + random.nextInt(20_000));
@@ -282,7 +282,7 @@ class ConsumerGroupSimulationTest {
                 request.setTopicPartitions(Requests.topics(owned));
             }
             ConsumerGroupHeartbeatResponseData response = h.heartbeat(request);
-            if (loseAnswer) {
+            if (loseResponse) {
                 full = true;
                 return;
             }
@@ -292,7 +292,7 @@ class ConsumerGroupSimulationTest {
                 changed = false;
                 toAcknowledge = false;
                 epoch = response.memberEpoch();
-                PartitionSet given = Requests.given(response);
+                PartitionSet given = Requests.assignment(response);
                 target = given == null ? target : given;
             } else {
                 assertTrue(
@@ -315,7 +315,7 @@ class ConsumerGroupSimulationTest {
         void leave() {
             boolean back = !instance.isEmpty() && random.nextBoolean();
             owned = PartitionSet.EMPTY;
-            ConsumerGroupHeartbeatRequestData request = beat(id, back ? Member.LEFT_TO_RETURN : Member.LEFT);
+            ConsumerGroupHeartbeatRequestData request = beat(id, back ? Member.STATIC_LEAVE_EPOCH : Member.LEAVE_EPOCH);
             h.heartbeat(instance.isEmpty() ? request : request.setInstanceId(instance));
             if (back) {
                 id = "m" + nextName++;

@@ -3,18 +3,18 @@ package io.braid.broker.group.consumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.ConsumerGroupRecord;
+import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupConfig;
 import io.braid.broker.group.GroupCore;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.GroupRequest;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.TopicAccess;
-import io.braid.broker.group.Turn;
 import io.braid.image.AclGrant;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
@@ -62,7 +62,7 @@ public final class GroupHarness {
     private int compactedFrom = -1;
 
     /** Creates a harness with the default settings but no assignment interval. */
-    public static GroupHarness thatAssignsAtOnce() {
+    public static GroupHarness withoutAssignmentInterval() {
         ConsumerGroupConfig usual = ConsumerGroupConfig.DEFAULT;
         return new GroupHarness(new ConsumerGroupConfig(
                 usual.sessionTimeoutMs(),
@@ -98,27 +98,27 @@ public final class GroupHarness {
     }
 
     /** Processes a request, appends its records, runs computations unless deferred, and returns the response. */
-    public <R> R call(BiConsumer<Turn, Reply<R>> request) {
+    public <R> R call(BiConsumer<DecisionContext, Reply<R>> request) {
         return call(request, 0);
     }
 
     /** Like {@link #call}, for a response that may require a short clock advance. */
-    public <R> R callLater(BiConsumer<Turn, Reply<R>> request) {
+    public <R> R callLater(BiConsumer<DecisionContext, Reply<R>> request) {
         return call(request, 10);
     }
 
-    private <R> R call(BiConsumer<Turn, Reply<R>> request, long patienceMs) {
-        List<R> answers = new ArrayList<>();
-        ask(request, answers::add);
-        for (long ms = 0; answers.isEmpty() && ms < patienceMs; ms++) {
-            pass(1);
+    private <R> R call(BiConsumer<DecisionContext, Reply<R>> request, long timeoutMs) {
+        List<R> responses = new ArrayList<>();
+        submit(request, responses::add);
+        for (long ms = 0; responses.isEmpty() && ms < timeoutMs; ms++) {
+            advance(1);
         }
-        assertEquals(1, answers.size(), "answers");
-        return answers.get(0);
+        assertEquals(1, responses.size(), "answers");
+        return responses.get(0);
     }
 
     /** Like {@link #call}, for a response that may arrive much later. */
-    public <R> void ask(BiConsumer<Turn, Reply<R>> request, Consumer<R> answer) {
+    public <R> void submit(BiConsumer<DecisionContext, Reply<R>> request, Consumer<R> answer) {
         Reply<R> reply = new Reply<>() {
             @Override
             public void send(R response) {
@@ -137,7 +137,7 @@ public final class GroupHarness {
             }
 
             @Override
-            public void decide(Turn context) {
+            public void decide(DecisionContext context) {
                 request.accept(context, reply);
             }
         });
@@ -154,7 +154,7 @@ public final class GroupHarness {
     }
 
     /** Advances the clock, running a tick at each of the core's deadlines. */
-    public void pass(long ms) {
+    public void advance(long ms) {
         long until = nowMs + ms;
         while (core.nextDeadlineMs() <= until) {
             nowMs = Math.max(nowMs, core.nextDeadlineMs());
@@ -166,7 +166,7 @@ public final class GroupHarness {
     private void done(Decision<GroupRecord, GroupRequest> decision) {
         log.addAll(decision.records());
         computations.addAll(decision.computations());
-        decision.answers().forEach(Answer::send);
+        decision.responses().forEach(DeferredResponse::send);
         if (!defer) {
             compute();
         }
@@ -231,7 +231,7 @@ public final class GroupHarness {
         ByteWriter key = new ByteWriter();
         of.writeKey(key);
         ByteReader value = null;
-        if (!of.removes()) {
+        if (!of.isTombstone()) {
             ByteWriter out = new ByteWriter();
             of.writeValue(out);
             value = new ByteReader(out.toByteArray());
@@ -267,7 +267,7 @@ public final class GroupHarness {
     }
 
     /** Simulates an ACL change. */
-    void changeRights() {
+    void changeAcls() {
         AclGrant none = new AclGrant("User:" + image.version(), new ResourceName((byte) 2, false, "any"), List.of());
         AccessControlEntry read =
                 new AccessControlEntry(none.principal(), "*", AclOperation.READ, AclPermissionType.ALLOW);

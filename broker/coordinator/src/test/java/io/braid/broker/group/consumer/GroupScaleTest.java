@@ -1,7 +1,7 @@
 package io.braid.broker.group.consumer;
 
+import static io.braid.broker.group.consumer.Requests.assignment;
 import static io.braid.broker.group.consumer.Requests.beat;
-import static io.braid.broker.group.consumer.Requests.given;
 import static io.braid.broker.group.consumer.Requests.join;
 import static io.braid.broker.group.consumer.Requests.owns;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -50,7 +50,7 @@ class GroupScaleTest {
 
     /** Creates a stable group whose members joined one at a time. */
     static GroupHarness settled(int partitions) {
-        GroupHarness h = GroupHarness.thatAssignsAtOnce();
+        GroupHarness h = GroupHarness.withoutAssignmentInterval();
         h.createTopic("t", partitions);
         for (int i = 0; i < MEMBERS; i++) {
             h.heartbeat(join("m" + i, "t"));
@@ -59,7 +59,7 @@ class GroupScaleTest {
             for (Member member : java.util.List.copyOf(h.group().members())) {
                 PartitionSet had = member.assigned();
                 ConsumerGroupHeartbeatResponseData targets = h.heartbeat(owns(member.memberId(), member.epoch(), had));
-                PartitionSet given = given(targets);
+                PartitionSet given = assignment(targets);
                 if (given != null) {
                     h.heartbeat(owns(member.memberId(), targets.memberEpoch(), given));
                 }

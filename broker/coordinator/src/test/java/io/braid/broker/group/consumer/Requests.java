@@ -41,7 +41,7 @@ public final class Requests {
     }
 
     /** Returns the assignment in the response, or null if it has none. */
-    public static PartitionSet given(ConsumerGroupHeartbeatResponseData response) {
+    public static PartitionSet assignment(ConsumerGroupHeartbeatResponseData response) {
         if (response.assignment() == null) {
             return null;
         }

@@ -25,9 +25,9 @@ class RandomTransactionsTest {
     private static final int RUNS = 60;
 
     private final TransactionDriver driver = new TransactionDriver();
-    private final List<Effects.Order> late = new ArrayList<>();
+    private final List<Effects.MarkerRequest> late = new ArrayList<>();
     private final Map<Integer, Map<Long, Open>> shards = new HashMap<>();
-    private final Map<Integer, Boolean> told = new HashMap<>();
+    private final Map<Integer, Boolean> acknowledged = new HashMap<>();
     private final Map<Integer, List<Boolean>> ends = new HashMap<>();
     private Random random;
     private int transactions;
@@ -55,7 +55,7 @@ class RandomTransactionsTest {
         for (int step = 0; step < STEPS; step++) {
             switch (random.nextInt(12)) {
                 case 0 -> driver.restart();
-                case 1 -> driver.pass(random.nextInt(3000));
+                case 1 -> driver.advance(random.nextInt(3000));
                 case 2 -> restart(producer);
                 case 3, 4 -> end(producer, epochs);
                 case 5, 6, 7 -> deliver();
@@ -68,10 +68,10 @@ class RandomTransactionsTest {
             assertThat(outcomes)
                     .as("transaction " + transaction + " seed " + seed)
                     .containsOnly(outcomes.get(0));
-            if (told.containsKey(transaction)) {
+            if (acknowledged.containsKey(transaction)) {
                 assertThat(outcomes.get(0))
                         .as("acknowledged outcome, seed " + seed)
-                        .isEqualTo(told.get(transaction));
+                        .isEqualTo(acknowledged.get(transaction));
             }
         });
         assertThat(ends).as("seed " + seed).isNotEmpty();
@@ -79,9 +79,9 @@ class RandomTransactionsTest {
 
     private void restart(Producer producer) {
         Sent<ProducerIdentity> sent = driver.init("t");
-        driver.answerOrdersBy(this::take);
+        driver.acknowledgeMarkersWith(this::applyMarker);
         producer.transaction = -1;
-        producer.identity = sent.isDone() && sent.error == Errors.NONE ? sent.answer : null;
+        producer.identity = sent.isDone() && sent.error == Errors.NONE ? sent.response : null;
     }
 
     private void write(Producer producer, boolean epochs) {
@@ -95,14 +95,14 @@ class RandomTransactionsTest {
             return;
         }
         Sent<Joined> join = driver.join("t", producer.identity, shard, !epochs);
-        if (!join.isDone() || join.answer.error() != Errors.NONE) {
+        if (!join.isDone() || join.response.error() != Errors.NONE) {
             producer.identity = null; // the producer gives up and reinitializes
             return;
         }
         if (producer.transaction < 0) {
             producer.transaction = transactions++;
         }
-        Open open = new Open(producer.transaction, join.answer.stamp(), producer.identity.epoch());
+        Open open = new Open(producer.transaction, join.response.stamp(), producer.identity.epoch());
         Open before = shards.computeIfAbsent(shard, id -> new HashMap<>()).put(producer.identity.id(), open);
         assertThat(before == null || before.transaction() == open.transaction())
                 .as("the previous transaction has completed")
@@ -116,8 +116,8 @@ class RandomTransactionsTest {
         boolean commit = random.nextBoolean();
         Sent<ProducerIdentity> sent = driver.end("t", producer.identity, commit, epochs);
         if (sent.error == Errors.NONE) {
-            told.put(producer.transaction, commit);
-            producer.identity = sent.answer;
+            acknowledged.put(producer.transaction, commit);
+            producer.identity = sent.response;
         } else {
             producer.identity = null;
         }
@@ -126,33 +126,33 @@ class RandomTransactionsTest {
 
     /** Delivers, drops or duplicates messages. */
     private void deliver() {
-        while (!driver.orders.isEmpty()) {
-            Effects.Order order = driver.orders.poll();
+        while (!driver.markerRequests.isEmpty()) {
+            Effects.MarkerRequest order = driver.markerRequests.poll();
             late.add(order);
-            List<Participant> reached = new ArrayList<>(order.to());
+            List<Participant> reached = new ArrayList<>(order.participants());
             reached.removeIf(any -> random.nextInt(3) == 0);
-            List<Participant> lost = new ArrayList<>(order.to());
+            List<Participant> lost = new ArrayList<>(order.participants());
             lost.removeAll(reached);
-            reached.forEach(one -> take(one, order.end()));
-            driver.answer(new ParticipantsAnswered(
-                    order.transactionalId(), order.end().stamp(), reached, lost));
+            reached.forEach(one -> applyMarker(one, order.end()));
+            driver.respond(
+                    new MarkerResults(order.transactionalId(), order.end().stamp(), reached, lost));
         }
         if (!late.isEmpty() && random.nextInt(3) == 0) {
-            Effects.Order retry = late.get(random.nextInt(late.size()));
-            retry.to().forEach(one -> take(one, retry.end()));
+            Effects.MarkerRequest retry = late.get(random.nextInt(late.size()));
+            retry.participants().forEach(one -> applyMarker(one, retry.end()));
         }
     }
 
     private void settle() {
-        driver.pass(TransactionDriver.TIMEOUT_MS + 10_000);
+        driver.advance(TransactionDriver.TIMEOUT_MS + 10_000);
         for (int i = 0; i < 5; i++) {
-            driver.answerOrdersBy(this::take);
-            driver.pass(5000);
+            driver.acknowledgeMarkersWith(this::applyMarker);
+            driver.advance(5000);
         }
     }
 
     /** Applies a marker as a shard would. */
-    private void take(Participant shard, TransactionEnd end) {
+    private void applyMarker(Participant shard, TransactionEnd end) {
         Map<Long, Open> held = shards.getOrDefault(shard.id(), new HashMap<>());
         Open open = held.get(end.producerId());
         if (open != null && open.stamp() <= end.stamp()) {

@@ -22,7 +22,7 @@ class TransactionCoreTest {
     private final TransactionDriver driver = new TransactionDriver();
 
     private ProducerIdentity begin(String id) {
-        return driver.init(id).answer;
+        return driver.init(id).response;
     }
 
     private static ProducerIdentity in(ProducerIdentity producer, int epoch) {
@@ -39,7 +39,7 @@ class TransactionCoreTest {
         assertThat(second).isEqualTo(in(first, 1));
         assertThat(driver.add("t", first, 1)).isEqualTo(Errors.PRODUCER_FENCED);
         assertThat(driver.end("t", first, true, false).error).isEqualTo(Errors.PRODUCER_FENCED);
-        assertThat(driver.join("t", first, 1, false).answer.error()).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(driver.join("t", first, 1, false).response.error()).isEqualTo(Errors.PRODUCER_FENCED);
         assertThat(driver.init("t", first).error).isEqualTo(Errors.PRODUCER_FENCED);
         assertThat(driver.add("t", second, 1)).isEqualTo(Errors.NONE);
     }
@@ -47,29 +47,29 @@ class TransactionCoreTest {
     @Test
     void recoveringProducerBumpsEpochOnceDespiteRetries() {
         ProducerIdentity first = begin("t");
-        assertThat(driver.init("t", first).answer).isEqualTo(in(first, 1));
-        assertThat(driver.init("t", first).answer).isEqualTo(in(first, 1));
+        assertThat(driver.init("t", first).response).isEqualTo(in(first, 1));
+        assertThat(driver.init("t", first).response).isEqualTo(in(first, 1));
         driver.restart();
-        assertThat(driver.init("t", first).answer).isEqualTo(in(first, 1));
+        assertThat(driver.init("t", first).response).isEqualTo(in(first, 1));
     }
 
     @Test
     void producerIdRotatesWhenEpochIsExhausted() {
         ProducerIdentity producer = begin("t");
         while (producer.epoch() < TransactionState.LAST_EPOCH) {
-            producer = driver.init("t").answer;
+            producer = driver.init("t").response;
         }
-        ProducerIdentity next = driver.init("t", producer).answer;
+        ProducerIdentity next = driver.init("t", producer).response;
         assertThat(next.epoch()).isZero();
         assertThat(next.id()).isNotEqualTo(producer.id());
-        assertThat(driver.init("t", producer).answer).as("retry").isEqualTo(next);
+        assertThat(driver.init("t", producer).response).as("retry").isEqualTo(next);
     }
 
     @Test
     void initIsRetriableWhenNoProducerIdsAreAvailable() {
-        driver.idsAreOut = true;
+        driver.noProducerIds = true;
         assertThat(driver.init("t").error).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
-        driver.idsAreOut = false;
+        driver.noProducerIds = false;
         assertThat(driver.init("t").error).isEqualTo(Errors.NONE);
     }
 
@@ -79,22 +79,22 @@ class TransactionCoreTest {
         driver.add("t", first, 1, 2);
         Sent<ProducerIdentity> second = driver.init("t");
         assertThat(second.isDone()).isFalse();
-        assertThat(driver.orders.peek().end().commit()).isFalse();
-        assertThat(driver.orders.peek().end().producerEpoch())
+        assertThat(driver.markerRequests.peek().end().commit()).isFalse();
+        assertThat(driver.markerRequests.peek().end().producerEpoch())
                 .as("fencing epoch")
                 .isEqualTo((short) 1);
-        driver.answerOrders();
-        assertThat(second.answer).isEqualTo(in(first, 2));
+        driver.acknowledgeMarkers();
+        assertThat(second.response).isEqualTo(in(first, 2));
     }
 
     @Test
     void timeoutAboveBrokerMaximumIsRejected() {
-        Sent<ProducerIdentity> sent = driver.ask(reply -> new InitProducer(
+        Sent<ProducerIdentity> sent = driver.submit(reply -> new InitProducer(
                 "t",
                 driver.user,
                 driver.config.maxTimeoutMs() + 1,
                 java.util.Optional.empty(),
-                InitProducer.NOT_ASKED,
+                InitProducer.NOT_REQUESTED,
                 reply));
         assertThat(sent.error).isEqualTo(Errors.INVALID_TRANSACTION_TIMEOUT);
     }
@@ -104,18 +104,18 @@ class TransactionCoreTest {
     @Test
     void oldClientCannotWriteToShardThatWasNotAdded() {
         ProducerIdentity producer = begin("t");
-        assertThat(driver.join("t", producer, 1, true).answer.error()).isEqualTo(Errors.INVALID_TXN_STATE);
+        assertThat(driver.join("t", producer, 1, true).response.error()).isEqualTo(Errors.INVALID_TXN_STATE);
         driver.add("t", producer, 1);
-        assertThat(driver.join("t", producer, 1, true).answer.error()).isEqualTo(Errors.NONE);
-        assertThat(driver.join("t", producer, 2, true).answer.error()).isEqualTo(Errors.INVALID_TXN_STATE);
+        assertThat(driver.join("t", producer, 1, true).response.error()).isEqualTo(Errors.NONE);
+        assertThat(driver.join("t", producer, 2, true).response.error()).isEqualTo(Errors.INVALID_TXN_STATE);
     }
 
     @Test
     void firstBatchOfNewClientStartsTransaction() {
         ProducerIdentity producer = begin("t");
-        assertThat(driver.join("t", producer, 7, false).answer.error()).isEqualTo(Errors.NONE);
+        assertThat(driver.join("t", producer, 7, false).response.error()).isEqualTo(Errors.NONE);
         int records = driver.log.size();
-        assertThat(driver.join("t", producer, 7, false).answer.error()).isEqualTo(Errors.NONE);
+        assertThat(driver.join("t", producer, 7, false).response.error()).isEqualTo(Errors.NONE);
         assertThat(driver.log).as("a known participant is not written again").hasSize(records);
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.ONGOING);
     }
@@ -123,13 +123,13 @@ class TransactionCoreTest {
     @Test
     void requestForNextTransactionWaitsUntilPreviousCompletes() {
         ProducerIdentity producer = begin("t");
-        long stamp = driver.join("t", producer, 1, false).answer.stamp();
-        ProducerIdentity next = driver.end("t", producer, true, true).answer;
+        long stamp = driver.join("t", producer, 1, false).response.stamp();
+        ProducerIdentity next = driver.end("t", producer, true, true).response;
         Sent<Joined> join = driver.join("t", next, 1, false);
         assertThat(join.isDone()).isFalse();
-        driver.answerOrders();
-        assertThat(join.answer.error()).isEqualTo(Errors.NONE);
-        assertThat(join.answer.stamp()).isGreaterThan(stamp);
+        driver.acknowledgeMarkers();
+        assertThat(join.response.error()).isEqualTo(Errors.NONE);
+        assertThat(join.response.stamp()).isGreaterThan(stamp);
     }
 
     @Test
@@ -138,7 +138,7 @@ class TransactionCoreTest {
         driver.add("t", producer, 1);
         driver.end("t", producer, true, false);
         Sent<Errors> next = driver.adding("t", producer, 1);
-        driver.pass(OpenTransaction.PATIENCE_MS);
+        driver.advance(OpenTransaction.MAX_WAIT_MS);
         assertThat(next.error).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     }
 
@@ -149,12 +149,13 @@ class TransactionCoreTest {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 5, 3, 5);
         driver.add("t", producer, 3, 4);
-        assertThat(driver.end("t", producer, true, false).answer).isEqualTo(producer);
-        Effects.Order order = driver.orders.peek();
-        assertThat(order.to()).containsExactly(Participant.shard(3), Participant.shard(4), Participant.shard(5));
+        assertThat(driver.end("t", producer, true, false).response).isEqualTo(producer);
+        Effects.MarkerRequest order = driver.markerRequests.peek();
+        assertThat(order.participants())
+                .containsExactly(Participant.shard(3), Participant.shard(4), Participant.shard(5));
         assertThat(order.end().commit()).isTrue();
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.PREPARE_COMMIT);
-        driver.answerOrders();
+        driver.acknowledgeMarkers();
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.COMPLETE_COMMIT);
         assertThat(driver.state("t").participants().isEmpty()).isTrue();
     }
@@ -163,16 +164,16 @@ class TransactionCoreTest {
     void newClientsBumpEpochWithEachTransaction() {
         ProducerIdentity producer = begin("t");
         driver.join("t", producer, 1, false);
-        ProducerIdentity next = driver.end("t", producer, true, true).answer;
+        ProducerIdentity next = driver.end("t", producer, true, true).response;
         assertThat(next).isEqualTo(in(producer, 1));
-        assertThat(driver.orders.peek().end().producerEpoch()).isEqualTo((short) 1);
-        assertThat(driver.end("t", producer, true, true).answer).as("retry").isEqualTo(next);
-        driver.answerOrders();
-        assertThat(driver.end("t", producer, true, true).answer)
+        assertThat(driver.markerRequests.peek().end().producerEpoch()).isEqualTo((short) 1);
+        assertThat(driver.end("t", producer, true, true).response).as("retry").isEqualTo(next);
+        driver.acknowledgeMarkers();
+        assertThat(driver.end("t", producer, true, true).response)
                 .as("later retry")
                 .isEqualTo(next);
         assertThat(driver.end("t", producer, false, true).error).isEqualTo(Errors.INVALID_TXN_STATE);
-        assertThat(driver.join("t", producer, 1, false).answer.error())
+        assertThat(driver.join("t", producer, 1, false).response.error())
                 .as("late batch")
                 .isEqualTo(Errors.PRODUCER_FENCED);
     }
@@ -181,25 +182,25 @@ class TransactionCoreTest {
     void transactionInLastEpochRotatesProducerId() {
         ProducerIdentity producer = begin("t");
         while (producer.epoch() < TransactionState.LAST_EPOCH) {
-            producer = driver.init("t").answer;
+            producer = driver.init("t").response;
         }
         driver.join("t", producer, 1, false);
-        ProducerIdentity next = driver.end("t", producer, true, true).answer;
+        ProducerIdentity next = driver.end("t", producer, true, true).response;
         assertThat(next.epoch()).isZero();
-        assertThat(driver.orders.peek().end().producerId()).isEqualTo(producer.id());
-        assertThat(driver.orders.peek().end().producerEpoch()).isEqualTo(Short.MAX_VALUE);
+        assertThat(driver.markerRequests.peek().end().producerId()).isEqualTo(producer.id());
+        assertThat(driver.markerRequests.peek().end().producerEpoch()).isEqualTo(Short.MAX_VALUE);
         Sent<Joined> join = driver.join("t", next, 1, false);
-        driver.answerOrders();
-        assertThat(join.answer.error()).isEqualTo(Errors.NONE);
+        driver.acknowledgeMarkers();
+        assertThat(join.response.error()).isEqualTo(Errors.NONE);
         assertThat(driver.end("t", producer, true, true).error).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
     }
 
     @Test
     void abortWithoutTransactionBumpsEpochOfNewClient() {
         ProducerIdentity producer = begin("t");
-        assertThat(driver.end("t", producer, false, true).answer).isEqualTo(in(producer, 1));
+        assertThat(driver.end("t", producer, false, true).response).isEqualTo(in(producer, 1));
         assertThat(driver.end("t", in(producer, 1), true, true).error).isEqualTo(Errors.INVALID_TXN_STATE);
-        assertThat(driver.orders).isEmpty();
+        assertThat(driver.markerRequests).isEmpty();
     }
 
     @Test
@@ -208,7 +209,7 @@ class TransactionCoreTest {
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.INVALID_TXN_STATE);
         driver.add("t", producer, 1);
         driver.end("t", producer, false, false);
-        assertThat(driver.end("t", producer, false, false).answer).as("retry").isEqualTo(producer);
+        assertThat(driver.end("t", producer, false, false).response).as("retry").isEqualTo(producer);
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.INVALID_TXN_STATE);
     }
 
@@ -217,15 +218,15 @@ class TransactionCoreTest {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1, 2);
         driver.end("t", producer, true, false);
-        Effects.Order order = driver.orders.poll();
-        driver.answer(new ParticipantsAnswered(
+        Effects.MarkerRequest order = driver.markerRequests.poll();
+        driver.respond(new MarkerResults(
                 "t", order.end().stamp(), List.of(Participant.shard(1)), List.of(Participant.shard(2))));
-        assertThat(driver.orders).isEmpty();
-        driver.pass(200);
-        assertThat(driver.orders.peek().to()).containsExactly(Participant.shard(2));
-        driver.failOrders();
-        driver.pass(1000);
-        driver.answerOrders();
+        assertThat(driver.markerRequests).isEmpty();
+        driver.advance(200);
+        assertThat(driver.markerRequests.peek().participants()).containsExactly(Participant.shard(2));
+        driver.failMarkers();
+        driver.advance(1000);
+        driver.acknowledgeMarkers();
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.COMPLETE_COMMIT);
     }
 
@@ -234,14 +235,14 @@ class TransactionCoreTest {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1, 2);
         driver.end("t", producer, true, false);
-        Effects.Order before = driver.orders.peek();
+        Effects.MarkerRequest before = driver.markerRequests.peek();
         driver.restart();
-        driver.pass(200);
-        assertThat(driver.orders.peek().to()).isEqualTo(before.to());
-        assertThat(driver.orders.peek().end().commit()).isTrue();
-        assertThat(driver.orders.peek().end().stamp())
+        driver.advance(200);
+        assertThat(driver.markerRequests.peek().participants()).isEqualTo(before.participants());
+        assertThat(driver.markerRequests.peek().end().commit()).isTrue();
+        assertThat(driver.markerRequests.peek().end().stamp())
                 .isGreaterThan(before.end().stamp());
-        driver.answerOrders();
+        driver.acknowledgeMarkers();
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.COMPLETE_COMMIT);
     }
 
@@ -250,11 +251,11 @@ class TransactionCoreTest {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1);
         driver.end("t", producer, true, false);
-        Effects.Order first = driver.orders.peek();
-        driver.answerOrders();
+        Effects.MarkerRequest first = driver.markerRequests.peek();
+        driver.acknowledgeMarkers();
         driver.add("t", producer, 1);
         driver.end("t", producer, true, false);
-        driver.answer(new ParticipantsAnswered("t", first.end().stamp(), first.to(), List.of()));
+        driver.respond(new MarkerResults("t", first.end().stamp(), first.participants(), List.of()));
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.PREPARE_COMMIT);
     }
 
@@ -265,14 +266,14 @@ class TransactionCoreTest {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1);
         long startMs = driver.nowMs;
-        driver.pass(TransactionDriver.TIMEOUT_MS - 1);
-        assertThat(driver.orders).isEmpty();
+        driver.advance(TransactionDriver.TIMEOUT_MS - 1);
+        assertThat(driver.markerRequests).isEmpty();
         assertThat(driver.timedOut).isEmpty();
         assertThat(driver.core.oldestStartMs()).isEqualTo(startMs);
-        driver.pass(1);
-        assertThat(driver.orders.peek().end().commit()).isFalse();
+        driver.advance(1);
+        assertThat(driver.markerRequests.peek().end().commit()).isFalse();
         assertThat(driver.timedOut).containsExactly("t");
-        driver.answerOrders();
+        driver.acknowledgeMarkers();
         assertThat(driver.core.oldestStartMs()).isEqualTo(Long.MAX_VALUE);
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.PRODUCER_FENCED);
     }
@@ -281,18 +282,18 @@ class TransactionCoreTest {
     void timeoutKeepsRunningAcrossFailover() {
         ProducerIdentity producer = begin("t");
         driver.add("t", producer, 1);
-        driver.pass(TransactionDriver.TIMEOUT_MS / 2);
+        driver.advance(TransactionDriver.TIMEOUT_MS / 2);
         driver.restart();
-        driver.pass(TransactionDriver.TIMEOUT_MS / 2);
+        driver.advance(TransactionDriver.TIMEOUT_MS / 2);
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.PREPARE_ABORT);
     }
 
     @Test
     void unusedIdsExpire() {
         ProducerIdentity old = begin("old");
-        driver.pass(driver.config.idExpirationMs() / 2);
+        driver.advance(driver.config.idExpirationMs() / 2);
         begin("young");
-        driver.pass(driver.config.idExpirationMs() / 2 + 2 * driver.config.expirationIntervalMs());
+        driver.advance(driver.config.idExpirationMs() / 2 + 2 * driver.config.expirationIntervalMs());
         assertThat(driver.core.state().keys()).containsExactly("young");
         assertThat(driver.add("old", old, 1)).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
     }
@@ -303,9 +304,9 @@ class TransactionCoreTest {
         driver.nowMs -= 10 * TransactionDriver.TIMEOUT_MS;
         driver.restart();
 
-        driver.pass(TransactionDriver.TIMEOUT_MS - 1);
+        driver.advance(TransactionDriver.TIMEOUT_MS - 1);
         assertThat(driver.timedOut).isEmpty();
-        driver.pass(1);
+        driver.advance(1);
         assertThat(driver.timedOut).containsExactly("t");
     }
 
@@ -325,8 +326,8 @@ class TransactionCoreTest {
             driver.add("t", producer, 1);
         }
         driver.join("t", producer, 1, !epochs);
-        driver.pass(TransactionDriver.TIMEOUT_MS);
-        driver.answerOrders();
+        driver.advance(TransactionDriver.TIMEOUT_MS);
+        driver.acknowledgeMarkers();
     }
 
     @ParameterizedTest
@@ -337,11 +338,11 @@ class TransactionCoreTest {
         assertThat(driver.add("t", producer, 1)).isEqualTo(Errors.PRODUCER_FENCED);
         driver.restart();
 
-        ProducerIdentity next = driver.init("t", producer).answer;
+        ProducerIdentity next = driver.init("t", producer).response;
 
         assertThat(next).isNotNull().isNotEqualTo(producer);
         assertThat(next.epoch()).isBetween((short) 0, TransactionState.LAST_EPOCH);
-        assertThat(driver.init("t", producer).answer).as("retry").isEqualTo(next);
+        assertThat(driver.init("t", producer).response).as("retry").isEqualTo(next);
         assertThat(driver.add("t", next, 1)).isEqualTo(Errors.NONE);
         assertThat(driver.init("t", producer).error).as("delayed retry").isEqualTo(Errors.PRODUCER_FENCED);
         assertThat(driver.end("t", next, true, false).error).isEqualTo(Errors.NONE);
@@ -354,11 +355,11 @@ class TransactionCoreTest {
         timeOut(producer, true);
         assertThat(driver.end("t", producer, true, true).error).isEqualTo(Errors.INVALID_TXN_STATE);
 
-        ProducerIdentity next = driver.end("t", producer, false, true).answer;
+        ProducerIdentity next = driver.end("t", producer, false, true).response;
 
         assertThat(next).isNotNull().isNotEqualTo(producer);
-        assertThat(driver.end("t", producer, false, true).answer).as("retry").isEqualTo(next);
-        assertThat(driver.join("t", next, 1, false).answer.error()).isEqualTo(Errors.NONE);
+        assertThat(driver.end("t", producer, false, true).response).as("retry").isEqualTo(next);
+        assertThat(driver.join("t", next, 1, false).response.error()).isEqualTo(Errors.NONE);
     }
 
     @ParameterizedTest
@@ -386,7 +387,7 @@ class TransactionCoreTest {
     void fullMemoryRejectsNewIdsButNotTransactionsOfKnownOnes() {
         driver.memory = new CoordinatorMemory(20_000, 40_000, false);
         driver.restart();
-        ProducerIdentity producer = driver.init("t").answer;
+        ProducerIdentity producer = driver.init("t").response;
         int ids = 0;
         while (driver.init("id-" + ids).error == Errors.NONE) {
             assertThat(++ids).isLessThan(100);
@@ -397,15 +398,15 @@ class TransactionCoreTest {
         assertThat(full).isBetween(19_000L, 20_000L);
         assertThat(driver.add("t", producer, 1, 2, 3)).isEqualTo(Errors.NONE);
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.NONE);
-        driver.answerOrders();
-        ProducerIdentity next = driver.init("t").answer;
+        driver.acknowledgeMarkers();
+        ProducerIdentity next = driver.init("t").response;
         assertThat(driver.add("t", next, IntStream.range(0, 1000).toArray())).isEqualTo(Errors.POLICY_VIOLATION);
         assertThat(driver.memory.usedBytes()).isEqualTo(full);
 
         driver.memory = new CoordinatorMemory(1000, 1000, false);
         driver.restart();
         assertThat(driver.memory.usedBytes()).as("replay ignores the budget").isEqualTo(full);
-        driver.pass(driver.config.idExpirationMs() + driver.config.expirationIntervalMs());
+        driver.advance(driver.config.idExpirationMs() + driver.config.expirationIntervalMs());
         assertThat(driver.memory.usedBytes()).isZero();
     }
 }

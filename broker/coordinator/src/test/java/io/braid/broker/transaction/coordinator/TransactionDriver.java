@@ -2,9 +2,9 @@ package io.braid.broker.transaction.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.coordinator.Answer;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
@@ -26,20 +26,20 @@ final class TransactionDriver {
 
     /** The result of a request; the fields are null while it is pending. */
     static final class Sent<R> implements Reply<R> {
-        R answer;
+        R response;
         Errors error;
 
         @Override
         public void send(R value) {
             assertThat(isDone()).as("completed twice").isFalse();
-            answer = value;
+            response = value;
             error = Errors.NONE;
         }
 
         @Override
-        public void fail(Errors why) {
+        public void fail(Errors reason) {
             assertThat(isDone()).as("completed twice").isFalse();
-            error = why;
+            error = reason;
         }
 
         boolean isDone() {
@@ -48,28 +48,28 @@ final class TransactionDriver {
     }
 
     final List<TransactionRecord> log = new ArrayList<>();
-    final ArrayDeque<Effects.Order> orders = new ArrayDeque<>();
+    final ArrayDeque<Effects.MarkerRequest> markerRequests = new ArrayDeque<>();
     final List<String> timedOut = new ArrayList<>();
     final TransactionConfig config = TransactionConfig.DEFAULT;
-    final List<Effects.Order> deferred = new ArrayList<>();
+    final List<Effects.MarkerRequest> deferred = new ArrayList<>();
     CoordinatorMemory memory = CoordinatorMemory.unlimited();
     String user = "User:ANONYMOUS";
     TransactionCore core;
     ClusterImage image = ClusterImage.EMPTY;
     long nowMs = 1_000_000;
     long producerIds = 100;
-    boolean idsAreOut;
+    boolean noProducerIds;
     private long stamps;
     private final ArrayDeque<TransactionRequest> next = new ArrayDeque<>();
 
     private final Effects effects = new Effects() {
         @Override
-        public Reply<Order> ending() {
-            return reply(orders::add);
+        public Reply<MarkerRequest> sendMarkers() {
+            return reply(markerRequests::add);
         }
 
         @Override
-        public Reply<Order> deferred() {
+        public Reply<MarkerRequest> deferred() {
             return reply(deferred::add);
         }
 
@@ -80,7 +80,7 @@ final class TransactionDriver {
 
         @Override
         public Reply<LongFunction<TransactionRequest>> producerId() {
-            return reply(then -> next.add(then.apply(idsAreOut ? -1 : producerIds++)));
+            return reply(then -> next.add(then.apply(noProducerIds ? -1 : producerIds++)));
         }
     };
 
@@ -92,8 +92,8 @@ final class TransactionDriver {
     private static <T> Reply<T> reply(java.util.function.Consumer<T> take) {
         return new Reply<>() {
             @Override
-            public void send(T answer) {
-                take.accept(answer);
+            public void send(T response) {
+                take.accept(response);
             }
 
             @Override
@@ -107,15 +107,15 @@ final class TransactionDriver {
 
     /** Loads a new coordinator from the log and fails the requests that waited on the old one. */
     void restart() {
-        core.onUnload(Errors.NOT_COORDINATOR).forEach(Answer::send);
-        orders.clear();
+        core.onUnload(Errors.NOT_COORDINATOR).forEach(DeferredResponse::send);
+        markerRequests.clear();
         core = newCore();
         TransactionRecordFormat format = new TransactionRecordFormat();
         log.forEach(record -> core.apply(format.read(format.key(record), format.value(record))));
         core.onLoaded(nowMs);
     }
 
-    void pass(long ms) {
+    void advance(long ms) {
         long end = nowMs + ms;
         while (core.nextDeadlineMs() <= end) {
             nowMs = Math.max(nowMs, core.nextDeadlineMs());
@@ -129,13 +129,13 @@ final class TransactionDriver {
 
     private void take(Decision<TransactionRecord, TransactionRequest> decision) {
         log.addAll(decision.records());
-        decision.answers().forEach(Answer::send);
+        decision.responses().forEach(DeferredResponse::send);
         while (!next.isEmpty()) {
             take(core.decide(next.poll(), image, nowMs));
         }
     }
 
-    <R> Sent<R> ask(Function<Reply<R>, TransactionRequest> request) {
+    <R> Sent<R> submit(Function<Reply<R>, TransactionRequest> request) {
         Sent<R> sent = new Sent<>();
         take(core.decide(request.apply(sent), image, nowMs));
         return sent;
@@ -144,67 +144,67 @@ final class TransactionDriver {
     // ---- requests
 
     Sent<ProducerIdentity> init(String id) {
-        return ask(reply -> new InitProducer(id, user, TIMEOUT_MS, Optional.empty(), InitProducer.NOT_ASKED, reply));
+        return submit(
+                reply -> new InitProducer(id, user, TIMEOUT_MS, Optional.empty(), InitProducer.NOT_REQUESTED, reply));
     }
 
     Sent<ProducerIdentity> init(String id, ProducerIdentity as) {
-        return ask(reply -> new InitProducer(id, user, TIMEOUT_MS, Optional.of(as), InitProducer.NOT_ASKED, reply));
+        return submit(
+                reply -> new InitProducer(id, user, TIMEOUT_MS, Optional.of(as), InitProducer.NOT_REQUESTED, reply));
     }
 
     Errors add(String id, ProducerIdentity producer, int... shards) {
-        return adding(id, producer, shards).answer;
+        return adding(id, producer, shards).response;
     }
 
     Sent<Errors> adding(String id, ProducerIdentity producer, int... shards) {
         List<Participant> participants =
                 java.util.Arrays.stream(shards).mapToObj(Participant::shard).toList();
-        return ask(reply -> new AddParticipants(id, producer, participants, false, reply));
+        return submit(reply -> new AddParticipants(id, producer, participants, false, reply));
     }
 
     Sent<Joined> join(String id, ProducerIdentity producer, int shard, boolean announced) {
-        return ask(reply -> new JoinTransaction(
+        return submit(reply -> new JoinTransaction(
                 new Join(id, producer.id(), producer.epoch(), Participant.shard(shard), announced), reply));
     }
 
     Sent<ProducerIdentity> end(String id, ProducerIdentity producer, boolean commit, boolean epochs) {
-        return ask(reply -> new EndTransaction(id, producer, commit, epochs, InitProducer.NOT_ASKED, reply));
+        return submit(reply -> new EndTransaction(id, producer, commit, epochs, InitProducer.NOT_REQUESTED, reply));
     }
 
     /** Acknowledges all pending markers. */
-    void answerOrders() {
-        while (!orders.isEmpty()) {
-            Effects.Order order = orders.poll();
+    void acknowledgeMarkers() {
+        while (!markerRequests.isEmpty()) {
+            Effects.MarkerRequest order = markerRequests.poll();
             take(core.decide(
-                    new ParticipantsAnswered(
-                            order.transactionalId(), order.end().stamp(), order.to(), List.of()),
+                    new MarkerResults(order.transactionalId(), order.end().stamp(), order.participants(), List.of()),
                     image,
                     nowMs));
         }
     }
 
-    /** Like {@link #answerOrders}, but also passes each marker to {@code participants}. */
-    void answerOrdersBy(BiConsumer<Participant, TransactionEnd> participants) {
-        while (!orders.isEmpty()) {
-            Effects.Order order = orders.poll();
-            order.to().forEach(one -> participants.accept(one, order.end()));
-            answer(new ParticipantsAnswered(order.transactionalId(), order.end().stamp(), order.to(), List.of()));
+    /** Like {@link #acknowledgeMarkers}, but also passes each marker to {@code participants}. */
+    void acknowledgeMarkersWith(BiConsumer<Participant, TransactionEnd> participants) {
+        while (!markerRequests.isEmpty()) {
+            Effects.MarkerRequest order = markerRequests.poll();
+            order.participants().forEach(one -> participants.accept(one, order.end()));
+            respond(new MarkerResults(order.transactionalId(), order.end().stamp(), order.participants(), List.of()));
         }
     }
 
     /** Fails all pending markers. */
-    void failOrders() {
-        for (Effects.Order order : List.copyOf(orders)) {
-            orders.remove(order);
+    void failMarkers() {
+        for (Effects.MarkerRequest order : List.copyOf(markerRequests)) {
+            markerRequests.remove(order);
             take(core.decide(
-                    new ParticipantsAnswered(
-                            order.transactionalId(), order.end().stamp(), List.of(), order.to()),
+                    new MarkerResults(order.transactionalId(), order.end().stamp(), List.of(), order.participants()),
                     image,
                     nowMs));
         }
     }
 
-    void answer(ParticipantsAnswered answered) {
-        take(core.decide(answered, image, nowMs));
+    void respond(MarkerResults responded) {
+        take(core.decide(responded, image, nowMs));
     }
 
     TransactionState state(String id) {

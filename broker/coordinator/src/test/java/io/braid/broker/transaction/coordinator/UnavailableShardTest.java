@@ -47,16 +47,16 @@ class UnavailableShardTest {
     private TransactionEnd endWithoutLostShard(ProducerIdentity producer, boolean commit) {
         driver.add("t", producer, HEALTHY, LOST);
         driver.end("t", producer, commit, false);
-        TransactionEnd end = driver.orders.remove().end();
-        driver.answer(new ParticipantsAnswered(
+        TransactionEnd end = driver.markerRequests.remove().end();
+        driver.respond(new MarkerResults(
                 "t", end.stamp(), List.of(Participant.shard(HEALTHY)), List.of(Participant.shard(LOST))));
         return end;
     }
 
     private void retryInVain(long ms) {
         for (long passed = 0; passed < ms; passed += 500) {
-            driver.pass(500);
-            driver.failOrders();
+            driver.advance(500);
+            driver.failMarkers();
         }
     }
 
@@ -73,48 +73,48 @@ class UnavailableShardTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void idIsReleasedAndReturningShardReceivesOriginalOutcome(boolean commit) {
-        TransactionEnd end = defer(driver.init("t").answer, commit);
-        Effects.Order owed = new Effects.Order("t", end, List.of(Participant.shard(LOST)));
+        TransactionEnd end = defer(driver.init("t").response, commit);
+        Effects.MarkerRequest owed = new Effects.MarkerRequest("t", end, List.of(Participant.shard(LOST)));
         assertThat(driver.deferred).containsExactly(owed);
 
-        ProducerIdentity next = driver.init("t").answer;
+        ProducerIdentity next = driver.init("t").response;
         driver.add("t", next, HEALTHY);
         driver.end("t", next, !commit, false);
-        driver.answerOrders();
+        driver.acknowledgeMarkers();
         driver.restart();
         assertThat(driver.add("t", next, HEALTHY, LOST)).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
-        assertThat(driver.join("t", next, LOST, false).answer.error()).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
+        assertThat(driver.join("t", next, LOST, false).response.error()).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
         driver.add("t", next, HEALTHY);
 
-        driver.pass(1000);
-        assertThat(driver.orders).containsExactly(owed);
-        driver.answerOrders();
+        driver.advance(1000);
+        assertThat(driver.markerRequests).containsExactly(owed);
+        driver.acknowledgeMarkers();
 
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.ONGOING);
-        assertThat(driver.join("t", next, LOST, false).answer.stamp()).isGreaterThan(end.stamp());
+        assertThat(driver.join("t", next, LOST, false).response.stamp()).isGreaterThan(end.stamp());
         driver.restart();
-        driver.pass(5000);
-        assertThat(driver.orders).isEmpty();
+        driver.advance(5000);
+        assertThat(driver.markerRequests).isEmpty();
     }
 
     @Test
     void idWithDeferredMarkerDoesNotExpire() {
-        defer(driver.init("t").answer, true);
+        defer(driver.init("t").response, true);
 
         driver.nowMs += driver.config.idExpirationMs();
         retryInVain(1000);
         assertThat(driver.core.state().keys()).containsExactly("t");
 
-        driver.pass(1000);
-        driver.answerOrders();
-        driver.pass(driver.config.expirationIntervalMs());
+        driver.advance(1000);
+        driver.acknowledgeMarkers();
+        driver.advance(driver.config.expirationIntervalMs());
         assertThat(driver.core.state().keys()).isEmpty();
     }
 
     @Test
     void transactionWaitsForShardThatHasLeader() {
         driver.image = image(MetadataVersion.LATEST, 1, 2);
-        endWithoutLostShard(driver.init("t").answer, true);
+        endWithoutLostShard(driver.init("t").response, true);
 
         retryInVain(3 * OpenTransaction.DEFER_AFTER_MS);
 
@@ -124,7 +124,7 @@ class UnavailableShardTest {
     @Test
     void markersAreNotDeferredWhileOlderBrokersMayLoadTheState() {
         driver.image = image(MetadataVersion.PREFIXES, 1, ShardImage.NO_LEADER);
-        endWithoutLostShard(driver.init("t").answer, true);
+        endWithoutLostShard(driver.init("t").response, true);
 
         retryInVain(3 * OpenTransaction.DEFER_AFTER_MS);
 
@@ -160,7 +160,7 @@ class UnavailableShardTest {
                 (broker, apiKey, request, timeout) -> broker == 1
                         ? CompletableFuture.completedFuture(new OpenPartitionsResponse(Errors.NONE, available))
                         : CompletableFuture.failedFuture(new IOException("unreachable")));
-        driver.add("t", driver.init("t").answer, HEALTHY, LOST, UNREACHABLE);
+        driver.add("t", driver.init("t").response, HEALTHY, LOST, UNREACHABLE);
 
         assertThat(partitions.of(driver.state("t"))).isCompletedWithValue(available);
     }

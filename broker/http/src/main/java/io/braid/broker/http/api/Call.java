@@ -37,7 +37,7 @@ public record Call(
     public long number(String variable) {
         String text = path.get(variable);
         if (!text.matches("[0-9]{1,18}")) {
-            throw Refusal.invalid(variable + " " + text + " is not a non-negative integer");
+            throw HttpError.invalid(variable + " " + text + " is not a non-negative integer");
         }
         return Long.parseLong(text);
     }
@@ -61,7 +61,7 @@ public record Call(
         for (Iterator<String> given = object.fieldNames(); given.hasNext(); ) {
             String name = given.next();
             if (!names.contains(name)) {
-                throw Refusal.invalid("unknown field " + name + "; valid fields: " + String.join(", ", names));
+                throw HttpError.invalid("unknown field " + name + "; valid fields: " + String.join(", ", names));
             }
         }
     }

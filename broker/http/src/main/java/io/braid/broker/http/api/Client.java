@@ -34,7 +34,7 @@ public final class Client implements AutoCloseable {
     private final Gateway gateway;
     private final Executor threads;
     private final ConnectionState connection;
-    private final AtomicInteger pauseMs = new AtomicInteger();
+    private final AtomicInteger throttleMs = new AtomicInteger();
 
     /** @param threads the executor that processes responses */
     Client(Gateway gateway, Executor threads, Request.Peer peer, Principal principal) {
@@ -55,7 +55,7 @@ public final class Client implements AutoCloseable {
     }
 
     /** Creates another client for the same user, for work that continues after the HTTP response. */
-    public Client again() {
+    public Client fork() {
         return new Client(this);
     }
 
@@ -68,8 +68,8 @@ public final class Client implements AutoCloseable {
      *
      * @param type the class of the response
      */
-    public <R extends ApiMessage> CompletableFuture<R> ask(ApiMessage request, int version, Class<R> type) {
-        return ask(OptionalInt.empty(), request, version, 0, type);
+    public <R extends ApiMessage> CompletableFuture<R> request(ApiMessage request, int version, Class<R> type) {
+        return request(OptionalInt.empty(), request, version, 0, type);
     }
 
     /**
@@ -79,9 +79,9 @@ public final class Client implements AutoCloseable {
      */
     public <R extends ApiMessage> CompletableFuture<R> send(
             ApiMessage request, int version, int recordBytes, Class<R> type) {
-        return ask(OptionalInt.empty(), request, version, recordBytes, type)
+        return request(OptionalInt.empty(), request, version, recordBytes, type)
                 .thenCompose(response -> lacksReplicas(response)
-                        ? ask(OptionalInt.empty(), request, version, recordBytes, type)
+                        ? request(OptionalInt.empty(), request, version, recordBytes, type)
                         : CompletableFuture.completedFuture(response));
     }
 
@@ -93,12 +93,12 @@ public final class Client implements AutoCloseable {
     }
 
     /** Sends a request to a specific broker. */
-    public <R extends ApiMessage> CompletableFuture<R> askBroker(
+    public <R extends ApiMessage> CompletableFuture<R> requestFromBroker(
             int broker, ApiMessage request, int version, Class<R> type) {
-        return ask(OptionalInt.of(broker), request, version, 0, type);
+        return request(OptionalInt.of(broker), request, version, 0, type);
     }
 
-    private <R extends ApiMessage> CompletableFuture<R> ask(
+    private <R extends ApiMessage> CompletableFuture<R> request(
             OptionalInt broker, ApiMessage request, int version, int bytes, Class<R> type) {
         Pending pending = new Pending();
         RequestContext context =
@@ -106,20 +106,20 @@ public final class Client implements AutoCloseable {
         connection.eventLoop().execute(() -> {
             try {
                 if (broker.isPresent()) {
-                    gateway.pass(context, broker.getAsInt());
+                    gateway.forward(context, broker.getAsInt());
                 } else {
                     gateway.handle(context);
                 }
             } catch (RuntimeException | StackOverflowError e) {
-                pending.answer.completeExceptionally(e);
+                pending.future.completeExceptionally(e);
             }
         });
-        return pending.answer.thenApplyAsync(type::cast, threads);
+        return pending.future.thenApplyAsync(type::cast, threads);
     }
 
     /** Returns and resets the throttle time that quotas have imposed on this client. */
-    public int takePauseMs() {
-        return pauseMs.getAndSet(0);
+    public int takeThrottleMs() {
+        return throttleMs.getAndSet(0);
     }
 
     /** Abandons all requests in flight. */
@@ -129,24 +129,24 @@ public final class Client implements AutoCloseable {
     }
 
     private final class Pending implements ReplySink {
-        final CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+        final CompletableFuture<ApiMessage> future = new CompletableFuture<>();
 
         @Override
         public void reply(RequestContext request, ApiMessage response) {
-            pauseMs.accumulateAndGet(request.muteMs(), Math::max);
-            if (connection.closed() || !answer.complete(response)) {
+            throttleMs.accumulateAndGet(request.muteMs(), Math::max);
+            if (connection.closed() || !future.complete(response)) {
                 release(response);
             }
         }
 
         @Override
         public void replyNothing(RequestContext request) {
-            answer.completeExceptionally(Refusal.of(Errors.REQUEST_TIMED_OUT));
+            future.completeExceptionally(HttpError.of(Errors.REQUEST_TIMED_OUT));
         }
 
         @Override
         public void close(RequestContext request, String reason) {
-            answer.completeExceptionally(Refusal.of(Errors.BROKER_NOT_AVAILABLE, reason));
+            future.completeExceptionally(HttpError.of(Errors.BROKER_NOT_AVAILABLE, reason));
         }
     }
 

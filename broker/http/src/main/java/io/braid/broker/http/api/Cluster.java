@@ -25,7 +25,7 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
     /** Returns a topic, or empty if it does not exist. Rejects a caller who may not describe it. */
     public Optional<TopicImage> topic(Call call, String name) {
         if (!authorizer.allowsOnTopic(call.caller(), AclOperation.DESCRIBE, name)) {
-            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no DESCRIBE permission on topic " + name);
+            throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no DESCRIBE permission on topic " + name);
         }
         return image().topic(name);
     }
@@ -36,33 +36,33 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
         return topic(call, name).orElseThrow(() -> missing(name));
     }
 
-    public static Refusal missing(String topic) {
+    public static HttpError missing(String topic) {
         return Topic.isValid(topic)
-                ? Refusal.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, "topic " + topic + " does not exist")
-                : Refusal.of(
+                ? HttpError.of(Errors.UNKNOWN_TOPIC_OR_PARTITION, "topic " + topic + " does not exist")
+                : HttpError.of(
                         Errors.INVALID_TOPIC_EXCEPTION,
                         "invalid topic name " + topic
                                 + "; use 1 to 249 letters, digits, dots, hyphens and underscores");
     }
 
     /** Rejects a caller who may not describe the cluster. */
-    public void describe(Call call) {
+    public void authorizeDescribe(Call call) {
         if (!authorizer.allowsOnCluster(call.caller(), AclOperation.DESCRIBE)) {
-            throw Refusal.of(Errors.CLUSTER_AUTHORIZATION_FAILED, "no DESCRIBE permission on the cluster");
+            throw HttpError.of(Errors.CLUSTER_AUTHORIZATION_FAILED, "no DESCRIBE permission on the cluster");
         }
     }
 
     /** Rejects a caller who may not perform an operation on a topic. */
     public void authorize(Call call, AclOperation operation, String topic) {
         if (!authorizer.allowsOnTopic(call.caller(), operation, topic)) {
-            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no " + operation + " permission on topic " + topic);
+            throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no " + operation + " permission on topic " + topic);
         }
     }
 
     /** Rejects a partition that the topic does not have. */
     public static void checkPartition(long partition, TopicImage topic) {
         if (partition < 0 || partition >= topic.partitionCount()) {
-            throw Refusal.of(
+            throw HttpError.of(
                     Errors.UNKNOWN_TOPIC_OR_PARTITION,
                     "topic " + topic.name() + " has no partition " + partition + "; its partitions are 0 to "
                             + (topic.partitionCount() - 1));

@@ -2,13 +2,13 @@ package io.braid.broker.http.api;
 
 import io.braid.broker.access.Identity;
 import io.braid.broker.gateway.Gateway;
-import io.braid.broker.http.Answer;
 import io.braid.broker.http.EventStream;
 import io.braid.broker.http.Exchange;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.HttpService;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Request;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayInputStream;
@@ -39,8 +39,8 @@ public final class HttpApi implements HttpService, AutoCloseable {
     private final Router router;
     private final Gateway gateway;
     private final ExecutorService threads;
-    private final SiteCheck sites;
-    private final HttpLogin login;
+    private final CrossSiteCheck sites;
+    private final HttpAuthenticator authenticator;
     private final SharedCapacity requestSlots =
             new SharedCapacity("HTTP requests in flight", HttpLimits.MAX_REQUESTS, 0);
     private final SharedCapacity streamSlots = new SharedCapacity("event streams", HttpLimits.MAX_STREAMS, 0);
@@ -60,13 +60,13 @@ public final class HttpApi implements HttpService, AutoCloseable {
             Gateway gateway,
             ExecutorService threads,
             Collection<String> names,
-            HttpLogin login,
+            HttpAuthenticator authenticator,
             long memoryBytes) {
         this.router = router;
         this.gateway = gateway;
         this.threads = threads;
-        this.sites = new SiteCheck(names);
-        this.login = login;
+        this.sites = new CrossSiteCheck(names);
+        this.authenticator = authenticator;
         this.memory = new SharedCapacity(
                 "bytes of HTTP bodies and responses (http.memory.percent)", memoryBytes, SMALL_BYTES);
     }
@@ -75,15 +75,15 @@ public final class HttpApi implements HttpService, AutoCloseable {
     public void handle(Exchange exchange) {
         try {
             sites.check(exchange.request());
-        } catch (Refusal e) {
-            exchange.answer(e.answer());
+        } catch (HttpError e) {
+            exchange.respond(e.toResponse());
             return;
         }
-        var unused = login.who(exchange.request()).whenComplete((identity, failure) -> {
+        var unused = authenticator.authenticate(exchange.request()).whenComplete((identity, failure) -> {
             if (failure == null) {
                 serve(exchange, identity);
             } else {
-                exchange.answer(answerTo(failure));
+                exchange.respond(errorResponse(failure));
             }
         });
     }
@@ -92,8 +92,8 @@ public final class HttpApi implements HttpService, AutoCloseable {
         Lease slot = requestSlots.lease(identity.principal());
         try {
             slot.add(1);
-        } catch (Refusal e) {
-            exchange.answer(e.answer());
+        } catch (HttpError e) {
+            exchange.respond(e.toResponse());
             return;
         }
         exchange.admit();
@@ -127,7 +127,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
                     .thenAccept(this::finish);
         }
 
-        private CompletableFuture<Answer> route() {
+        private CompletableFuture<Response> route() {
             Router.Match match = router.find(request.method(), request.path());
             Query query = Query.parse(request.query(), match.route().parameters());
             return match.route()
@@ -141,7 +141,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
                     .thenApplyAsync(
                             body -> {
                                 if (!identity.valid().getAsBoolean()) {
-                                    throw Refusal.of(
+                                    throw HttpError.of(
                                                     Errors.SASL_AUTHENTICATION_FAILED,
                                                     "the credentials are no longer valid")
                                             .with("www-authenticate", "Basic realm=\"Braid\", charset=\"UTF-8\"");
@@ -155,38 +155,38 @@ public final class HttpApi implements HttpService, AutoCloseable {
          * Charges a response to the memory budget until it is sent. The response to a write is never rejected, because
          * the write has already happened.
          */
-        private Answer reserve(Answer built) {
+        private Response reserve(Response built) {
             if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
                 bytes.force(built.bodyBytes());
                 return built;
             }
-            Answer answer = Preconditions.of(request).applyToRead(built);
-            bytes.resize(answer.bodyBytes());
-            return answer;
+            Response response = Preconditions.of(request).applyToRead(built);
+            bytes.resize(response.bodyBytes());
+            return response;
         }
 
-        private Answer failed(Throwable failure) {
-            Answer answer = answerTo(failure);
-            bytes.force(answer.bodyBytes());
-            return answer;
+        private Response failed(Throwable failure) {
+            Response response = errorResponse(failure);
+            bytes.force(response.bodyBytes());
+            return response;
         }
 
-        private void finish(Answer answer) {
-            if (answer.events().isPresent()) {
-                follow(answer.events().get());
+        private void finish(Response response) {
+            if (response.events().isPresent()) {
+                follow(response.events().get());
                 return;
             }
             client.close();
-            int pauseMs = client.takePauseMs();
+            int pauseMs = client.takeThrottleMs();
             if (pauseMs == 0) {
-                send(answer);
+                send(response);
             } else { // Kafka clients throttle themselves; HTTP clients are throttled by delaying the response
-                var unused = request.peer().loop().schedule(() -> send(answer), pauseMs, TimeUnit.MILLISECONDS);
+                var unused = request.peer().loop().schedule(() -> send(response), pauseMs, TimeUnit.MILLISECONDS);
             }
         }
 
-        private void send(Answer answer) {
-            exchange.answer(answer, () -> {
+        private void send(Response response) {
+            exchange.respond(response, () -> {
                 slot.close();
                 bytes.close();
             });
@@ -197,8 +197,8 @@ public final class HttpApi implements HttpService, AutoCloseable {
             Lease streamSlot = streamSlots.lease(identity.principal());
             try {
                 streamSlot.add(1);
-            } catch (Refusal e) {
-                finish(e.answer());
+            } catch (HttpError e) {
+                finish(e.toResponse());
                 return;
             }
             exchange.onClose(() -> {
@@ -206,8 +206,8 @@ public final class HttpApi implements HttpService, AutoCloseable {
                 bytes.close();
                 client.close();
             });
-            exchange.answer(
-                    Answer.events(stream -> {
+            exchange.respond(
+                    Response.events(stream -> {
                         streams.add(stream);
                         stream.sendOnlyWhile(identity.valid());
                         stream.onClose(() -> streams.remove(stream));
@@ -217,29 +217,29 @@ public final class HttpApi implements HttpService, AutoCloseable {
         }
     }
 
-    private static Answer answerTo(Throwable failure) {
+    private static Response errorResponse(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof Refusal refusal) {
-            return refusal.answer();
+        if (cause instanceof HttpError rejection) {
+            return rejection.toResponse();
         }
         if (cause instanceof TimeoutException) {
-            return Refusal.of(Errors.REQUEST_TIMED_OUT, "the request timed out after " + MAX_SECONDS + " s")
-                    .answer();
+            return HttpError.of(Errors.REQUEST_TIMED_OUT, "the request timed out after " + MAX_SECONDS + " s")
+                    .toResponse();
         }
         if (cause instanceof RejectedExecutionException) {
-            return Refusal.of(Errors.BROKER_NOT_AVAILABLE, "the node is overloaded or shutting down")
-                    .answer();
+            return HttpError.of(Errors.BROKER_NOT_AVAILABLE, "the node is overloaded or shutting down")
+                    .toResponse();
         }
         if (cause instanceof ApiException) {
-            return Refusal.of(Errors.forException(cause), cause.getMessage()).answer();
+            return HttpError.of(Errors.forException(cause), cause.getMessage()).toResponse();
         }
         LOG.error("event=http_request_failed", cause);
-        return new Refusal(
+        return new HttpError(
                         HttpResponseStatus.INTERNAL_SERVER_ERROR,
                         Errors.UNKNOWN_SERVER_ERROR.name(),
                         "internal error; see the node's log")
-                .answer();
+                .toResponse();
     }
 
     @Override

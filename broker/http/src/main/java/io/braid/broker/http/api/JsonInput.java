@@ -53,14 +53,14 @@ public final class JsonInput {
                 .build();
     }
 
-    /** Parses a small JSON object, or throws a {@link Refusal}. */
+    /** Parses a small JSON object, or throws a {@link HttpError}. */
     static ObjectNode tree(InputStream body) {
         ObjectNode tree = parse(TREES.getFactory(), body, parser -> TREES.<ObjectNode>readTree(parser));
         checkStrings(tree);
         return tree;
     }
 
-    /** Passes a JSON object of any size to a reader, or throws a {@link Refusal}. */
+    /** Passes a JSON object of any size to a reader, or throws a {@link HttpError}. */
     public static <T> T stream(InputStream body, ObjectReader<T> reader) {
         return parse(STREAMS, body, reader);
     }
@@ -68,24 +68,24 @@ public final class JsonInput {
     private static <T> T parse(JsonFactory factory, InputStream body, ObjectReader<T> reader) {
         try (JsonParser parser = factory.createParser(body)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw Refusal.invalid("the body must be a JSON object");
+                throw HttpError.invalid("the body must be a JSON object");
             }
             T result = reader.read(parser);
             if (parser.nextToken() != null) {
-                throw Refusal.invalid("the body has trailing content after the JSON object");
+                throw HttpError.invalid("the body has trailing content after the JSON object");
             }
             return result;
         } catch (StreamConstraintsException e) {
-            throw Refusal.invalid(
+            throw HttpError.invalid(
                     "the body exceeds a limit: " + e.getOriginalMessage().replaceAll(", from `[^`]*`", ""));
         } catch (JacksonException e) {
-            throw Refusal.invalid("the body is not valid JSON: " + e.getOriginalMessage()
+            throw HttpError.invalid("the body is not valid JSON: " + e.getOriginalMessage()
                     + (e.getLocation() == null
                             ? ""
                             : " (line " + e.getLocation().getLineNr() + ", column "
                                     + e.getLocation().getColumnNr() + ")"));
         } catch (IOException | NumberFormatException e) {
-            throw Refusal.invalid("cannot read the body: " + e.getMessage());
+            throw HttpError.invalid("cannot read the body: " + e.getMessage());
         }
     }
 
@@ -102,7 +102,7 @@ public final class JsonInput {
 
     private static void checkString(String text) {
         if (text.getBytes(StandardCharsets.UTF_8).length > MAX_TREE_STRING_BYTES) {
-            throw Refusal.invalid("the body has a string of more than " + MAX_TREE_STRING_BYTES + " bytes");
+            throw HttpError.invalid("the body has a string of more than " + MAX_TREE_STRING_BYTES + " bytes");
         }
     }
 }

@@ -11,12 +11,12 @@ import java.util.Optional;
  * @param after the page starts after this element; "" for the first page
  */
 public record Paging(String after, int limit) {
-    private static final int USUAL = 100;
-    private static final int MOST = HttpLimits.MAX_PAGE_ELEMENTS;
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_LIMIT = HttpLimits.MAX_PAGE_ELEMENTS;
 
     /** Reads the query parameters {@code after} and {@code limit}. */
     public static Paging of(Query query) {
-        return new Paging(query.text("after", ""), query.number("limit", USUAL, 1, MOST));
+        return new Paging(query.text("after", ""), query.number("limit", DEFAULT_LIMIT, 1, MAX_LIMIT));
     }
 
     /** Returns the smallest string that sorts after {@link #after}. */
@@ -30,7 +30,7 @@ public record Paging(String after, int limit) {
             return 0;
         }
         if (!after.matches("[0-9]{1,9}")) {
-            throw Refusal.invalid("invalid after=" + after + "; use the next value of the previous page");
+            throw HttpError.invalid("invalid after=" + after + "; use the next value of the previous page");
         }
         return Integer.parseInt(after) + 1;
     }

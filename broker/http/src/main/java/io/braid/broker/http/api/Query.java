@@ -22,11 +22,11 @@ public final class Query {
         Map<String, String> values = new LinkedHashMap<>();
         UrlDecoding.query(text).forEach((name, given) -> {
             if (!known.contains(name)) {
-                throw Refusal.invalid("unknown parameter " + name
+                throw HttpError.invalid("unknown parameter " + name
                         + (known.isEmpty() ? "" : "; valid parameters: " + String.join(", ", new TreeSet<>(known))));
             }
             if (given.size() > 1) {
-                throw Refusal.invalid("parameter " + name + " is specified more than once");
+                throw HttpError.invalid("parameter " + name + " is specified more than once");
             }
             values.put(name, given.get(0));
         });
@@ -55,7 +55,7 @@ public final class Query {
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw Refusal.invalid(name + "=" + text + " is not an integer from " + min + " to " + max);
+        throw HttpError.invalid(name + "=" + text + " is not an integer from " + min + " to " + max);
     }
 
     /** Returns a boolean parameter. A parameter without a value is true. */
@@ -64,12 +64,12 @@ public final class Query {
         return switch (text) {
             case "", "true" -> true;
             case "false" -> false;
-            default -> throw Refusal.invalid(name + "=" + text + " is neither true nor false");
+            default -> throw HttpError.invalid(name + "=" + text + " is neither true nor false");
         };
     }
 
     /** Returns an enum parameter, whose value is the name of a constant in lower case. */
-    public <E extends Enum<E>> E word(String name, E defaultValue) {
+    public <E extends Enum<E>> E enumValue(String name, E defaultValue) {
         String text = values.get(name);
         if (text == null) {
             return defaultValue;
@@ -82,7 +82,7 @@ public final class Query {
             }
             words.add(word);
         }
-        throw Refusal.invalid(name + "=" + text + " is not one of " + String.join(", ", words));
+        throw HttpError.invalid(name + "=" + text + " is not one of " + String.join(", ", words));
     }
 
     /** Parses a time to search for. A time before 1970 becomes 0, because ListOffsets gives negative timestamps other meanings. */
@@ -100,7 +100,7 @@ public final class Query {
                     .toInstant()
                     .toEpochMilli(); // an unescaped + was decoded as a space
         } catch (DateTimeException | ArithmeticException e) {
-            throw Refusal.invalid(
+            throw HttpError.invalid(
                     "\"" + text + "\" is neither epoch milliseconds nor a timestamp such as 2026-12-31T23:59:59Z");
         }
     }

@@ -1,6 +1,6 @@
 package io.braid.broker.http.api;
 
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,10 +17,10 @@ public record Route(String method, String template, Set<String> parameters, Hand
     @FunctionalInterface
     public interface Handler {
         /**
-         * Returns the response, or throws or fails with a {@link Refusal}. Runs on an HTTP worker thread, so it may
+         * Returns the response, or throws or fails with a {@link HttpError}. Runs on an HTTP worker thread, so it may
          * compute but must not block.
          */
-        CompletableFuture<Answer> handle(Call call);
+        CompletableFuture<Response> handle(Call call);
     }
 
     public Route {

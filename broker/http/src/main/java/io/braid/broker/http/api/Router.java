@@ -31,7 +31,7 @@ public final class Router {
         TreeSet<String> methods = new TreeSet<>();
         String wanted = method.equals("HEAD") ? "GET" : method;
         for (Route route : routes) {
-            if (fits(route.segments(), segments)) {
+            if (matches(route.segments(), segments)) {
                 if (route.method().equals(wanted)) {
                     return new Match(route, variables(route.segments(), segments));
                 }
@@ -39,12 +39,12 @@ public final class Router {
             }
         }
         if (methods.isEmpty()) {
-            throw new Refusal(
+            throw new HttpError(
                     HttpResponseStatus.NOT_FOUND,
                     "NOT_FOUND",
                     "unknown path " + path + "; see /v1/openapi.json for all paths");
         }
-        throw new Refusal(
+        throw new HttpError(
                         HttpResponseStatus.METHOD_NOT_ALLOWED,
                         "METHOD_NOT_ALLOWED",
                         path + " supports " + String.join(", ", methods) + ", not " + method)
@@ -55,7 +55,7 @@ public final class Router {
         return segment.startsWith("{");
     }
 
-    private static boolean fits(List<String> template, List<String> segments) {
+    private static boolean matches(List<String> template, List<String> segments) {
         if (template.size() != segments.size()) {
             return false;
         }

@@ -48,19 +48,19 @@ public final class SharedCapacity {
             this.user = user;
         }
 
-        /** Grows the lease, or throws a {@link Refusal}. */
+        /** Grows the lease, or throws a {@link HttpError}. */
         public void add(long more) {
             synchronized (SharedCapacity.this) {
                 resize(size + more);
             }
         }
 
-        /** Changes the size, or throws a {@link Refusal}. Shrinking always succeeds. */
+        /** Changes the size, or throws a {@link HttpError}. Shrinking always succeeds. */
         public void resize(long wanted) {
             synchronized (SharedCapacity.this) {
-                Optional<Refusal> refusal = check(counted(wanted) - counted(size));
-                if (refusal.isPresent()) {
-                    throw refusal.get();
+                Optional<HttpError> rejection = check(counted(wanted) - counted(size));
+                if (rejection.isPresent()) {
+                    throw rejection.get();
                 }
                 force(wanted);
             }
@@ -85,7 +85,7 @@ public final class SharedCapacity {
             return amount > exempt ? amount : 0;
         }
 
-        private Optional<Refusal> check(long more) {
+        private Optional<HttpError> check(long more) {
             if (more <= 0) {
                 return Optional.empty();
             }
@@ -93,7 +93,7 @@ public final class SharedCapacity {
             long share = total * HttpLimits.USER_PERCENT / 100;
             boolean anonymous = user.equals(Principal.ANONYMOUS);
             if (!anonymous && held + more > share && held > counted(size)) {
-                return Optional.of(new Refusal(
+                return Optional.of(new HttpError(
                                 HttpResponseStatus.TOO_MANY_REQUESTS,
                                 Errors.THROTTLING_QUOTA_EXCEEDED.name(),
                                 "a user may have at most " + share + " " + unit + "; retry later")
@@ -102,7 +102,7 @@ public final class SharedCapacity {
             long available = anonymous || held + more <= total / 16 ? total : total - total / 4;
             return used + more <= available
                     ? Optional.empty()
-                    : Optional.of(Refusal.of(
+                    : Optional.of(HttpError.of(
                             Errors.BROKER_NOT_AVAILABLE,
                             "the node is busy: its limit is " + total + " " + unit + "; retry later"));
         }

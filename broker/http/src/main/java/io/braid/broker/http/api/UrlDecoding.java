@@ -39,7 +39,7 @@ final class UrlDecoding {
         try {
             return decoder.apply(new String(encoded.getBytes(UTF_8), ISO_8859_1));
         } catch (IllegalArgumentException e) {
-            throw Refusal.invalid("the URL has invalid percent-encoding: " + e.getMessage());
+            throw HttpError.invalid("the URL has invalid percent-encoding: " + e.getMessage());
         }
     }
 
@@ -47,7 +47,7 @@ final class UrlDecoding {
         try {
             return UTF_8.newDecoder().decode(ISO_8859_1.encode(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw Refusal.invalid("the URL has percent-encoded bytes that are not valid UTF-8: "
+            throw HttpError.invalid("the URL has percent-encoded bytes that are not valid UTF-8: "
                     + URLEncoder.encode(bytes, ISO_8859_1));
         }
     }

@@ -2,10 +2,10 @@ package io.braid.broker.http.cluster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.topic.Settings;
 import io.braid.image.ClusterImage;
@@ -45,23 +45,23 @@ public final class ClusterRoutes {
                 Route.get("/v1/history", this::history, "minutes"),
                 Route.get("/v1/brokers", this::brokers),
                 Route.get("/v1/shards", call -> ShardList.page(cluster, call), "after", "limit"),
-                Route.get("/v1/quorum", call -> Quorum.ask(call.client()).thenApply(Quorum::answer)),
+                Route.get("/v1/quorum", call -> Quorum.describe(call.client()).thenApply(Quorum::toResponse)),
                 Route.get("/v1/configuration", this::configuration, "broker"));
     }
 
-    private CompletableFuture<Answer> overview(Call call) {
-        cluster.describe(call);
+    private CompletableFuture<Response> overview(Call call) {
+        cluster.authorizeDescribe(call);
         ClusterImage image = cluster.image();
         return Disk.all(call.client(), image)
                 .thenCombine(
-                        Quorum.ask(call.client()).exceptionally(failure -> new DescribeQuorumResponseData()),
+                        Quorum.describe(call.client()).exceptionally(failure -> new DescribeQuorumResponseData()),
                         (disks, quorum) -> overview(image, disks, quorum));
     }
 
-    private Answer overview(ClusterImage image, Map<Integer, Disk> disks, DescribeQuorumResponseData quorum) {
+    private Response overview(ClusterImage image, Map<Integer, Disk> disks, DescribeQuorumResponseData quorum) {
         boolean known = !quorum.topics().isEmpty();
         int leader = known ? Quorum.partition(quorum).leaderId() : -1;
-        return Answer.json(out -> {
+        return Response.json(out -> {
             out.writeStartObject();
             out.writeStringField("clusterId", image.clusterId());
             out.writeNumberField("nodeId", cluster.nodeId());
@@ -85,7 +85,7 @@ public final class ClusterRoutes {
             out.writeEndObject();
             rates(out);
             out.writeArrayFieldStart("attention");
-            for (Attention.Item item : Attention.of(image, disks, leader, cluster.nodeId(), coordinators)) {
+            for (HealthIssues.Item item : HealthIssues.of(image, disks, leader, cluster.nodeId(), coordinators)) {
                 out.writeStartObject();
                 out.writeStringField("severity", item.error() ? "error" : "warning");
                 out.writeStringField("subject", item.subject());
@@ -109,11 +109,11 @@ public final class ClusterRoutes {
         out.writeEndObject();
     }
 
-    private CompletableFuture<Answer> history(Call call) {
-        cluster.describe(call);
+    private CompletableFuture<Response> history(Call call) {
+        cluster.authorizeDescribe(call);
         int minutes = call.query().number("minutes", MINUTES, 1, MINUTES);
         RecentTraffic.Samples stretch = history.last(minutes * 60_000L / RecentTraffic.STEP_MS);
-        return CompletableFuture.completedFuture(Answer.json(out -> {
+        return CompletableFuture.completedFuture(Response.json(out -> {
             out.writeStartObject();
             out.writeNumberField("stepMs", RecentTraffic.STEP_MS);
             out.writeNumberField("from", stretch.fromMs());
@@ -127,24 +127,24 @@ public final class ClusterRoutes {
         }));
     }
 
-    private CompletableFuture<Answer> brokers(Call call) {
-        cluster.describe(call);
+    private CompletableFuture<Response> brokers(Call call) {
+        cluster.authorizeDescribe(call);
         ClusterImage image = cluster.image();
         return Disk.all(call.client(), image)
-                .thenApply(disks -> Answer.json(out -> {
+                .thenApply(disks -> Response.json(out -> {
                     out.writeStartObject();
                     Brokers.write(out, image, disks);
                     out.writeEndObject();
                 }));
     }
 
-    private CompletableFuture<Answer> configuration(Call call) {
+    private CompletableFuture<Response> configuration(Call call) {
         int broker = call.query().number("broker", cluster.nodeId(), 0, Integer.MAX_VALUE);
         if (cluster.image().broker(broker).filter(one -> !one.fenced()).isEmpty()) {
-            throw Refusal.of(Errors.RESOURCE_NOT_FOUND, "broker " + broker + " is not running");
+            throw HttpError.of(Errors.RESOURCE_NOT_FOUND, "broker " + broker + " is not running");
         }
         return Settings.of(call.client(), ConfigResource.Type.BROKER, Integer.toString(broker))
-                .thenApply(settings -> Answer.json(out -> {
+                .thenApply(settings -> Response.json(out -> {
                     out.writeStartObject();
                     out.writeNumberField("broker", broker);
                     Settings.write(out, settings);

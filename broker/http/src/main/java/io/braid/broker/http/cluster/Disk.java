@@ -25,10 +25,10 @@ record Disk(long totalBytes, long usableBytes, int failed) {
     /** Queries all brokers. Brokers that do not respond are omitted. */
     static CompletableFuture<Map<Integer, Disk>> all(Client client, ClusterImage image) {
         Map<Integer, Disk> disks = new TreeMap<>();
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        List<CompletableFuture<Void>> responses = new ArrayList<>();
         for (BrokerImage broker : image.brokers()) {
             if (!broker.fenced()) {
-                answers.add(of(client, broker.id()).handle((disk, failure) -> {
+                responses.add(of(client, broker.id()).handle((disk, failure) -> {
                     if (disk != null) {
                         synchronized (disks) {
                             disks.put(broker.id(), disk);
@@ -38,20 +38,20 @@ record Disk(long totalBytes, long usableBytes, int failed) {
                 }));
             }
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> disks);
     }
 
     private static CompletableFuture<Disk> of(Client client, int broker) {
         DescribeLogDirsRequestData request =
                 new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection());
-        return client.askBroker(broker, request, VERSION, DescribeLogDirsResponseData.class)
-                .thenApply(answer -> {
-                    Errors.forCode(answer.errorCode()).maybeThrow();
+        return client.requestFromBroker(broker, request, VERSION, DescribeLogDirsResponseData.class)
+                .thenApply(response -> {
+                    Errors.forCode(response.errorCode()).maybeThrow();
                     long total = 0;
                     long usable = 0;
                     int failed = 0;
-                    for (DescribeLogDirsResult directory : answer.results()) {
+                    for (DescribeLogDirsResult directory : response.results()) {
                         if (directory.errorCode() == Errors.NONE.code()) {
                             total += directory.totalBytes();
                             usable += directory.usableBytes();

@@ -1,8 +1,8 @@
 package io.braid.broker.http.cluster;
 
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Client;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.HttpError;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
@@ -19,24 +19,25 @@ final class Quorum {
 
     private Quorum() {}
 
-    static CompletableFuture<DescribeQuorumResponseData> ask(Client client) {
+    static CompletableFuture<DescribeQuorumResponseData> describe(Client client) {
         DescribeQuorumRequestData request = new DescribeQuorumRequestData()
                 .setTopics(List.of(new DescribeQuorumRequestData.TopicData()
                         .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
                         .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)))));
-        return client.ask(request, VERSION, DescribeQuorumResponseData.class).thenApply(answer -> {
-            Refusal.check(answer.errorCode(), answer.errorMessage());
-            return answer;
-        });
+        return client.request(request, VERSION, DescribeQuorumResponseData.class)
+                .thenApply(response -> {
+                    HttpError.check(response.errorCode(), response.errorMessage());
+                    return response;
+                });
     }
 
-    static PartitionData partition(DescribeQuorumResponseData answer) {
-        return answer.topics().get(0).partitions().get(0);
+    static PartitionData partition(DescribeQuorumResponseData response) {
+        return response.topics().get(0).partitions().get(0);
     }
 
-    static Answer answer(DescribeQuorumResponseData quorum) {
+    static Response toResponse(DescribeQuorumResponseData quorum) {
         PartitionData partition = partition(quorum);
-        return Answer.json(out -> {
+        return Response.json(out -> {
             out.writeStartObject();
             out.writeNumberField("leader", partition.leaderId());
             out.writeNumberField("term", partition.leaderEpoch());

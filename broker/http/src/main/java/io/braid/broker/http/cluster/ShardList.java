@@ -1,7 +1,7 @@
 package io.braid.broker.http.cluster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
@@ -22,12 +22,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** Lists shards in id order, with the progress of reassignments. Stateless. */
 final class ShardList {
-    private record Place(int broker, int shard) {}
+    private record ReplicaKey(int broker, int shard) {}
 
     private ShardList() {}
 
-    static CompletableFuture<Answer> page(Cluster cluster, Call call) {
-        cluster.describe(call);
+    static CompletableFuture<Response> page(Cluster cluster, Call call) {
+        cluster.authorizeDescribe(call);
         Paging paging = Paging.of(call.query());
         int first = paging.firstNumber();
         ClusterImage image = cluster.image();
@@ -46,7 +46,7 @@ final class ShardList {
                 ? Optional.of(Integer.toString(shards.get(shards.size() - 1).id()))
                 : Optional.empty();
         return statuses(call.client(), image)
-                .thenApply(statuses -> Answer.json(out -> {
+                .thenApply(statuses -> Response.json(out -> {
                     out.writeStartObject();
                     out.writeArrayFieldStart("shards");
                     for (ShardImage shard : shards) {
@@ -59,31 +59,32 @@ final class ShardList {
     }
 
     /** Queries the status of the replicas on all brokers. Brokers that do not respond are omitted. */
-    private static CompletableFuture<Map<Place, ShardStatus>> statuses(Client client, ClusterImage image) {
-        Map<Place, ShardStatus> found = new HashMap<>();
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
+    private static CompletableFuture<Map<ReplicaKey, ShardStatus>> statuses(Client client, ClusterImage image) {
+        Map<ReplicaKey, ShardStatus> found = new HashMap<>();
+        List<CompletableFuture<Void>> responses = new ArrayList<>();
         for (BrokerImage broker : image.brokers()) {
             if (!broker.fenced()) {
-                answers.add(client.askBroker(broker.id(), new ShardStatsRequest(), 0, ShardStatsResponse.class)
-                        .handle((answer, failure) -> {
-                            if (answer != null) {
-                                synchronized (found) {
-                                    answer.shards()
-                                            .forEach(
-                                                    shard -> found.put(new Place(broker.id(), shard.shardId()), shard));
-                                }
-                            }
-                            return null;
-                        }));
+                responses.add(
+                        client.requestFromBroker(broker.id(), new ShardStatsRequest(), 0, ShardStatsResponse.class)
+                                .handle((response, failure) -> {
+                                    if (response != null) {
+                                        synchronized (found) {
+                                            response.shards()
+                                                    .forEach(shard -> found.put(
+                                                            new ReplicaKey(broker.id(), shard.shardId()), shard));
+                                        }
+                                    }
+                                    return null;
+                                }));
             }
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> found);
     }
 
-    private static void write(JsonGenerator out, ShardImage shard, Map<Place, ShardStatus> statuses)
+    private static void write(JsonGenerator out, ShardImage shard, Map<ReplicaKey, ShardStatus> statuses)
             throws IOException {
-        ShardStatus leader = statuses.get(new Place(shard.leader(), shard.id()));
+        ShardStatus leader = statuses.get(new ReplicaKey(shard.leader(), shard.id()));
         out.writeStartObject();
         out.writeNumberField("id", shard.id());
         out.writeNumberField("pool", shard.poolId());
@@ -105,10 +106,10 @@ final class ShardList {
     }
 
     /** Returns the fraction of the leader's entries that the slowest new replica has, from 0 to 1. */
-    private static double progress(ShardImage shard, ShardStatus leader, Map<Place, ShardStatus> statuses) {
+    private static double progress(ShardImage shard, ShardStatus leader, Map<ReplicaKey, ShardStatus> statuses) {
         double least = 1;
         for (int broker : shard.adding()) {
-            ShardStatus there = statuses.get(new Place(broker, shard.id()));
+            ShardStatus there = statuses.get(new ReplicaKey(broker, shard.id()));
             long entries = there == null ? 0 : there.nextLsn();
             least = Math.min(least, leader.nextLsn() == 0 ? 1 : (double) entries / leader.nextLsn());
         }

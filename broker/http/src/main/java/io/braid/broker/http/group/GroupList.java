@@ -1,10 +1,10 @@
 package io.braid.broker.http.group;
 
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Paging;
-import io.braid.broker.http.api.Refusal;
 import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupMembersResponse;
 import io.braid.protocol.page.GroupsPageRequest;
@@ -23,24 +23,24 @@ import org.apache.kafka.common.protocol.Errors;
 final class GroupList {
     private GroupList() {}
 
-    static CompletableFuture<Answer> page(Call call) {
+    static CompletableFuture<Response> page(Call call) {
         Paging paging = Paging.of(call.query());
         GroupsPageRequest request =
                 new GroupsPageRequest(call.query().text("prefix", ""), paging.after(), List.of(), List.of());
         return call.client()
-                .ask(request, PageApis.VERSION, GroupsPageResponse.class)
-                .thenCompose(page -> answer(call.client(), page, paging.limit()));
+                .request(request, PageApis.VERSION, GroupsPageResponse.class)
+                .thenCompose(page -> respond(call.client(), page, paging.limit()));
     }
 
-    private static CompletableFuture<Answer> answer(Client client, GroupsPageResponse answer, int limit) {
-        Refusal.check(answer.error().code(), "");
-        List<Group> page = answer.groups();
+    private static CompletableFuture<Response> respond(Client client, GroupsPageResponse response, int limit) {
+        HttpError.check(response.error().code(), "");
+        List<Group> page = response.groups();
         List<Group> shown = page.subList(0, Math.min(limit, page.size()));
         Optional<String> next = shown.size() < page.size()
                 ? Optional.of(shown.get(shown.size() - 1).id())
-                : Optional.of(answer.next()).filter(place -> !place.isEmpty());
+                : Optional.of(response.next()).filter(place -> !place.isEmpty());
         return members(client, shown)
-                .thenApply(members -> Answer.json(out -> {
+                .thenApply(members -> Response.json(out -> {
                     out.writeStartObject();
                     out.writeArrayFieldStart("groups");
                     for (Group group : shown) {
@@ -62,22 +62,22 @@ final class GroupList {
     /** Queries the member count of each group. Groups that have been deleted in the meantime are omitted. */
     private static CompletableFuture<Map<String, Integer>> members(Client client, List<Group> groups) {
         Map<String, Integer> members = new TreeMap<>();
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        List<CompletableFuture<Void>> responses = new ArrayList<>();
         for (Group group : groups) {
-            answers.add(client.ask(
+            responses.add(client.request(
                             new GroupMembersRequest(group.id(), Integer.MAX_VALUE),
                             PageApis.VERSION,
                             GroupMembersResponse.class)
-                    .handle((answer, failure) -> {
-                        if (answer != null && answer.error() == Errors.NONE) {
+                    .handle((response, failure) -> {
+                        if (response != null && response.error() == Errors.NONE) {
                             synchronized (members) {
-                                members.put(group.id(), answer.group().members());
+                                members.put(group.id(), response.group().members());
                             }
                         }
                         return null;
                     }));
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> members);
     }
 }

@@ -2,13 +2,13 @@ package io.braid.broker.http.group;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.braid.broker.http.Answer;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
-import io.braid.broker.http.api.Refusal;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.image.TopicImage;
@@ -56,8 +56,8 @@ public final class GroupRoutes {
                 Route.post("/v1/groups/{group}/offsets", this::reset));
     }
 
-    private CompletableFuture<Answer> view(Call call) {
-        checkThereAreGroups(call);
+    private CompletableFuture<Response> view(Call call) {
+        checkOffsetsTopicExists(call);
         return GroupView.of(cluster, call);
     }
 
@@ -65,37 +65,38 @@ public final class GroupRoutes {
      * Fails fast if the offsets topic does not exist yet. No broker is a coordinator then, so the request would retry
      * until it timed out.
      */
-    private void checkThereAreGroups(Call call) {
+    private void checkOffsetsTopicExists(Call call) {
         if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
-            throw Refusal.of(
+            throw HttpError.of(
                     Errors.GROUP_ID_NOT_FOUND,
                     "group " + call.path("group") + ": " + Errors.GROUP_ID_NOT_FOUND.message());
         }
     }
 
-    private CompletableFuture<Answer> delete(Call call) {
-        checkThereAreGroups(call);
+    private CompletableFuture<Response> delete(Call call) {
+        checkOffsetsTopicExists(call);
         DeleteGroupsRequestData request = new DeleteGroupsRequestData().setGroupsNames(List.of(call.path("group")));
         authorize(call, AclOperation.DELETE);
         CompletableFuture<Void> checked = call.preconditions().isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : exists(call).thenAccept(exists -> {
                     if (!exists) {
-                        throw Refusal.of(Errors.GROUP_ID_NOT_FOUND);
+                        throw HttpError.of(Errors.GROUP_ID_NOT_FOUND);
                     }
                     checkPreconditions(call, true);
                 });
-        return checked.thenCompose(passed -> call.client().ask(request, DELETE_VERSION, DeleteGroupsResponseData.class))
-                .thenApply(answer -> {
-                    answer.results().forEach(result -> Refusal.check(result.errorCode(), ""));
-                    return Answer.empty(HttpResponseStatus.NO_CONTENT);
+        return checked.thenCompose(
+                        passed -> call.client().request(request, DELETE_VERSION, DeleteGroupsResponseData.class))
+                .thenApply(response -> {
+                    response.results().forEach(result -> HttpError.check(result.errorCode(), ""));
+                    return Response.empty(HttpResponseStatus.NO_CONTENT);
                 });
     }
 
     private void authorize(Call call, AclOperation operation) {
         String group = call.path("group");
         if (!cluster.authorizer().allows(call.caller(), operation, ResourceType.GROUP, group)) {
-            throw Refusal.of(Errors.GROUP_AUTHORIZATION_FAILED, "no " + operation + " permission on group " + group);
+            throw HttpError.of(Errors.GROUP_AUTHORIZATION_FAILED, "no " + operation + " permission on group " + group);
         }
     }
 
@@ -104,12 +105,12 @@ public final class GroupRoutes {
             return CompletableFuture.completedFuture(false);
         }
         return call.client()
-                .ask(new GroupMembersRequest(call.path("group"), 0), PageApis.VERSION, GroupMembersResponse.class)
+                .request(new GroupMembersRequest(call.path("group"), 0), PageApis.VERSION, GroupMembersResponse.class)
                 .thenApply(members -> {
                     if (members.error() == Errors.GROUP_ID_NOT_FOUND) {
                         return false;
                     }
-                    Refusal.check(members.error().code(), "");
+                    HttpError.check(members.error().code(), "");
                     return true;
                 });
     }
@@ -118,14 +119,14 @@ public final class GroupRoutes {
     private static void checkPreconditions(Call call, boolean exists) {
         Preconditions conditions = call.preconditions();
         if (exists ? !conditions.holdFor(List.of()) : conditions.hasIfMatch()) {
-            throw Refusal.preconditionFailed("precondition failed: group " + call.path("group")
+            throw HttpError.preconditionFailed("precondition failed: group " + call.path("group")
                     + (exists ? " exists and has no ETag" : " does not exist"));
         }
     }
 
     // ---- resetting offsets
 
-    private CompletableFuture<Answer> reset(Call call) {
+    private CompletableFuture<Response> reset(Call call) {
         authorize(call, AclOperation.READ);
         return call.body()
                 .thenCompose(body -> call.preconditions().isEmpty()
@@ -136,10 +137,10 @@ public final class GroupRoutes {
                         }));
     }
 
-    private CompletableFuture<Answer> reset(Call call, ObjectNode body) {
+    private CompletableFuture<Response> reset(Call call, ObjectNode body) {
         Call.expect(body, "to", "topic", "partition");
         if (!body.path("topic").isTextual() || !body.path("to").isValueNode()) {
-            throw Refusal.invalid(
+            throw HttpError.invalid(
                     "the fields topic and to are required; to must be earliest, latest, time:... or an offset");
         }
         String name = body.get("topic").textValue();
@@ -150,7 +151,7 @@ public final class GroupRoutes {
                         partitions,
                         body.get("to").asText())
                 .thenCompose(offsets -> commit(call, topic, offsets)
-                        .thenApply(done -> Answer.json(out -> {
+                        .thenApply(done -> Response.json(out -> {
                             out.writeStartObject();
                             out.writeStringField("topic", name);
                             out.writeObjectFieldStart("committed");
@@ -165,13 +166,13 @@ public final class GroupRoutes {
     private static List<Integer> partitions(JsonNode given, TopicImage topic) {
         if (given != null && !given.isNull()) {
             if (!given.isIntegralNumber() || !given.canConvertToInt()) {
-                throw Refusal.invalid("partition must be an integer, not " + given);
+                throw HttpError.invalid("partition must be an integer, not " + given);
             }
             Cluster.checkPartition(given.intValue(), topic);
             return List.of(given.intValue());
         }
         if (topic.partitionCount() > MAX_PARTITIONS) {
-            throw Refusal.invalid("topic " + topic.name() + " has more than " + MAX_PARTITIONS
+            throw HttpError.invalid("topic " + topic.name() + " has more than " + MAX_PARTITIONS
                     + " partitions; reset them one at a time, or use braid groups reset");
         }
         return IntStream.range(0, topic.partitionCount()).boxed().toList();
@@ -200,7 +201,7 @@ public final class GroupRoutes {
                         });
             }
             if (!to.matches("[0-9]{1,18}")) {
-                throw Refusal.invalid("invalid to=" + to + "; use earliest, latest, time:... or an offset");
+                throw HttpError.invalid("invalid to=" + to + "; use earliest, latest, time:... or an offset");
             }
             return source.offsets(partitions, RecordSource.EARLIEST).thenApply(starts -> {
                 Map<Integer, Long> offsets = new TreeMap<>();
@@ -228,19 +229,19 @@ public final class GroupRoutes {
         // The first FindCoordinator request creates the offsets topic.
         FindCoordinatorRequestData coordinator = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group));
         return call.client()
-                .ask(coordinator, FIND_VERSION, FindCoordinatorResponseData.class)
-                .thenCompose(found -> call.client().ask(request, COMMIT_VERSION, OffsetCommitResponseData.class))
-                .thenAccept(answer -> answer.topics().forEach(one -> one.partitions()
+                .request(coordinator, FIND_VERSION, FindCoordinatorResponseData.class)
+                .thenCompose(found -> call.client().request(request, COMMIT_VERSION, OffsetCommitResponseData.class))
+                .thenAccept(response -> response.topics().forEach(one -> one.partitions()
                         .forEach(partition -> check(group, Errors.forCode(partition.errorCode())))));
     }
 
     private static void check(String group, Errors error) {
         if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.ILLEGAL_GENERATION) {
-            throw Refusal.of(
+            throw HttpError.of(
                     Errors.NON_EMPTY_GROUP,
                     "group " + group
                             + " has active members, which would keep their current positions; stop them first");
         }
-        Refusal.check(error.code(), "");
+        HttpError.check(error.code(), "");
     }
 }

@@ -2,12 +2,12 @@ package io.braid.broker.http.group;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.coordinator.CoordinatorTopic;
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Paging;
-import io.braid.broker.http.api.Refusal;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -20,7 +20,7 @@ import io.braid.protocol.page.GroupPartitionsResponse.Partition;
 import io.braid.protocol.page.GroupPartitionsResponse.Topic;
 import io.braid.protocol.page.LagSeries;
 import io.braid.protocol.page.PageApis;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,58 +46,58 @@ final class GroupView {
     private final Client client;
     private final String group;
     private final Paging paging;
-    private final TopicPlace from;
+    private final PartitionCursor from;
 
     /** One partition in the response. */
     private record Row(String topic, Partition partition, Optional<GroupMember> member) {}
 
-    private record Lag(long records, boolean whole) {}
+    private record Lag(long records, boolean complete) {}
 
     private GroupView(Cluster cluster, Call call) {
         this.cluster = cluster;
         this.client = call.client();
         this.group = call.path("group");
         this.paging = Paging.of(call.query());
-        this.from = place(paging.after());
+        this.from = parseCursor(paging.after());
     }
 
-    static CompletableFuture<Answer> of(Cluster cluster, Call call) {
+    static CompletableFuture<Response> of(Cluster cluster, Call call) {
         GroupView view = new GroupView(cluster, call);
         return view.client
-                .ask(new GroupMembersRequest(view.group, 0), PageApis.VERSION, GroupMembersResponse.class)
+                .request(new GroupMembersRequest(view.group, 0), PageApis.VERSION, GroupMembersResponse.class)
                 .thenCompose(members -> {
-                    Refusal.check(
+                    HttpError.check(
                             members.error().code(),
                             "group " + view.group + ": " + members.error().message());
-                    return view.page(view.from, false).thenCompose(page -> view.lag(TopicPlace.START, 0, 0)
-                            .thenCompose(lag -> view.answer(members, page, lag)));
+                    return view.page(view.from, false).thenCompose(page -> view.lag(PartitionCursor.START, 0, 0)
+                            .thenCompose(lag -> view.respond(members, page, lag)));
                 });
     }
 
     /** Parses a page cursor of the form {@code topic:partition}. */
-    private static TopicPlace place(String after) {
+    private static PartitionCursor parseCursor(String after) {
         if (after.isEmpty()) {
-            return TopicPlace.START;
+            return PartitionCursor.START;
         }
         int colon = after.lastIndexOf(':');
         if (colon < 1 || !after.substring(colon + 1).matches("[0-9]{1,9}")) {
-            throw Refusal.invalid("invalid after=" + after + "; use the next value of the previous page");
+            throw HttpError.invalid("invalid after=" + after + "; use the next value of the previous page");
         }
-        return new TopicPlace(after.substring(0, colon), Integer.parseInt(after.substring(colon + 1)) + 1);
+        return new PartitionCursor(after.substring(0, colon), Integer.parseInt(after.substring(colon + 1)) + 1);
     }
 
-    private CompletableFuture<GroupPartitionsResponse> page(TopicPlace place, boolean sumsOnly) {
-        return client.ask(
+    private CompletableFuture<GroupPartitionsResponse> page(PartitionCursor place, boolean sumsOnly) {
+        return client.request(
                         new GroupPartitionsRequest(group, place, sumsOnly),
                         PageApis.VERSION,
                         GroupPartitionsResponse.class)
                 .thenApply(page -> {
-                    Refusal.check(page.error().code(), "");
+                    HttpError.check(page.error().code(), "");
                     return page;
                 });
     }
 
-    private CompletableFuture<Lag> lag(TopicPlace place, long sum, int pages) {
+    private CompletableFuture<Lag> lag(PartitionCursor place, long sum, int pages) {
         return page(place, true).thenCompose(page -> {
             long lag = sum + page.lag();
             boolean whole = page.next().isStart();
@@ -123,11 +123,11 @@ final class GroupView {
         }
         int bytesPerTopic = MAX_FETCH_BYTES / Math.max(1, lagging.size());
         Map<TopicPartition, Long> since = new HashMap<>();
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        List<CompletableFuture<Void>> responses = new ArrayList<>();
         lagging.forEach((name, positions) -> {
             Optional<TopicImage> topic = cluster.image().topic(name);
             if (topic.isPresent()) {
-                answers.add(new RecordSource(client, topic.get())
+                responses.add(new RecordSource(client, topic.get())
                         .timesAt(positions, bytesPerTopic)
                         .handle((times, failure) -> {
                             if (times != null) {
@@ -140,13 +140,13 @@ final class GroupView {
                         }));
             }
         });
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> since);
     }
 
     // ---- response
 
-    private CompletableFuture<Answer> answer(GroupMembersResponse members, GroupPartitionsResponse page, Lag lag) {
+    private CompletableFuture<Response> respond(GroupMembersResponse members, GroupPartitionsResponse page, Lag lag) {
         List<Row> rows = new ArrayList<>();
         for (Topic topic : page.topics()) {
             for (Partition partition : topic.partitions()) {
@@ -162,10 +162,10 @@ final class GroupView {
                 ? Optional.of(shown.get(shown.size() - 1).topic() + ":"
                         + shown.get(shown.size() - 1).partition().number())
                 : Optional.empty();
-        return waitingSince(shown).thenApply(since -> answer(members, shown, lag, since, next));
+        return waitingSince(shown).thenApply(since -> respond(members, shown, lag, since, next));
     }
 
-    private Answer answer(
+    private Response respond(
             GroupMembersResponse members,
             List<Row> rows,
             Lag lag,
@@ -174,7 +174,7 @@ final class GroupView {
         long nowMs = System.currentTimeMillis();
         Map<String, Integer> held = new HashMap<>();
         rows.forEach(row -> row.member().ifPresent(member -> held.merge(member.id(), 1, Integer::sum)));
-        return Answer.json(out -> {
+        return Response.json(out -> {
             out.writeStartObject();
             out.writeStringField("id", group);
             out.writeStringField("type", members.group().type());
@@ -196,7 +196,7 @@ final class GroupView {
             }
             out.writeEndArray();
             out.writeNumberField("lag", lag.records());
-            if (!lag.whole()) {
+            if (!lag.complete()) {
                 out.writeBooleanField("lagIsPartial", true);
             }
             if (!since.isEmpty()) {

@@ -1,8 +1,8 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.http.Answer;
 import io.braid.broker.http.Preconditions;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.HttpError;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.OptionalLong;
@@ -39,7 +39,7 @@ final class ConditionalWrite {
     }
 
     /** @param created whether the topic was missing when the request arrived */
-    CompletableFuture<Answer> write(boolean created) {
+    CompletableFuture<Response> write(boolean created) {
         if (conditions.requiresAbsence()) {
             RecordWriting first = writing.apply(OptionalLong.of(0));
             return created ? first.write() : first.reject("If-None-Match: * requires that the topic does not exist");
@@ -74,17 +74,17 @@ final class ConditionalWrite {
         return conditions.holdFor(List.of(end + "@" + tag.topicId()));
     }
 
-    private CompletableFuture<Answer> attempt(long end, int attemptsLeft) {
+    private CompletableFuture<Response> attempt(long end, int attemptsLeft) {
         return writing.apply(OptionalLong.of(end)).write().exceptionallyCompose(failure -> {
-            OptionalLong actual = failure.getCause() instanceof Refusal refusal
-                            && refusal.status().equals(HttpResponseStatus.PRECONDITION_FAILED)
-                    ? refusal.number("end")
+            OptionalLong actual = failure.getCause() instanceof HttpError rejection
+                            && rejection.status().equals(HttpResponseStatus.PRECONDITION_FAILED)
+                    ? rejection.number("end")
                     : OptionalLong.empty();
             if (actual.isEmpty() || actual.getAsLong() == end || !accepts(actual.getAsLong())) {
                 return CompletableFuture.failedFuture(failure);
             }
             if (attemptsLeft == 1) {
-                throw Refusal.of(Errors.BROKER_NOT_AVAILABLE, "the end of the partition keeps changing; retry later");
+                throw HttpError.of(Errors.BROKER_NOT_AVAILABLE, "the end of the partition keeps changing; retry later");
             }
             return attempt(actual.getAsLong(), attemptsLeft - 1);
         });

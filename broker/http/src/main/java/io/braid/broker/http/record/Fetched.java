@@ -45,18 +45,18 @@ record Fetched(
     }
 
     /** Copies the records of a response and releases the originals. May read from a file. */
-    static Fetched of(PartitionData answer) {
-        boolean isLarge = answer.records() != null && answer.records().sizeInBytes() > MAX_BYTES;
-        ByteBuffer copy = answer.records() instanceof FetchedRecords records
+    static Fetched of(PartitionData response) {
+        boolean isLarge = response.records() != null && response.records().sizeInBytes() > MAX_BYTES;
+        ByteBuffer copy = response.records() instanceof FetchedRecords records
                 ? copy(records, isLarge ? BatchHeader.SIZE : records.sizeInBytes())
                 : ByteBuffer.allocate(0);
         return new Fetched(
-                answer.partitionIndex(),
-                Errors.forCode(answer.errorCode()),
+                response.partitionIndex(),
+                Errors.forCode(response.errorCode()),
                 isLarge ? ByteBuffer.allocate(0) : copy,
                 isLarge ? Optional.of(Large.of(copy)) : Optional.empty(),
-                answer.abortedTransactions() == null ? List.of() : answer.abortedTransactions(),
-                answer.errorCode() == Errors.NONE.code() ? answer.lastStableOffset() : UNKNOWN);
+                response.abortedTransactions() == null ? List.of() : response.abortedTransactions(),
+                response.errorCode() == Errors.NONE.code() ? response.lastStableOffset() : UNKNOWN);
     }
 
     private static ByteBuffer copy(FetchedRecords records, int size) {

@@ -1,7 +1,7 @@
 package io.braid.broker.http.record;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.HttpError;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class Positions {
     static Map<Integer, Long> parse(String text) {
         String plain = plain(text);
         if (!isPairs(plain)) {
-            throw Refusal.invalid("invalid positions " + text + "; use the form 0:17,3:5");
+            throw HttpError.invalid("invalid positions " + text + "; use the form 0:17,3:5");
         }
         Map<Integer, Long> positions = new TreeMap<>();
         for (String pair : plain.split(",", -1)) {

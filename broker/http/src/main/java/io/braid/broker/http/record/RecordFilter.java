@@ -1,7 +1,7 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
-import io.braid.broker.http.api.Refusal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -11,19 +11,19 @@ import org.apache.kafka.common.record.internal.Record;
 /** Selects records by key, by a substring of the value, and by a header. Immutable. */
 final class RecordFilter {
     private final Optional<byte[]> key;
-    private final boolean keyBegins;
+    private final boolean keyIsPrefix;
     private final Optional<ByteSearch> value;
     private final Optional<String> headerName;
     private final Optional<ByteSearch> headerValue;
 
     private RecordFilter(
             Optional<byte[]> key,
-            boolean keyBegins,
+            boolean keyIsPrefix,
             Optional<ByteSearch> value,
             Optional<String> headerName,
             Optional<ByteSearch> headerValue) {
         this.key = key;
-        this.keyBegins = keyBegins;
+        this.keyIsPrefix = keyIsPrefix;
         this.value = value;
         this.headerName = headerName;
         this.headerValue = headerValue;
@@ -36,7 +36,7 @@ final class RecordFilter {
         Optional<String> header = query.text("header").filter(text -> !text.isEmpty());
         int colon = header.map(text -> text.indexOf(':')).orElse(-1);
         if (colon == 0) {
-            throw Refusal.invalid("header=" + header.get() + " has no header name; use name or name:text");
+            throw HttpError.invalid("header=" + header.get() + " has no header name; use name or name:text");
         }
         return new RecordFilter(
                 key.map(text -> bytes(begins ? text.substring(0, text.length() - 1) : text)),
@@ -51,24 +51,24 @@ final class RecordFilter {
     }
 
     /** Returns whether the filter matches every record. */
-    boolean isOpen() {
+    boolean matchesAll() {
         return key.isEmpty() && value.isEmpty() && headerName.isEmpty();
     }
 
-    boolean takes(Record record) {
-        return (key.isEmpty() || fitsKey(record))
+    boolean matches(Record record) {
+        return (key.isEmpty() || matchesKey(record))
                 && (value.isEmpty() || (record.hasValue() && value.get().occursIn(record.value())))
-                && (headerName.isEmpty() || fitsHeader(record));
+                && (headerName.isEmpty() || matchesHeader(record));
     }
 
-    private boolean fitsKey(Record record) {
+    private boolean matchesKey(Record record) {
         byte[] wanted = key.get();
         return record.hasKey()
-                && (keyBegins ? record.keySize() >= wanted.length : record.keySize() == wanted.length)
+                && (keyIsPrefix ? record.keySize() >= wanted.length : record.keySize() == wanted.length)
                 && isAt(record.key(), record.key().position(), wanted);
     }
 
-    private boolean fitsHeader(Record record) {
+    private boolean matchesHeader(Record record) {
         for (Header header : record.headers()) {
             if (header.key().equals(headerName.get())
                     && (headerValue.isEmpty()

@@ -27,7 +27,7 @@ final class RecordJson {
         }
         out.writeEndArray();
         out.writeNumberField("size", record.sizeBytes());
-        if (record.isCut()) {
+        if (record.isTruncated()) {
             out.writeBooleanField("truncated", true);
         }
         out.writeEndObject();

@@ -15,22 +15,22 @@ final class RecordMerge {
             Comparator.comparingLong(StoredRecord::timestampMs).thenComparingInt(StoredRecord::partition);
 
     /** The buffered records and scan position of one partition. */
-    private static final class Lane {
+    private static final class PartitionBuffer {
         final ArrayDeque<StoredRecord> waiting = new ArrayDeque<>();
-        long looked;
+        long scannedTo;
         final long end;
 
-        Lane(long from, long end) {
-            this.looked = from;
+        PartitionBuffer(long from, long end) {
+            this.scannedTo = from;
             this.end = end;
         }
 
         boolean atEnd() {
-            return looked >= end;
+            return scannedTo >= end;
         }
     }
 
-    private final Map<Integer, Lane> lanes = new TreeMap<>();
+    private final Map<Integer, PartitionBuffer> buffers = new TreeMap<>();
     private long heldBytes;
 
     /**
@@ -38,7 +38,7 @@ final class RecordMerge {
      * @param ends the offset at which this read stops in each partition
      */
     RecordMerge(Map<Integer, Long> from, Map<Integer, Long> ends) {
-        from.forEach((partition, offset) -> lanes.put(partition, new Lane(offset, ends.get(partition))));
+        from.forEach((partition, offset) -> buffers.put(partition, new PartitionBuffer(offset, ends.get(partition))));
     }
 
     /**
@@ -47,9 +47,9 @@ final class RecordMerge {
      */
     Map<Integer, Long> wanted() {
         Map<Integer, Long> wanted = new TreeMap<>();
-        lanes.forEach((partition, lane) -> {
+        buffers.forEach((partition, lane) -> {
             if (lane.waiting.isEmpty() && !lane.atEnd()) {
-                wanted.put(partition, lane.looked);
+                wanted.put(partition, lane.scannedTo);
             }
         });
         return wanted;
@@ -57,7 +57,7 @@ final class RecordMerge {
 
     /** Returns the number of buffered records of a partition. */
     int waiting(int partition) {
-        return lanes.get(partition).waiting.size();
+        return buffers.get(partition).waiting.size();
     }
 
     /** Returns the heap size of all buffered records. */
@@ -66,19 +66,19 @@ final class RecordMerge {
     }
 
     void add(StoredRecord record) {
-        lanes.get(record.partition()).waiting.add(record);
+        buffers.get(record.partition()).waiting.add(record);
         heldBytes += record.heldBytes();
     }
 
     /** Records that a partition has been scanned up to an offset. */
-    void looked(int partition, long next) {
-        Lane lane = lanes.get(partition);
-        lane.looked = Math.max(lane.looked, next);
+    void markScanned(int partition, long next) {
+        PartitionBuffer lane = buffers.get(partition);
+        lane.scannedTo = Math.max(lane.scannedTo, next);
     }
 
     /** Removes and returns the buffered record with the earliest timestamp. */
     Optional<StoredRecord> poll() {
-        Optional<Lane> first = lanes.values().stream()
+        Optional<PartitionBuffer> first = buffers.values().stream()
                 .filter(lane -> !lane.waiting.isEmpty())
                 .min(Comparator.comparing(lane -> lane.waiting.element(), BY_TIME));
         return first.map(lane -> {
@@ -91,14 +91,14 @@ final class RecordMerge {
     /** Returns the offset at which to resume in each partition. */
     Map<Integer, Long> positions() {
         Map<Integer, Long> positions = new TreeMap<>();
-        lanes.forEach((partition, lane) -> positions.put(
+        buffers.forEach((partition, lane) -> positions.put(
                 partition,
-                lane.waiting.isEmpty() ? lane.looked : lane.waiting.element().offset()));
+                lane.waiting.isEmpty() ? lane.scannedTo : lane.waiting.element().offset()));
         return positions;
     }
 
     /** Returns whether all records have been emitted. */
     boolean atEnd() {
-        return lanes.values().stream().allMatch(lane -> lane.atEnd() && lane.waiting.isEmpty());
+        return buffers.values().stream().allMatch(lane -> lane.atEnd() && lane.waiting.isEmpty());
     }
 }

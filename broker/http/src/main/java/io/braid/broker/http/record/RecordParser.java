@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonParser.NumberType;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.JsonInput;
 import io.braid.broker.http.api.Query;
-import io.braid.broker.http.api.Refusal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStreamWriter;
@@ -45,7 +45,7 @@ public final class RecordParser {
     }
 
     /**
-     * Parses a body that is either a single record or an object with a {@code records} array. Throws a {@link Refusal}
+     * Parses a body that is either a single record or an object with a {@code records} array. Throws a {@link HttpError}
      * for anything else.
      */
     static List<NewRecord> parse(InputStream body, long nowMs) {
@@ -61,16 +61,16 @@ public final class RecordParser {
         while (isList && parser.nextToken() != JsonToken.END_ARRAY && records.size() <= MAX_RECORDS) {
             String where = "records[" + records.size() + "]";
             if (!parser.isExpectedStartObjectToken()) {
-                throw Refusal.invalid(where + " must be an object with a value");
+                throw HttpError.invalid(where + " must be an object with a value");
             }
             parser.nextToken();
             records.add(record(where + "."));
         }
         if (records.isEmpty() || records.size() > MAX_RECORDS) {
-            throw Refusal.invalid("records must be an array of 1 to " + MAX_RECORDS + " records");
+            throw HttpError.invalid("records must be an array of 1 to " + MAX_RECORDS + " records");
         }
         if (parser.nextToken() != JsonToken.END_OBJECT) {
-            throw Refusal.invalid("a body with records cannot also have " + parser.currentName());
+            throw HttpError.invalid("a body with records cannot also have " + parser.currentName());
         }
         return records;
     }
@@ -92,12 +92,12 @@ public final class RecordParser {
                 case "partition" -> partition = partition(path + name);
                 case "timestamp" -> timestampMs = timestamp(path + name);
                 default ->
-                    throw Refusal.invalid("unknown field " + path + name
+                    throw HttpError.invalid("unknown field " + path + name
                             + "; a record has headers, key, partition, timestamp and value");
             }
         }
         if (!seen.contains("value")) {
-            throw Refusal.invalid(path + "value is missing; use null to write a tombstone");
+            throw HttpError.invalid(path + "value is missing; use null to write a tombstone");
         }
         return new NewRecord(partition, new SimpleRecord(timestampMs, key, value, headers.toArray(Header[]::new)));
     }
@@ -106,7 +106,7 @@ public final class RecordParser {
     private String enterField(Set<String> seen, String path) throws IOException {
         String name = parser.currentName();
         if (!seen.add(name)) {
-            throw Refusal.invalid(path + name + " is specified more than once");
+            throw HttpError.invalid(path + name + " is specified more than once");
         }
         parser.nextToken();
         return name;
@@ -119,7 +119,7 @@ public final class RecordParser {
         if (!parser.isExpectedNumberIntToken()
                 || parser.getNumberType() != NumberType.INT
                 || parser.getIntValue() < 0) {
-            throw Refusal.invalid(fieldPath + " must be an integer from 0 to " + Integer.MAX_VALUE);
+            throw HttpError.invalid(fieldPath + " must be an integer from 0 to " + Integer.MAX_VALUE);
         }
         return OptionalInt.of(parser.getIntValue());
     }
@@ -132,7 +132,7 @@ public final class RecordParser {
                 && parser.getTextLength() <= MAX_TIME_CHARS;
         long timestampMs = plausible ? Query.time(parser.getText()) : -1;
         if (timestampMs < 0) {
-            throw Refusal.invalid(fieldPath + " must be epoch milliseconds or a timestamp that is not before 1970");
+            throw HttpError.invalid(fieldPath + " must be epoch milliseconds or a timestamp that is not before 1970");
         }
         return timestampMs;
     }
@@ -150,7 +150,7 @@ public final class RecordParser {
                 headers.add(listedHeader(fieldPath));
             }
         } else if (!parser.hasToken(JsonToken.VALUE_NULL)) {
-            throw Refusal.invalid(fieldPath + " must be an array or an object");
+            throw HttpError.invalid(fieldPath + " must be an array or an object");
         }
         return headers;
     }
@@ -171,14 +171,15 @@ public final class RecordParser {
             }
         }
         if (!valid || name == null) {
-            throw Refusal.invalid(fieldPath + " must be objects with a name and a value");
+            throw HttpError.invalid(fieldPath + " must be objects with a name and a value");
         }
         return header(name, value);
     }
 
     private Header header(String name, byte[] value) {
         if (++headerCount > MAX_HEADERS) {
-            throw Refusal.invalid("the records have more than " + MAX_HEADERS + " headers; send fewer in one request");
+            throw HttpError.invalid(
+                    "the records have more than " + MAX_HEADERS + " headers; send fewer in one request");
         }
         return new RecordHeader(name, value);
     }
@@ -231,7 +232,7 @@ public final class RecordParser {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw Refusal.invalid(fieldPath + " is not valid base64: " + e.getMessage());
+            throw HttpError.invalid(fieldPath + " is not valid base64: " + e.getMessage());
         }
     }
 }

@@ -2,8 +2,8 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
-import io.braid.broker.http.api.Refusal;
 import io.braid.image.TopicImage;
 import java.util.Collection;
 import java.util.Map;
@@ -39,14 +39,14 @@ record RecordQuery(
     static final int MAX_PARTITIONS = HttpLimits.MAX_READ_PARTITIONS;
 
     private static final int MAX_LIMIT = HttpLimits.MAX_PAGE_ELEMENTS;
-    private static final int USUAL_BYTES = 16 << 20;
-    private static final int MOST_BYTES = HttpLimits.MAX_SCAN_BYTES;
-    private static final int USUAL_VALUE = 16 << 10;
-    private static final int MOST_VALUE = 1 << 20;
+    private static final int DEFAULT_SCAN_BYTES = 16 << 20;
+    private static final int MAX_SCAN_BYTES = HttpLimits.MAX_SCAN_BYTES;
+    private static final int DEFAULT_VALUE_BYTES = 16 << 10;
+    private static final int MAX_VALUE_BYTES = 1 << 20;
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
     /** The kind of start position. */
-    enum Place {
+    enum StartKind {
         EARLIEST,
         LATEST,
         /** At an offset of the only partition. */
@@ -63,10 +63,10 @@ record RecordQuery(
      * The start position of a read.
      *
      * @param number an offset, a timestamp or a record count, depending on the kind
-     * @param positions the offsets for {@link Place#POSITIONS}
+     * @param positions the offsets for {@link StartKind#POSITIONS}
      */
-    record Start(Place place, long number, Map<Integer, Long> positions) {
-        static Start at(Place place, long number) {
+    record Start(StartKind kind, long number, Map<Integer, Long> positions) {
+        static Start at(StartKind place, long number) {
             return new Start(place, number, Map.of());
         }
     }
@@ -81,22 +81,22 @@ record RecordQuery(
         String from = last.orElseGet(() -> query.text("from", "earliest"));
         Start start;
         if (tag.isStale(from)) {
-            start = Start.at(Place.EARLIEST, 0);
+            start = Start.at(StartKind.EARLIEST, 0);
         } else if (last.isPresent()) {
-            start = new Start(Place.POSITIONS, 0, Positions.parse(TopicTag.strip(from)));
+            start = new Start(StartKind.POSITIONS, 0, Positions.parse(TopicTag.strip(from)));
         } else {
             start = start(TopicTag.strip(from), partitions, topic);
         }
-        int usual = start.place() == Place.LAST ? (int) start.number() : 100;
+        int usual = start.kind() == StartKind.LAST ? (int) start.number() : 100;
         return new RecordQuery(
                 partitions,
                 start,
                 tag,
                 RecordFilter.of(query),
-                query.word("as", ValueFormat.AUTO),
+                query.enumValue("as", ValueFormat.AUTO),
                 query.number("limit", usual, 1, MAX_LIMIT),
-                query.number("maxBytes", USUAL_BYTES, 1, MOST_BYTES),
-                query.number("maxValue", USUAL_VALUE, 0, MOST_VALUE));
+                query.number("maxBytes", DEFAULT_SCAN_BYTES, 1, MAX_SCAN_BYTES),
+                query.number("maxValue", DEFAULT_VALUE_BYTES, 0, MAX_VALUE_BYTES));
     }
 
     private static Set<Integer> partitions(Query query, TopicImage topic) {
@@ -105,7 +105,7 @@ record RecordQuery(
         Set<Integer> partitions = new TreeSet<>();
         if (text.isEmpty()) {
             if (count > MAX_PARTITIONS) {
-                throw Refusal.invalid("topic " + topic.name() + " has " + count + " partitions; select up to "
+                throw HttpError.invalid("topic " + topic.name() + " has " + count + " partitions; select up to "
                         + MAX_PARTITIONS + " of them, for example with partition=0-" + (MAX_PARTITIONS - 1));
             }
             IntStream.range(0, count).forEach(partitions::add);
@@ -114,18 +114,18 @@ record RecordQuery(
         for (String part : text.split(",", -1)) {
             Matcher range = RANGE.matcher(part);
             if (!range.matches()) {
-                throw Refusal.invalid("partition=" + text + " is neither a number nor a list such as 0,3,10-12");
+                throw HttpError.invalid("partition=" + text + " is neither a number nor a list such as 0,3,10-12");
             }
             int first = Integer.parseInt(range.group(1));
             int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
             Cluster.checkPartition(last, topic);
             if (last - first >= MAX_PARTITIONS) {
-                throw Refusal.invalid("partition=" + text + " selects more than " + MAX_PARTITIONS + " partitions");
+                throw HttpError.invalid("partition=" + text + " selects more than " + MAX_PARTITIONS + " partitions");
             }
             IntStream.rangeClosed(first, last).forEach(partitions::add);
         }
         if (partitions.isEmpty() || partitions.size() > MAX_PARTITIONS) {
-            throw Refusal.invalid("partition=" + text + " selects " + partitions.size() + " partitions; select 1 to "
+            throw HttpError.invalid("partition=" + text + " selects " + partitions.size() + " partitions; select 1 to "
                     + MAX_PARTITIONS);
         }
         return partitions;
@@ -133,31 +133,31 @@ record RecordQuery(
 
     static Start start(String from, Collection<Integer> partitions, TopicImage topic) {
         if (from.equals("earliest")) {
-            return Start.at(Place.EARLIEST, 0);
+            return Start.at(StartKind.EARLIEST, 0);
         }
         if (from.equals("latest")) {
-            return Start.at(Place.LATEST, 0);
+            return Start.at(StartKind.LATEST, 0);
         }
         if (from.startsWith("time:")) {
-            return Start.at(Place.TIME, Query.searchTime(from.substring("time:".length())));
+            return Start.at(StartKind.TIME, Query.searchTime(from.substring("time:".length())));
         }
         if (from.matches("last:[0-9]{1,4}")) {
             int records = Integer.parseInt(from.substring("last:".length()));
             if (records >= 1 && records <= MAX_LIMIT) {
-                return Start.at(Place.LAST, records);
+                return Start.at(StartKind.LAST, records);
             }
         }
         if (from.matches("[0-9]{1,18}")) {
             if (partitions.size() > 1) {
-                throw Refusal.invalid("from=" + from + " is an offset in a single partition, but topic " + topic.name()
-                        + " has several; select one with partition=");
+                throw HttpError.invalid("from=" + from + " is an offset in a single partition, but topic "
+                        + topic.name() + " has several; select one with partition=");
             }
-            return Start.at(Place.OFFSET, Long.parseLong(from));
+            return Start.at(StartKind.OFFSET, Long.parseLong(from));
         }
         if (Positions.isPositions(from)) {
-            return new Start(Place.POSITIONS, 0, Positions.parse(from));
+            return new Start(StartKind.POSITIONS, 0, Positions.parse(from));
         }
-        throw Refusal.invalid("invalid from=" + from
+        throw HttpError.invalid("invalid from=" + from
                 + "; use earliest, latest, an offset, time:2026-12-31T23:59:59Z, time:MILLISECONDS, last:1 to last:"
                 + MAX_LIMIT + ", or positions such as 0:17,3:5");
     }

@@ -1,8 +1,8 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.http.Answer;
 import io.braid.broker.http.HttpLimits;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.StoredRecord.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -29,16 +29,16 @@ final class RecordReading {
     /** The limit for records that are buffered while other partitions are fetched. */
     private static final int MAX_HELD_BYTES = 4 << 20;
 
-    private static final int MAX_ANSWER_BYTES = HttpLimits.MAX_PAGE_BYTES;
+    private static final int MAX_PAGE_BYTES = HttpLimits.MAX_PAGE_BYTES;
     private static final long MAX_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final RecordSource source;
     private final RecordQuery query;
     private final boolean onlyLast;
     private final ArrayDeque<StoredRecord> records = new ArrayDeque<>();
-    private final long begunNs = System.nanoTime();
+    private final long startNs = System.nanoTime();
     private RecordMerge merge;
-    private long answerBytes;
+    private long pageBytes;
     private long scannedBytes;
     private boolean overQuota;
     private int nextBytes = FIRST_BYTES;
@@ -46,10 +46,10 @@ final class RecordReading {
     private RecordReading(RecordSource source, RecordQuery query) {
         this.source = source;
         this.query = query;
-        this.onlyLast = query.start().place() == RecordQuery.Place.LAST;
+        this.onlyLast = query.start().kind() == RecordQuery.StartKind.LAST;
     }
 
-    static CompletableFuture<Answer> read(RecordSource source, RecordQuery query) {
+    static CompletableFuture<Response> read(RecordSource source, RecordQuery query) {
         RecordReading reading = new RecordReading(source, query);
         return begin(source, query).thenCompose(merge -> {
             reading.merge = merge;
@@ -68,14 +68,14 @@ final class RecordReading {
     static CompletableFuture<Map<Integer, Long>> positions(
             RecordSource source, RecordQuery query, Map<Integer, Long> starts, Map<Integer, Long> ends) {
         RecordQuery.Start start = query.start();
-        if (start.place() == RecordQuery.Place.TIME) {
+        if (start.kind() == RecordQuery.StartKind.TIME) {
             return source.offsets(query.partitions(), start.number()).thenApply(found -> {
                 Map<Integer, Long> from = new TreeMap<>();
                 found.forEach((partition, offset) -> from.put(partition, offset < 0 ? ends.get(partition) : offset));
                 return from;
             });
         }
-        if (start.place() == RecordQuery.Place.LAST && source.topic().isView()) {
+        if (start.kind() == RecordQuery.StartKind.LAST && source.topic().isView()) {
             return source.viewTails(ends, start.number()).thenApply(from -> {
                 from.replaceAll(
                         (partition, offset) -> Math.min(Math.max(offset, starts.get(partition)), ends.get(partition)));
@@ -86,7 +86,7 @@ final class RecordReading {
         for (int partition : query.partitions()) {
             long end = ends.get(partition);
             long wanted =
-                    switch (start.place()) {
+                    switch (start.kind()) {
                         case EARLIEST -> 0;
                         case LATEST -> end;
                         case LAST -> end - start.number();
@@ -100,34 +100,34 @@ final class RecordReading {
 
     // ---- reading
 
-    private CompletableFuture<Answer> step() {
+    private CompletableFuture<Response> step() {
         Map<Integer, Long> wanted = merge.wanted();
         while (wanted.isEmpty() && !isFull()) {
             Optional<StoredRecord> next = merge.poll();
             if (next.isEmpty()) {
-                return CompletableFuture.completedFuture(answer());
+                return CompletableFuture.completedFuture(toResponse());
             }
-            give(next.get());
+            addToPage(next.get());
             wanted = merge.wanted();
         }
         long left = query.maxBytes() - scannedBytes;
         if (isFull()) {
-            return CompletableFuture.completedFuture(answer());
+            return CompletableFuture.completedFuture(toResponse());
         }
-        if (left <= 0 || overQuota || merge.heldBytes() > MAX_HELD_BYTES || System.nanoTime() - begunNs > MAX_NS) {
+        if (left <= 0 || overQuota || merge.heldBytes() > MAX_HELD_BYTES || System.nanoTime() - startNs > MAX_NS) {
             while (!isFull()) {
                 Optional<StoredRecord> rest = merge.poll();
                 if (rest.isEmpty()) {
                     break;
                 }
-                give(rest.get());
+                addToPage(rest.get());
             }
-            return CompletableFuture.completedFuture(answer());
+            return CompletableFuture.completedFuture(toResponse());
         }
         int bytes = (int) Math.min(left, nextBytes);
         nextBytes = Math.min(LARGEST_BYTES, nextBytes * 2);
         return source.fetch(wanted, bytes, 0)
-                .thenAccept(this::take)
+                .thenAccept(this::buffer)
                 .exceptionally(this::endIfOverQuota)
                 .thenCompose(taken -> step());
     }
@@ -135,8 +135,8 @@ final class RecordReading {
     /** Ends the page early, so that the client gets the records that its quota was charged for. */
     private Void endIfOverQuota(Throwable failure) {
         overQuota = scannedBytes > 0
-                && failure.getCause() instanceof Refusal refusal
-                && refusal.code().equals(Errors.THROTTLING_QUOTA_EXCEEDED.name());
+                && failure.getCause() instanceof HttpError rejection
+                && rejection.code().equals(Errors.THROTTLING_QUOTA_EXCEEDED.name());
         if (!overQuota) {
             throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
         }
@@ -144,22 +144,22 @@ final class RecordReading {
     }
 
     private boolean isFull() {
-        return !onlyLast && (records.size() >= query.limit() || answerBytes > MAX_ANSWER_BYTES);
+        return !onlyLast && (records.size() >= query.limit() || pageBytes > MAX_PAGE_BYTES);
     }
 
-    private void give(StoredRecord record) {
+    private void addToPage(StoredRecord record) {
         records.add(record);
-        answerBytes += record.heldBytes();
-        while (onlyLast && (records.size() > query.limit() || answerBytes > MAX_ANSWER_BYTES)) {
-            answerBytes -= records.remove().heldBytes();
+        pageBytes += record.heldBytes();
+        while (onlyLast && (records.size() > query.limit() || pageBytes > MAX_PAGE_BYTES)) {
+            pageBytes -= records.remove().heldBytes();
         }
     }
 
-    private void take(Collection<Fetched> all) {
+    private void buffer(Collection<Fetched> all) {
         long before = scannedBytes;
         for (Fetched fetched : all) {
             if (fetched.error() != Errors.NONE) {
-                throw Refusal.of(
+                throw HttpError.of(
                         fetched.error(),
                         "cannot read partition " + fetched.partition() + " of "
                                 + source.topic().name() + ": " + fetched.error().message());
@@ -168,13 +168,13 @@ final class RecordReading {
                     .map(Fetched.Large::sizeBytes)
                     .orElse(fetched.batches().remaining());
             long from = merge.wanted().getOrDefault(fetched.partition(), Long.MAX_VALUE);
-            merge.looked(
+            merge.markScanned(
                     fetched.partition(),
                     RecordScan.forEach(
                             fetched,
                             from,
                             record -> {
-                                if (query.filter().takes(record)) {
+                                if (query.filter().matches(record)) {
                                     merge.add(stored(fetched.partition(), record, query.maxValue())
                                             .orPlaceholder());
                                 }
@@ -186,7 +186,7 @@ final class RecordReading {
         }
         if (scannedBytes
                 == before) { // the leader returned nothing below the end offset; a leader election may be in progress
-            throw Refusal.of(Errors.OFFSET_NOT_AVAILABLE, "the leader does not have all records yet");
+            throw HttpError.of(Errors.OFFSET_NOT_AVAILABLE, "the leader does not have all records yet");
         }
     }
 
@@ -210,9 +210,9 @@ final class RecordReading {
 
     // ---- response
 
-    private Answer answer() {
+    private Response toResponse() {
         Map<Integer, Long> next = merge.positions();
-        Answer answer = Answer.json(out -> {
+        Response response = Response.json(out -> {
             out.writeStartObject();
             out.writeArrayFieldStart("records");
             for (StoredRecord record : records) {
@@ -227,7 +227,8 @@ final class RecordReading {
             out.writeEndObject();
         });
         return next.size() == 1
-                ? answer.with("etag", query.tag().etag(next.values().iterator().next()))
-                : answer;
+                ? response.with(
+                        "etag", query.tag().etag(next.values().iterator().next()))
+                : response;
     }
 }

@@ -2,12 +2,12 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.http.Answer;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.image.TopicImage;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -31,15 +31,15 @@ public final class RecordRoutes {
     private static final String RECORDS = "/v1/topics/{topic}/records";
     private static final int METADATA_VERSION = 12;
     /** The limit for concurrent reads, each of which may use several MiB. */
-    private static final int MAX_READINGS = 4;
+    private static final int MAX_CONCURRENT_READS = 4;
 
     /** Larger bodies are parsed one at a time, because a long string temporarily needs several times its size. */
     private static final int LARGE_BODY_BYTES = 1 << 20;
 
     private final Cluster cluster;
-    private final Writers writers = new Writers();
-    private final Turns readings = new Turns(MAX_READINGS);
-    private final Turns largeBodies = new Turns(1);
+    private final ProducerIdPool writers = new ProducerIdPool();
+    private final ConcurrencyLimiter readings = new ConcurrencyLimiter(MAX_CONCURRENT_READS);
+    private final ConcurrencyLimiter largeBodies = new ConcurrencyLimiter(1);
 
     public RecordRoutes(Cluster cluster) {
         this.cluster = cluster;
@@ -48,11 +48,11 @@ public final class RecordRoutes {
     public List<Route> routes() {
         return List.of(
                 new Route("GET", RECORDS, RecordQuery.PARAMETERS, this::read),
-                Route.get(RECORDS + "/{partition}/{offset}", this::whole, "as"),
+                Route.get(RECORDS + "/{partition}/{offset}", this::readOne, "as"),
                 Route.post(RECORDS, this::write));
     }
 
-    private CompletableFuture<Answer> read(Call call) {
+    private CompletableFuture<Response> read(Call call) {
         TopicImage topic = cluster.topic(call);
         RecordSource source = new RecordSource(call.client(), topic);
         TopicTag tag = TopicTag.of(topic, cluster.image());
@@ -63,19 +63,19 @@ public final class RecordRoutes {
                         .isPresent();
         if (!follows) {
             if (tag.isStale(call.query().text("from", ""))) {
-                throw new Refusal(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
+                throw new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
             }
             RecordQuery query = RecordQuery.of(call.query(), topic, tag, Optional.empty());
-            return readings.take(call.caller().principal(), () -> RecordReading.read(source, query));
+            return readings.submit(call.caller().principal(), () -> RecordReading.read(source, query));
         }
         Optional<String> last =
                 call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
         boolean all = call.query().text("partition", "").isEmpty();
         Caller caller = call.caller();
         if (!mayRead(caller, topic)) {
-            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic " + topic.name());
+            throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic " + topic.name());
         }
-        return Following.begin(
+        return RecordEventStream.open(
                 source,
                 call.memory(),
                 RecordQuery.of(call.query(), topic, tag, last),
@@ -100,25 +100,25 @@ public final class RecordRoutes {
 
     // ---- one record
 
-    private CompletableFuture<Answer> whole(Call call) {
+    private CompletableFuture<Response> readOne(Call call) {
         TopicImage topic = cluster.topic(call);
         long partition = call.number("partition");
         long offset = call.number("offset");
         Cluster.checkPartition(partition, topic);
-        ValueFormat format = call.query().word("as", ValueFormat.AUTO);
+        ValueFormat format = call.query().enumValue("as", ValueFormat.AUTO);
         RecordSource source = new RecordSource(call.client(), topic);
-        return readings.take(call.caller().principal(), () -> source.fetch(Map.of((int) partition, offset), 1, 0)
+        return readings.submit(call.caller().principal(), () -> source.fetch(Map.of((int) partition, offset), 1, 0)
                 .thenApply(fetched -> {
                     for (Fetched one : fetched) {
                         if (one.error() != Errors.NONE && one.error() != Errors.OFFSET_OUT_OF_RANGE) {
-                            throw Refusal.of(one.error());
+                            throw HttpError.of(one.error());
                         }
                         Optional<StoredRecord> found = at(offset, one);
                         if (found.isPresent()) {
-                            return Answer.json(out -> RecordJson.write(out, found.get(), format));
+                            return Response.json(out -> RecordJson.write(out, found.get(), format));
                         }
                     }
-                    throw new Refusal(
+                    throw new HttpError(
                             HttpResponseStatus.NOT_FOUND,
                             "RECORD_NOT_FOUND",
                             "partition " + partition + " of " + topic.name() + " has no record at offset " + offset);
@@ -137,7 +137,7 @@ public final class RecordRoutes {
                     return false;
                 },
                 (first, timestampMs, size) -> {
-                    throw Refusal.of(
+                    throw HttpError.of(
                             Errors.MESSAGE_TOO_LARGE,
                             "the record's batch exceeds " + Fetched.MAX_BYTES + " bytes or has a record with more than "
                                     + RecordScan.MAX_HEADERS + " headers; read it with a Kafka client");
@@ -147,7 +147,7 @@ public final class RecordRoutes {
 
     // ---- writing
 
-    private CompletableFuture<Answer> write(Call call) {
+    private CompletableFuture<Response> write(Call call) {
         String name = call.path("topic");
         cluster.authorize(call, AclOperation.WRITE, name);
         return call.content().get().thenCompose(body -> parse(call, body)).thenCompose(records -> {
@@ -180,7 +180,7 @@ public final class RecordRoutes {
             return CompletableFuture.completedFuture(records);
         };
         return body.available() > LARGE_BODY_BYTES
-                ? largeBodies.take(call.caller().principal(), parsing)
+                ? largeBodies.submit(call.caller().principal(), parsing)
                 : parsing.get();
     }
 
@@ -190,13 +190,13 @@ public final class RecordRoutes {
                 .setTopics(List.of(new MetadataRequestTopic().setName(name)))
                 .setAllowAutoTopicCreation(true);
         return call.client()
-                .ask(request, METADATA_VERSION, MetadataResponseData.class)
-                .thenApply(answer -> cluster.image().topic(name).orElseThrow(() -> {
+                .request(request, METADATA_VERSION, MetadataResponseData.class)
+                .thenApply(response -> cluster.image().topic(name).orElseThrow(() -> {
                     Errors error =
-                            Errors.forCode(answer.topics().iterator().next().errorCode());
+                            Errors.forCode(response.topics().iterator().next().errorCode());
                     return error == Errors.NONE || error == Errors.UNKNOWN_TOPIC_OR_PARTITION
                             ? Cluster.missing(name)
-                            : Refusal.of(error);
+                            : HttpError.of(error);
                 }));
     }
 }

@@ -28,14 +28,14 @@ final class RecordScan {
     @FunctionalInterface
     interface Sink {
         /** Receives a record, which is valid only during this call. Returns false to stop the scan. */
-        boolean take(Record record);
+        boolean accept(Record record);
     }
 
     /** Receives a placeholder for each batch whose records are too large to decode. */
     @FunctionalInterface
     interface LargeSink {
         /** Receives the position and size of an oversized batch. */
-        void take(long offset, long timestampMs, int sizeBytes);
+        void accept(long offset, long timestampMs, int sizeBytes);
     }
 
     private RecordScan() {}
@@ -47,7 +47,7 @@ final class RecordScan {
         }
         Fetched.Large large = fetched.large().get();
         if (fetched.aborted().stream().noneMatch(one -> one.producerId() == large.producerId())) {
-            largeSink.take(Math.max(from, large.baseOffset()), large.timestampMs(), large.sizeBytes());
+            largeSink.accept(Math.max(from, large.baseOffset()), large.timestampMs(), large.sizeBytes());
         }
         return large.lastOffset() + 1;
     }
@@ -78,14 +78,14 @@ final class RecordScan {
             } else if (batch.lastOffset() >= next
                     && !(batch.isTransactional() && open.contains(batch.producerId()))
                     && isTooLarge(batch, batches, at)) {
-                largeSink.take(Math.max(next, batch.baseOffset()), batch.maxTimestamp(), batch.sizeInBytes());
+                largeSink.accept(Math.max(next, batch.baseOffset()), batch.maxTimestamp(), batch.sizeInBytes());
             } else if (!batch.isTransactional() || !open.contains(batch.producerId())) {
                 try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
                     while (records.hasNext()) {
                         Record record = records.next();
                         if (record.offset() >= next) {
                             next = record.offset() + 1;
-                            if (!sink.take(record)) {
+                            if (!sink.accept(record)) {
                                 return next;
                             }
                         }

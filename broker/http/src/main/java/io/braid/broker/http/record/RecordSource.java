@@ -1,7 +1,7 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Client;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.HttpError;
 import io.braid.image.TopicImage;
 import io.braid.protocol.ViewQuery;
 import java.util.ArrayList;
@@ -46,8 +46,8 @@ public final class RecordSource {
     }
 
     /** Returns and resets the throttle time that must pass before the next request. */
-    int takePauseMs() {
-        return client.takePauseMs();
+    int takeThrottleMs() {
+        return client.takeThrottleMs();
     }
 
     TopicImage topic() {
@@ -88,21 +88,21 @@ public final class RecordSource {
             Collection<Integer> partitions,
             Consumer<ListOffsetsPartition> query,
             Function<ListOffsetsPartitionResponse, OptionalLong> result) {
-        ListOffsetsTopic asked = new ListOffsetsTopic().setName(topic.name());
+        ListOffsetsTopic requested = new ListOffsetsTopic().setName(topic.name());
         for (int partition : partitions) {
             ListOffsetsPartition data = new ListOffsetsPartition().setPartitionIndex(partition);
             query.accept(data);
-            asked.partitions().add(data);
+            requested.partitions().add(data);
         }
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(-1)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
-                .setTopics(List.of(asked));
-        return client.ask(request, LIST_OFFSETS_VERSION, ListOffsetsResponseData.class)
-                .thenApply(answer -> {
+                .setTopics(List.of(requested));
+        return client.request(request, LIST_OFFSETS_VERSION, ListOffsetsResponseData.class)
+                .thenApply(response -> {
                     Map<Integer, Long> offsets = new TreeMap<>();
-                    answer.topics().forEach(one -> one.partitions().forEach(partition -> {
-                        Refusal.check(
+                    response.topics().forEach(one -> one.partitions().forEach(partition -> {
+                        HttpError.check(
                                 partition.errorCode(),
                                 "cannot read partition " + partition.partitionIndex() + " of " + topic.name() + ": "
                                         + Errors.forCode(partition.errorCode()).message());
@@ -125,12 +125,12 @@ public final class RecordSource {
     private CompletableFuture<List<Fetched>> fetchWithinQuota(
             Map<Integer, Long> positions, int maxBytes, int waitedMs) {
         return fetchOnce(positions, maxBytes, 0).thenCompose(fetched -> {
-            int pauseMs = isWithheld(fetched, positions) ? takePauseMs() : 0;
+            int pauseMs = isWithheld(fetched, positions) ? takeThrottleMs() : 0;
             if (pauseMs == 0) {
                 return CompletableFuture.completedFuture(fetched);
             }
             if (waitedMs + pauseMs > MAX_QUOTA_WAIT_MS) {
-                throw Refusal.of(
+                throw HttpError.of(
                                 Errors.THROTTLING_QUOTA_EXCEEDED,
                                 "you have exceeded your consumer_byte_rate quota; retry later")
                         .with("retry-after", "1");
@@ -152,9 +152,10 @@ public final class RecordSource {
     }
 
     private CompletableFuture<List<Fetched>> fetchOnce(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
-        FetchTopic asked = new FetchTopic().setTopicId(topic.id());
+        FetchTopic requested = new FetchTopic().setTopicId(topic.id());
         int share = Math.max(MIN_PARTITION_BYTES, maxBytes / positions.size());
-        positions.forEach((partition, offset) -> asked.partitions()
+        positions.forEach((partition, offset) -> requested
+                .partitions()
                 .add(new FetchPartition()
                         .setPartition(partition)
                         .setFetchOffset(offset)
@@ -165,12 +166,12 @@ public final class RecordSource {
                 .setMaxBytes(maxBytes)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setSessionEpoch(NO_SESSION_EPOCH)
-                .setTopics(List.of(asked));
-        return client.ask(request, FETCH_VERSION, FetchResponseData.class).thenApply(answer -> {
+                .setTopics(List.of(requested));
+        return client.request(request, FETCH_VERSION, FetchResponseData.class).thenApply(response -> {
             List<Fetched> fetched = new ArrayList<>();
-            answer.responses()
+            response.responses()
                     .forEach(one -> one.partitions().forEach(partition -> fetched.add(Fetched.of(partition))));
-            Refusal.check(answer.errorCode(), "");
+            HttpError.check(response.errorCode(), "");
             return fetched;
         });
     }

@@ -1,10 +1,10 @@
 package io.braid.broker.http.record;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.HttpError;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -41,10 +41,10 @@ final class RecordWriting {
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
     private final Client client;
-    private final Writers writers;
+    private final ProducerIdPool writers;
     private final TopicImage topic;
     private final TopicTag tag;
-    private final OptionalLong onlyAt;
+    private final OptionalLong expectedEnd;
     private final List<Written> records = new ArrayList<>();
 
     /** A record and its outcome: an offset or an error. */
@@ -53,8 +53,8 @@ final class RecordWriting {
         final NewRecord given;
         long offset = -1;
         long timestampMs;
-        Optional<Refusal> refusal = Optional.empty();
-        boolean refusedByCondition;
+        Optional<HttpError> error = Optional.empty();
+        boolean conditionFailed;
 
         Written(int partition, NewRecord given) {
             this.partition = partition;
@@ -63,12 +63,13 @@ final class RecordWriting {
         }
     }
 
-    private RecordWriting(Client client, Writers writers, TopicImage topic, TopicTag tag, OptionalLong onlyAt) {
+    private RecordWriting(
+            Client client, ProducerIdPool writers, TopicImage topic, TopicTag tag, OptionalLong expectedEnd) {
         this.client = client;
         this.writers = writers;
         this.topic = topic;
         this.tag = tag;
-        this.onlyAt = onlyAt;
+        this.expectedEnd = expectedEnd;
     }
 
     /**
@@ -77,7 +78,7 @@ final class RecordWriting {
      */
     static RecordWriting of(
             Client client,
-            Writers writers,
+            ProducerIdPool writers,
             TopicImage topic,
             TopicTag tag,
             List<NewRecord> records,
@@ -88,18 +89,18 @@ final class RecordWriting {
             writing.records.add(new Written(partitionOf(record, topic, withoutKey), record));
         }
         if (onlyAt.isPresent() && !writing.isOnePartition()) {
-            throw Refusal.invalid(
+            throw HttpError.invalid(
                     "a precondition applies to the end of one partition: give all records the same partition or key");
         }
         return writing;
     }
 
-    CompletableFuture<Answer> write() {
-        return writeFrom(0).thenApply(done -> answer());
+    CompletableFuture<Response> write() {
+        return writeFrom(0).thenApply(done -> toResponse());
     }
 
     /** Fails the condition without writing, and reports the partition's current end offset. */
-    CompletableFuture<Answer> reject(String reason) {
+    CompletableFuture<Response> reject(String reason) {
         int partition = records.get(0).partition;
         return new RecordSource(client, topic)
                 .offsets(List.of(partition), RecordSource.LATEST)
@@ -131,7 +132,7 @@ final class RecordWriting {
         Map<Integer, List<Written>> byPartition = new TreeMap<>();
         while (end < records.size()) {
             Written next = records.get(end);
-            if (end > first && onlyAt.isEmpty() && bytes + next.given.sizeBytes() > MAX_BATCH_BYTES) {
+            if (end > first && expectedEnd.isEmpty() && bytes + next.given.sizeBytes() > MAX_BATCH_BYTES) {
                 break;
             }
             bytes += next.given.sizeBytes();
@@ -141,18 +142,18 @@ final class RecordWriting {
         List<Written> chunk = records.subList(first, end);
         int size = bytes;
         int nextIndex = end;
-        return writers.take(client)
+        return writers.acquire(client)
                 .thenCompose(writer -> client.send(
                                 request(writer, byPartition), PRODUCE_VERSION, size, ProduceResponseData.class)
-                        .thenAccept(answer -> {
-                            answer.responses().forEach(of -> of.partitionResponses()
+                        .thenAccept(response -> {
+                            response.responses().forEach(of -> of.partitionResponses()
                                     .forEach(partition -> settle(byPartition.get(partition.index()), partition)));
                             if (chunk.stream().allMatch(one -> one.offset >= 0)) {
                                 byPartition.forEach(
                                         (partition, batch) -> writer.advance(topic.id(), partition, batch.size()));
-                                writers.giveBack(writer);
-                            } else if (chunk.get(0).refusedByCondition) {
-                                writers.giveBack(writer); // the rejected write consumed no sequence numbers
+                                writers.release(writer);
+                            } else if (chunk.get(0).conditionFailed) {
+                                writers.release(writer); // the rejected write consumed no sequence numbers
                             }
                         }))
                 .thenCompose(done -> chunk.stream().allMatch(one -> one.offset >= 0)
@@ -160,7 +161,7 @@ final class RecordWriting {
                         : CompletableFuture.completedFuture(null));
     }
 
-    private ProduceRequestData request(Writers.Writer writer, Map<Integer, List<Written>> byPartition) {
+    private ProduceRequestData request(ProducerIdPool.Writer writer, Map<Integer, List<Written>> byPartition) {
         TopicProduceData data = new TopicProduceData().setTopicId(topic.id());
         byPartition.forEach((partition, batch) -> {
             PartitionProduceData one = new PartitionProduceData()
@@ -171,7 +172,7 @@ final class RecordWriting {
                             writer.epoch,
                             writer.next(topic.id(), partition),
                             batch.stream().map(each -> each.given.record()).toArray(SimpleRecord[]::new)));
-            onlyAt.ifPresent(offset -> AppendCondition.add(one, offset));
+            expectedEnd.ifPresent(offset -> AppendCondition.add(one, offset));
             data.partitionData().add(one);
         });
         ProduceRequestData request = new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(TIMEOUT_MS);
@@ -179,38 +180,38 @@ final class RecordWriting {
         return request;
     }
 
-    private void settle(List<Written> batch, PartitionProduceResponse answer) {
-        Errors error = Errors.forCode(answer.errorCode());
+    private void settle(List<Written> batch, PartitionProduceResponse response) {
+        Errors error = Errors.forCode(response.errorCode());
         for (int i = 0; i < batch.size(); i++) {
             Written one = batch.get(i);
-            OptionalLong end = AppendCondition.endIn(answer);
+            OptionalLong end = AppendCondition.endIn(response);
             if (end.isPresent()) {
-                one.refusedByCondition = true;
-                one.refusal = Optional.of(elsewhere(answer.index(), end.getAsLong()));
+                one.conditionFailed = true;
+                one.error = Optional.of(endOffsetMismatch(response.index(), end.getAsLong()));
                 continue;
             }
             if (error != Errors.NONE) {
-                one.refusal = Optional.of(Refusal.of(
+                one.error = Optional.of(HttpError.of(
                         error,
-                        "partition " + answer.index() + " of " + topic.name() + ": "
-                                + (answer.errorMessage() == null ? error.message() : answer.errorMessage())));
+                        "partition " + response.index() + " of " + topic.name() + ": "
+                                + (response.errorMessage() == null ? error.message() : response.errorMessage())));
                 continue;
             }
-            one.offset = answer.baseOffset() + i;
-            one.timestampMs = answer.logAppendTimeMs() < 0 ? one.timestampMs : answer.logAppendTimeMs();
+            one.offset = response.baseOffset() + i;
+            one.timestampMs = response.logAppendTimeMs() < 0 ? one.timestampMs : response.logAppendTimeMs();
         }
     }
 
-    private Refusal elsewhere(int partition, long end) {
+    private HttpError endOffsetMismatch(int partition, long end) {
         return preconditionFailed(
                 "the end offset of partition " + partition + " of " + topic.name() + " is " + end + ", not "
-                        + onlyAt.getAsLong(),
+                        + expectedEnd.getAsLong(),
                 end,
                 tag.etag(end));
     }
 
-    static Refusal preconditionFailed(String message, long end, String etag) {
-        return Refusal.preconditionFailed(message).and("end", end).with("etag", etag);
+    static HttpError preconditionFailed(String message, long end, String etag) {
+        return HttpError.preconditionFailed(message).withNumber("end", end).with("etag", etag);
     }
 
     private boolean isOnePartition() {
@@ -219,18 +220,18 @@ final class RecordWriting {
 
     // ---- response
 
-    private Answer answer() {
-        Optional<Refusal> refusal =
-                records.stream().flatMap(one -> one.refusal.stream()).findFirst();
+    private Response toResponse() {
+        Optional<HttpError> rejection =
+                records.stream().flatMap(one -> one.error.stream()).findFirst();
         boolean nothingWritten = records.stream().allMatch(one -> one.offset < 0);
-        if (refusal.isPresent() && nothingWritten) {
-            throw refusal.get();
+        if (rejection.isPresent() && nothingWritten) {
+            throw rejection.get();
         }
-        Answer answer = Answer.json(refusal.map(Refusal::status).orElse(HttpResponseStatus.OK), out -> {
+        Response response = Response.json(rejection.map(HttpError::status).orElse(HttpResponseStatus.OK), out -> {
             out.writeStartObject();
-            if (refusal.isPresent()) {
+            if (rejection.isPresent()) {
                 out.writeFieldName("error");
-                refusal.get().writeTo(out);
+                rejection.get().writeTo(out);
             }
             out.writeArrayFieldStart("records");
             for (Written one : records) {
@@ -239,9 +240,9 @@ final class RecordWriting {
             out.writeEndArray();
             out.writeEndObject();
         });
-        return refusal.isEmpty() && isOnePartition()
-                ? answer.with("etag", tag.etag(records.get(records.size() - 1).offset + 1))
-                : answer;
+        return rejection.isEmpty() && isOnePartition()
+                ? response.with("etag", tag.etag(records.get(records.size() - 1).offset + 1))
+                : response;
     }
 
     private static void write(JsonGenerator out, Written one) throws IOException {
@@ -250,8 +251,8 @@ final class RecordWriting {
         if (one.offset >= 0) {
             out.writeNumberField("offset", one.offset);
             out.writeNumberField("timestamp", one.timestampMs);
-        } else if (one.refusal.isPresent()) {
-            out.writeStringField("error", one.refusal.get().code());
+        } else if (one.error.isPresent()) {
+            out.writeStringField("error", one.error.get().code());
         } else {
             out.writeStringField("error", Errors.OPERATION_NOT_ATTEMPTED.name());
         }

@@ -31,10 +31,10 @@ record StoredRecord(
     /**
      * A byte string that may be truncated.
      *
-     * @param left the retained bytes, read-only
-     * @param cut whether bytes were dropped
+     * @param retained the retained bytes, read-only
+     * @param truncated whether bytes were dropped
      */
-    record Bytes(ByteBuffer left, boolean cut) {
+    record Bytes(ByteBuffer retained, boolean truncated) {
         /** Copies up to {@code max} bytes, so that the enclosing buffer can be released. */
         static Optional<Bytes> of(ByteBuffer bytes, int max) {
             if (bytes == null) {
@@ -47,7 +47,7 @@ record StoredRecord(
         }
 
         int size() {
-            return left.remaining();
+            return retained.remaining();
         }
     }
 
@@ -68,11 +68,12 @@ record StoredRecord(
     }
 
     /** Returns whether the key, the value or a header value is truncated. */
-    boolean isCut() {
-        return key.filter(Bytes::cut).isPresent()
-                || value.filter(Bytes::cut).isPresent()
+    boolean isTruncated() {
+        return key.filter(Bytes::truncated).isPresent()
+                || value.filter(Bytes::truncated).isPresent()
                 || headers.stream()
-                        .anyMatch(header -> header.value().filter(Bytes::cut).isPresent());
+                        .anyMatch(header ->
+                                header.value().filter(Bytes::truncated).isPresent());
     }
 
     /** Estimates the heap size of the record. */

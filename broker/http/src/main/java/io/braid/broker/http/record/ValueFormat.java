@@ -37,8 +37,8 @@ enum ValueFormat {
         }
         Optional<String> text = this == BASE64 ? Optional.empty() : text(bytes.get());
         if (text.isEmpty()) {
-            writeBinary(out, bytes.get().left());
-        } else if (this != TEXT && !bytes.get().cut() && isJson(text.get())) {
+            writeBinary(out, bytes.get().retained());
+        } else if (this != TEXT && !bytes.get().truncated() && isJson(text.get())) {
             out.writeRawValue(
                     text.get().replace('\n', ' ').replace('\r', ' ')); // JSON strings cannot contain raw line breaks
         } else {
@@ -56,8 +56,8 @@ enum ValueFormat {
 
     /** Decodes the bytes, or returns empty if they are not printable UTF-8. */
     static Optional<String> text(Bytes bytes) {
-        ByteBuffer left = bytes.left().duplicate();
-        if (bytes.cut()) {
+        ByteBuffer left = bytes.retained().duplicate();
+        if (bytes.truncated()) {
             left.limit(endOfCharacters(left));
         }
         try {

@@ -6,7 +6,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.PageApis;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.page.TopicSumsResponse;
@@ -34,21 +34,21 @@ final class LargeSums {
      * Identifies a total.
      *
      * @param prefix the topic name prefix
-     * @param end the exclusive end of the range, or {@link TopicPlace#START} for no limit
+     * @param end the exclusive end of the range, or {@link PartitionCursor#START} for no limit
      * @param topicId the id of a single topic, so that a later topic with the same name does not inherit its total;
      *     zero for a prefix
      * @param viewer the user and address whose permissions select the topics of a prefix; empty for a single topic
      */
-    private record Subject(String prefix, TopicPlace from, TopicPlace end, Uuid topicId, String viewer) {}
+    private record Key(String prefix, PartitionCursor from, PartitionCursor end, Uuid topicId, String viewer) {}
 
-    private record Known(TopicSum sum, long atNs) {}
+    private record CachedSum(TopicSum sum, long atNs) {}
 
     private final Cluster cluster;
-    private final Map<Subject, Known> known = new LinkedHashMap<>(16, 0.75f, true) { // guarded by this, as is busy
+    private final Map<Key, CachedSum> known = new LinkedHashMap<>(16, 0.75f, true) { // guarded by this, as is busy
                 private static final long serialVersionUID = 1L;
 
                 @Override
-                protected boolean removeEldestEntry(Map.Entry<Subject, Known> eldest) {
+                protected boolean removeEldestEntry(Map.Entry<Key, CachedSum> eldest) {
                     return size() > MAX_KEPT;
                 }
             };
@@ -62,38 +62,39 @@ final class LargeSums {
     Optional<TopicSum> below(Client client, String prefix) {
         String viewer = client.caller().principal() + "@"
                 + client.caller().remoteAddress().getAddress();
-        return of(client, new Subject(prefix, TopicPlace.START, TopicPlace.START, Uuid.ZERO_UUID, viewer));
+        return of(client, new Key(prefix, PartitionCursor.START, PartitionCursor.START, Uuid.ZERO_UUID, viewer));
     }
 
     Optional<TopicSum> ofTopic(Client client, String name) {
         Uuid topicId = cluster.image().topic(name).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
-        return of(client, new Subject(name, new TopicPlace(name, 0), new TopicPlace(name + '\0', 0), topicId, ""));
+        return of(
+                client, new Key(name, new PartitionCursor(name, 0), new PartitionCursor(name + '\0', 0), topicId, ""));
     }
 
-    private synchronized Optional<TopicSum> of(Client client, Subject subject) {
-        Known last = known.get(subject);
+    private synchronized Optional<TopicSum> of(Client client, Key subject) {
+        CachedSum last = known.get(subject);
         if (!busy && (last == null || System.nanoTime() - last.atNs() > FRESH_NS)) {
             busy = true;
-            Client own = client.again();
+            Client own = client.fork();
             var unused = add(own, subject, subject.from(), TopicSum.none(subject.prefix()))
                     .whenComplete((sum, failure) -> {
                         own.close();
                         finish(subject, Optional.ofNullable(sum));
                     });
         }
-        return Optional.ofNullable(last).map(Known::sum);
+        return Optional.ofNullable(last).map(CachedSum::sum);
     }
 
-    private synchronized void finish(Subject subject, Optional<TopicSum> sum) {
+    private synchronized void finish(Key subject, Optional<TopicSum> sum) {
         busy = false;
-        sum.ifPresent(found -> known.put(subject, new Known(found, System.nanoTime())));
+        sum.ifPresent(found -> known.put(subject, new CachedSum(found, System.nanoTime())));
     }
 
     // ---- summing one range at a time
 
-    private CompletableFuture<TopicSum> add(Client client, Subject subject, TopicPlace from, TopicSum before) {
+    private CompletableFuture<TopicSum> add(Client client, Key subject, PartitionCursor from, TopicSum before) {
         return page(client, cluster.nodeId(), subject, from, subject.end()).thenCompose(here -> {
-            TopicPlace next = here.next();
+            PartitionCursor next = here.next();
             return others(client, subject, from, next.isStart() ? subject.end() : next)
                     .thenCompose(stored -> {
                         TopicSum sum = here.sums().stream()
@@ -113,19 +114,19 @@ final class LargeSums {
      * Sums the records and bytes that the other brokers store in a range. Topics and partitions are counted by this
      * broker only.
      */
-    private CompletableFuture<TopicSum> others(Client client, Subject subject, TopicPlace from, TopicPlace end) {
+    private CompletableFuture<TopicSum> others(Client client, Key subject, PartitionCursor from, PartitionCursor end) {
         ClusterImage image = cluster.image();
-        List<CompletableFuture<TopicSumsResponse>> answers = new ArrayList<>();
+        List<CompletableFuture<TopicSumsResponse>> responses = new ArrayList<>();
         for (BrokerImage broker : image.brokers()) {
             if (!broker.fenced() && broker.id() != cluster.nodeId()) {
-                answers.add(page(client, broker.id(), subject, from, end));
+                responses.add(page(client, broker.id(), subject, from, end));
             }
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> {
                     TopicSum stored = TopicSum.none(subject.prefix());
-                    for (CompletableFuture<TopicSumsResponse> answer : answers) {
-                        for (TopicSum sum : answer.join().sums()) {
+                    for (CompletableFuture<TopicSumsResponse> response : responses) {
+                        for (TopicSum sum : response.join().sums()) {
                             stored = stored.plus(
                                     new TopicSum(sum.prefix(), 0, 0, sum.records(), sum.bytes(), sum.written()));
                         }
@@ -135,17 +136,17 @@ final class LargeSums {
     }
 
     private static CompletableFuture<TopicSumsResponse> page(
-            Client client, int broker, Subject subject, TopicPlace from, TopicPlace end) {
-        return client.askBroker(
+            Client client, int broker, Key subject, PartitionCursor from, PartitionCursor end) {
+        return client.requestFromBroker(
                         broker,
                         new TopicSumsRequest(subject.prefix(), "", true, from, end),
                         PageApis.VERSION,
                         TopicSumsResponse.class)
-                .thenApply(answer -> {
-                    if (answer.error() != Errors.NONE) {
-                        throw answer.error().exception();
+                .thenApply(response -> {
+                    if (response.error() != Errors.NONE) {
+                        throw response.error().exception();
                     }
-                    return answer;
+                    return response;
                 });
     }
 }

@@ -1,7 +1,7 @@
 package io.braid.broker.http.topic;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
@@ -30,9 +30,9 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 final class PartitionList {
     private static final int LOG_DIRS_VERSION = 4;
     /** The number of partitions whose sizes are queried in one request. */
-    private static final int STRETCH = 20_000;
+    private static final int SCAN_BATCH_PARTITIONS = 20_000;
     /** The limit for partitions that one page scans, even if all of them are empty. */
-    private static final int MAX_LOOKS = 200_000;
+    private static final int MAX_SCANNED_PARTITIONS = 200_000;
 
     private final Client client;
     private final ClusterImage image;
@@ -52,19 +52,19 @@ final class PartitionList {
         this.next = paging.firstNumber();
     }
 
-    static CompletableFuture<Answer> page(Cluster cluster, Call call) {
+    static CompletableFuture<Response> page(Cluster cluster, Call call) {
         PartitionList list = new PartitionList(call, cluster.image(), cluster.topic(call));
-        return list.look(0).thenCompose(done -> list.answer());
+        return list.scan(0).thenCompose(done -> list.respond());
     }
 
     /** Scans until the page is full or the scan limit is reached. */
-    private CompletableFuture<Void> look(int scanned) {
+    private CompletableFuture<Void> scan(int scanned) {
         int room = paging.limit() - sizes.size();
-        if (room <= 0 || scanned >= MAX_LOOKS || next >= topic.partitionCount()) {
+        if (room <= 0 || scanned >= MAX_SCANNED_PARTITIONS || next >= topic.partitionCount()) {
             return CompletableFuture.completedFuture(null);
         }
         int from = next;
-        int to = Math.min(topic.partitionCount(), from + (withRecords ? STRETCH : room));
+        int to = Math.min(topic.partitionCount(), from + (withRecords ? SCAN_BATCH_PARTITIONS : room));
         next = to;
         return stored(from, to).thenCompose(found -> {
             for (int partition = from; partition < to; partition++) {
@@ -77,7 +77,7 @@ final class PartitionList {
                     sizes.put(partition, bytes);
                 }
             }
-            return look(scanned + to - from);
+            return scan(scanned + to - from);
         });
     }
 
@@ -98,40 +98,40 @@ final class PartitionList {
         topics.add(new DescribableLogDirTopic()
                 .setTopic(topic.name())
                 .setPartitions(IntStream.range(from, to).boxed().toList()));
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        List<CompletableFuture<Void>> responses = new ArrayList<>();
         for (BrokerImage broker : image.brokers()) {
             if (!broker.fenced()) {
-                answers.add(client.askBroker(
+                responses.add(client.requestFromBroker(
                                 broker.id(),
                                 new DescribeLogDirsRequestData().setTopics(topics),
                                 LOG_DIRS_VERSION,
                                 DescribeLogDirsResponseData.class)
-                        .handle((answer, failure) -> {
-                            if (answer != null) {
+                        .handle((response, failure) -> {
+                            if (response != null) {
                                 synchronized (found) {
-                                    take(answer, found);
+                                    collectSizes(response, found);
                                 }
                             }
                             return null;
                         }));
             }
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> found);
     }
 
-    private static void take(DescribeLogDirsResponseData answer, Map<Integer, Long> found) {
-        answer.results().forEach(directory -> directory.topics().forEach(one -> one.partitions()
+    private static void collectSizes(DescribeLogDirsResponseData response, Map<Integer, Long> found) {
+        response.results().forEach(directory -> directory.topics().forEach(one -> one.partitions()
                 .forEach(partition -> found.merge(partition.partitionIndex(), partition.partitionSize(), Math::max))));
     }
 
     // ---- response
 
-    private CompletableFuture<Answer> answer() {
+    private CompletableFuture<Response> respond() {
         Collection<Integer> shown = List.copyOf(sizes.keySet());
         RecordSource source = new RecordSource(client, topic);
         return offsets(source, shown, RecordSource.EARLIEST)
-                .thenCombine(offsets(source, shown, RecordSource.LATEST), this::answer);
+                .thenCombine(offsets(source, shown, RecordSource.LATEST), this::respond);
     }
 
     /** Looks up offsets, and returns none if a leader does not respond. */
@@ -142,8 +142,8 @@ final class PartitionList {
                 : source.offsets(partitions, timestamp).exceptionally(failure -> Map.of());
     }
 
-    private Answer answer(Map<Integer, Long> starts, Map<Integer, Long> ends) {
-        return Answer.json(out -> {
+    private Response respond(Map<Integer, Long> starts, Map<Integer, Long> ends) {
+        return Response.json(out -> {
             out.writeStartObject();
             out.writeArrayFieldStart("partitions");
             for (Map.Entry<Integer, Long> one : sizes.entrySet()) {

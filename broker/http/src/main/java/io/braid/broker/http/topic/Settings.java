@@ -2,7 +2,7 @@ package io.braid.broker.http.topic;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.api.Client;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.HttpError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +37,13 @@ public final class Settings {
                         .setResourceType(type.id())
                         .setResourceName(name)
                         .setConfigurationKeys(null));
-        return client.ask(request, VERSION, DescribeConfigsResponseData.class).thenApply(answer -> {
-            DescribeConfigsResponseData.DescribeConfigsResult result =
-                    answer.results().get(0);
-            Refusal.check(result.errorCode(), result.errorMessage());
-            return result.configs();
-        });
+        return client.request(request, VERSION, DescribeConfigsResponseData.class)
+                .thenApply(response -> {
+                    DescribeConfigsResponseData.DescribeConfigsResult result =
+                            response.results().get(0);
+                    HttpError.check(result.errorCode(), result.errorMessage());
+                    return result.configs();
+                });
     }
 
     /** Writes the {@code settings} field. */

@@ -4,7 +4,7 @@ import io.braid.broker.http.api.Client;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.page.PageApis;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.page.TopicSumsResponse;
@@ -30,23 +30,29 @@ final class StoredSums {
      * @return an empty map if there are too many partitions or a broker does not respond
      */
     static CompletableFuture<Map<String, TopicSum>> byLevel(
-            Client client, ClusterImage image, String prefix, String separator, TopicPlace from, TopicPlace end) {
+            Client client,
+            ClusterImage image,
+            String prefix,
+            String separator,
+            PartitionCursor from,
+            PartitionCursor end) {
         TopicSumsRequest request = new TopicSumsRequest(prefix, separator, true, from, end);
-        List<CompletableFuture<Optional<TopicSumsResponse>>> answers = new ArrayList<>();
+        List<CompletableFuture<Optional<TopicSumsResponse>>> responses = new ArrayList<>();
         for (BrokerImage broker : image.brokers()) {
             if (!broker.fenced()) {
-                answers.add(client.askBroker(broker.id(), request, PageApis.VERSION, TopicSumsResponse.class)
-                        .handle((answer, failure) -> Optional.ofNullable(answer).filter(StoredSums::isWhole)));
+                responses.add(client.requestFromBroker(broker.id(), request, PageApis.VERSION, TopicSumsResponse.class)
+                        .handle((response, failure) ->
+                                Optional.ofNullable(response).filter(StoredSums::isComplete)));
             }
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> {
                     Map<String, TopicSum> sums = new HashMap<>();
-                    for (CompletableFuture<Optional<TopicSumsResponse>> answer : answers) {
-                        if (answer.join().isEmpty()) {
+                    for (CompletableFuture<Optional<TopicSumsResponse>> response : responses) {
+                        if (response.join().isEmpty()) {
                             return Map.of();
                         }
-                        for (TopicSum sum : answer.join().get().sums()) {
+                        for (TopicSum sum : response.join().get().sums()) {
                             TopicSum there =
                                     new TopicSum(sum.prefix(), 0, 0, sum.records(), sum.bytes(), sum.written());
                             sums.merge(sum.prefix(), there, TopicSum::plus);
@@ -56,13 +62,13 @@ final class StoredSums {
                 });
     }
 
-    private static boolean isWhole(TopicSumsResponse answer) {
-        return answer.error() == Errors.NONE && answer.next().isStart();
+    private static boolean isComplete(TopicSumsResponse response) {
+        return response.error() == Errors.NONE && response.next().isStart();
     }
 
     /** Sums a single topic. */
     static CompletableFuture<Optional<TopicSum>> ofTopic(Client client, ClusterImage image, String name) {
-        return byLevel(client, image, name, "", new TopicPlace(name, 0), new TopicPlace(name + '\0', 0))
+        return byLevel(client, image, name, "", new PartitionCursor(name, 0), new PartitionCursor(name + '\0', 0))
                 .thenApply(sums -> Optional.ofNullable(sums.get(name)));
     }
 }

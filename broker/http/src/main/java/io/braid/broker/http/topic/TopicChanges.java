@@ -2,11 +2,11 @@ package io.braid.broker.http.topic;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.braid.broker.http.Answer;
 import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.image.TopicImage;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -43,7 +43,7 @@ final class TopicChanges {
     private static final int CONFIGS_VERSION = 1;
     private static final int TIMEOUT_MS = 30_000;
     /** Selects the cluster's default. */
-    private static final int USUAL = -1;
+    private static final int USE_DEFAULT = -1;
 
     private final Cluster cluster;
 
@@ -52,21 +52,21 @@ final class TopicChanges {
     }
 
     /** The name is in the body, so only a caller who may create no topic at all is rejected before the body is read. */
-    CompletableFuture<Answer> create(Call call) {
+    CompletableFuture<Response> create(Call call) {
         if (!cluster.authorizer().quietly().allowsOnCluster(call.caller(), AclOperation.CREATE)
                 && !cluster.authorizer().allowsOnSome(call.caller(), AclOperation.CREATE, ResourceType.TOPIC)) {
-            throw Refusal.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no CREATE permission on any topic");
+            throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no CREATE permission on any topic");
         }
         if (call.preconditions().requiredTags().isPresent()) {
-            throw Refusal.preconditionFailed("the list of topics has no ETag that If-Match could match");
+            throw HttpError.preconditionFailed("the list of topics has no ETag that If-Match could match");
         }
         return call.body().thenCompose(body -> create(call, body));
     }
 
-    private static CompletableFuture<Answer> create(Call call, ObjectNode body) {
+    private static CompletableFuture<Response> create(Call call, ObjectNode body) {
         Call.expect(body, "name", "partitions", "replicationFactor", "settings", "viewOf");
         if (!body.path("name").isTextual()) {
-            throw Refusal.invalid("name must be a string");
+            throw HttpError.invalid("name must be a string");
         }
         CreatableTopic topic = new CreatableTopic()
                 .setName(body.get("name").textValue())
@@ -87,33 +87,33 @@ final class TopicChanges {
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
         request.topics().add(topic);
         return call.client()
-                .ask(request, CREATE_VERSION, CreateTopicsResponseData.class)
-                .thenApply(answer -> {
-                    CreatableTopicResult made = answer.topics().iterator().next();
-                    if (made.errorCode() == Errors.TOPIC_ALREADY_EXISTS.code()
+                .request(request, CREATE_VERSION, CreateTopicsResponseData.class)
+                .thenApply(response -> {
+                    CreatableTopicResult created = response.topics().iterator().next();
+                    if (created.errorCode() == Errors.TOPIC_ALREADY_EXISTS.code()
                             && call.preconditions().requiresAbsence()) {
-                        throw Refusal.preconditionFailed("topic " + made.name() + " already exists");
+                        throw HttpError.preconditionFailed("topic " + created.name() + " already exists");
                     }
-                    Refusal.check(made.errorCode(), made.errorMessage());
-                    return Answer.json(HttpResponseStatus.CREATED, out -> {
+                    HttpError.check(created.errorCode(), created.errorMessage());
+                    return Response.json(HttpResponseStatus.CREATED, out -> {
                                 out.writeStartObject();
-                                out.writeStringField("name", made.name());
-                                out.writeStringField("id", made.topicId().toString());
-                                out.writeNumberField("partitions", made.numPartitions());
-                                out.writeNumberField("replicationFactor", made.replicationFactor());
+                                out.writeStringField("name", created.name());
+                                out.writeStringField("id", created.topicId().toString());
+                                out.writeNumberField("partitions", created.numPartitions());
+                                out.writeNumberField("replicationFactor", created.replicationFactor());
                                 out.writeEndObject();
                             })
-                            .with("location", call.request().prefix() + "/v1/topics/" + made.name());
+                            .with("location", call.request().prefix() + "/v1/topics/" + created.name());
                 });
     }
 
     private static int count(JsonNode body, String name) {
         JsonNode number = body.get(name);
         if (number == null || number.isNull()) {
-            return USUAL;
+            return USE_DEFAULT;
         }
         if (!number.isIntegralNumber() || !number.canConvertToInt() || number.intValue() < 1) {
-            throw Refusal.invalid(name + " must be a positive integer, not " + number);
+            throw HttpError.invalid(name + " must be a positive integer, not " + number);
         }
         return number.intValue();
     }
@@ -124,17 +124,17 @@ final class TopicChanges {
             return List.of();
         }
         if (!settings.isObject()) {
-            throw Refusal.invalid("settings must be an object of keys and values");
+            throw HttpError.invalid("settings must be an object of keys and values");
         }
         for (Map.Entry<String, JsonNode> setting : settings.properties()) {
             if (setting.getValue().isContainerNode()) {
-                throw Refusal.invalid("settings." + setting.getKey() + " must be a string or a number");
+                throw HttpError.invalid("settings." + setting.getKey() + " must be a string or a number");
             }
         }
         return settings.properties();
     }
 
-    CompletableFuture<Answer> alter(Call call) {
+    CompletableFuture<Response> alter(Call call) {
         String name = cluster.topic(call).name();
         if (!cluster.authorizer().quietly().allowsOnTopic(call.caller(), AclOperation.ALTER_CONFIGS, name)) {
             cluster.authorize(call, AclOperation.ALTER, name);
@@ -161,24 +161,24 @@ final class TopicChanges {
                 : CompletableFuture.completedFuture(List.of(id));
         return tags.thenAccept(current -> {
             if (!conditions.holdFor(current)) {
-                throw Refusal.preconditionFailed("precondition failed for topic " + topic.name() + ", which matches "
+                throw HttpError.preconditionFailed("precondition failed for topic " + topic.name() + ", which matches "
                         + String.join(" and ", current));
             }
         });
     }
 
     /** Adds partitions first, so that nothing changes if the partition count is rejected. */
-    private static CompletableFuture<Answer> alter(Call call, TopicImage topic, ObjectNode body) {
+    private static CompletableFuture<Response> alter(Call call, TopicImage topic, ObjectNode body) {
         Call.expect(body, "partitions", "settings");
         int partitions = count(body, "partitions");
         Iterable<Map.Entry<String, JsonNode>> settings = settings(body);
-        CompletableFuture<?> grown = partitions == USUAL || partitions == topic.partitionCount()
+        CompletableFuture<?> grown = partitions == USE_DEFAULT || partitions == topic.partitionCount()
                 ? CompletableFuture.completedFuture(null)
                 : grow(call, topic.name(), partitions);
         return grown.thenCompose(done -> settings.iterator().hasNext()
                         ? set(call, topic.name(), settings)
                         : CompletableFuture.completedFuture(null))
-                .thenApply(done -> Answer.empty(HttpResponseStatus.NO_CONTENT));
+                .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
     }
 
     private static CompletableFuture<Void> grow(Call call, String topic, int partitions) {
@@ -189,9 +189,9 @@ final class TopicChanges {
                         .setCount(partitions)
                         .setAssignments(null));
         return call.client()
-                .ask(request, PARTITIONS_VERSION, CreatePartitionsResponseData.class)
-                .thenAccept(answer ->
-                        answer.results().forEach(result -> Refusal.check(result.errorCode(), result.errorMessage())));
+                .request(request, PARTITIONS_VERSION, CreatePartitionsResponseData.class)
+                .thenAccept(response -> response.results()
+                        .forEach(result -> HttpError.check(result.errorCode(), result.errorMessage())));
     }
 
     /** Alters the configuration. A null value deletes the override. */
@@ -211,13 +211,13 @@ final class TopicChanges {
         IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
         request.resources().add(resource);
         return call.client()
-                .ask(request, CONFIGS_VERSION, IncrementalAlterConfigsResponseData.class)
-                .thenAccept(answer ->
-                        answer.responses().forEach(result -> Refusal.check(result.errorCode(), result.errorMessage())));
+                .request(request, CONFIGS_VERSION, IncrementalAlterConfigsResponseData.class)
+                .thenAccept(response -> response.responses()
+                        .forEach(result -> HttpError.check(result.errorCode(), result.errorMessage())));
     }
 
     /** With a precondition, deletes by id, so that a new topic of the same name is safe. */
-    CompletableFuture<Answer> delete(Call call) {
+    CompletableFuture<Response> delete(Call call) {
         String name = call.path("topic");
         if (call.preconditions().isEmpty()) {
             return delete(call, new DeleteTopicState().setName(name));
@@ -231,14 +231,14 @@ final class TopicChanges {
                         delete(call, new DeleteTopicState().setName(null).setTopicId(topic.id())));
     }
 
-    private static CompletableFuture<Answer> delete(Call call, DeleteTopicState topic) {
+    private static CompletableFuture<Response> delete(Call call, DeleteTopicState topic) {
         DeleteTopicsRequestData request =
                 new DeleteTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(List.of(topic));
         return call.client()
-                .ask(request, DELETE_VERSION, DeleteTopicsResponseData.class)
-                .thenApply(answer -> {
-                    answer.responses().forEach(result -> Refusal.check(result.errorCode(), result.errorMessage()));
-                    return Answer.empty(HttpResponseStatus.NO_CONTENT);
+                .request(request, DELETE_VERSION, DeleteTopicsResponseData.class)
+                .thenApply(response -> {
+                    response.responses().forEach(result -> HttpError.check(result.errorCode(), result.errorMessage()));
+                    return Response.empty(HttpResponseStatus.NO_CONTENT);
                 });
     }
 }

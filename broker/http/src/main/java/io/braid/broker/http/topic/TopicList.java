@@ -1,7 +1,7 @@
 package io.braid.broker.http.topic;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Paging;
@@ -21,7 +21,7 @@ final class TopicList {
         this.cluster = cluster;
     }
 
-    Answer page(Call call) {
+    Response page(Call call) {
         String prefix = call.query().text("prefix", "");
         boolean internal = call.query().flag("internal");
         Paging paging = Paging.of(call.query());
@@ -37,7 +37,7 @@ final class TopicList {
             shown.ifPresent(topics::add);
         }
         Optional<String> more = next;
-        return Answer.json(out -> {
+        return Response.json(out -> {
             out.writeStartObject();
             out.writeArrayFieldStart("topics");
             for (TopicImage topic : topics) {

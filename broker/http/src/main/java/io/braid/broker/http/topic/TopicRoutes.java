@@ -1,6 +1,6 @@
 package io.braid.broker.http.topic;
 
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Route;
@@ -44,27 +44,27 @@ public final class TopicRoutes {
                         "withRecords"));
     }
 
-    private CompletableFuture<Answer> list(Call call) {
+    private CompletableFuture<Response> list(Call call) {
         String separator = call.query().text("separator", "");
         return separator.isEmpty() ? CompletableFuture.completedFuture(list.page(call)) : tree.page(call, separator);
     }
 
-    private CompletableFuture<Answer> topic(Call call) {
+    private CompletableFuture<Response> topic(Call call) {
         TopicImage topic = cluster.topic(call);
         ClusterImage image = cluster.image();
         CompletableFuture<Optional<TopicSum>> stored = topic.partitionCount() > StoredSums.MAX_PARTITIONS
                 ? CompletableFuture.completedFuture(large.ofTopic(call.client(), topic.name()))
                 : StoredSums.ofTopic(call.client(), image, topic.name());
         return Settings.of(call.client(), ConfigResource.Type.TOPIC, topic.name())
-                .thenCombine(stored, (settings, sum) -> answer(image, topic, settings, sum));
+                .thenCombine(stored, (settings, sum) -> toResponse(image, topic, settings, sum));
     }
 
-    private static Answer answer(
+    private static Response toResponse(
             ClusterImage image,
             TopicImage topic,
             List<DescribeConfigsResourceResult> settings,
             Optional<TopicSum> stored) {
-        return Answer.json(out -> {
+        return Response.json(out -> {
             out.writeStartObject();
             out.writeStringField("name", topic.name());
             out.writeStringField("id", topic.id().toString());

@@ -1,13 +1,13 @@
 package io.braid.broker.http.topic;
 
-import io.braid.broker.http.Answer;
+import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Paging;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.protocol.page.TopicPlace;
+import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,7 +44,7 @@ final class TopicTree {
         this.large = large;
     }
 
-    CompletableFuture<Answer> page(Call call, String separator) {
+    CompletableFuture<Response> page(Call call, String separator) {
         String prefix = call.query().text("prefix", "");
         Paging paging = Paging.of(call.query());
         ClusterImage image = cluster.image();
@@ -58,7 +58,7 @@ final class TopicTree {
             String name = names.get(at);
             int cut = name.indexOf(separator, prefix.length());
             String text = cut < 0 ? name : name.substring(0, cut + separator.length());
-            int end = cut < 0 ? at + 1 : behind(names, text);
+            int end = cut < 0 ? at + 1 : indexAfter(names, text);
             Optional<Level> level = level(call, image, names.subList(at, end), text, cut < 0, room);
             more = level.isPresent() && levels.size() == paging.limit();
             if (level.isPresent() && !more) {
@@ -69,10 +69,10 @@ final class TopicTree {
         }
         Optional<String> next = more ? Optional.of(levels.get(levels.size() - 1).text()) : Optional.empty();
         return stored(call.client(), image, prefix, separator, levels)
-                .thenApply(sums -> answer(levels, withLarge(call.client(), levels, sums), next));
+                .thenApply(sums -> toResponse(levels, withLarge(call.client(), levels, sums), next));
     }
 
-    private static int behind(List<String> names, String prefix) {
+    private static int indexAfter(List<String> names, String prefix) {
         int found = Collections.binarySearch(names, prefix + Character.MAX_VALUE);
         return found >= 0 ? found : -found - 1;
     }
@@ -112,7 +112,7 @@ final class TopicTree {
     private static CompletableFuture<Map<String, TopicSum>> stored(
             Client client, ClusterImage image, String prefix, String separator, List<Level> levels) {
         Map<String, TopicSum> sums = new HashMap<>();
-        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        List<CompletableFuture<Void>> responses = new ArrayList<>();
         int from = 0;
         while (from < levels.size()) {
             int to = from;
@@ -127,13 +127,13 @@ final class TopicTree {
                 continue;
             }
             Level last = levels.get(to - 1);
-            answers.add(StoredSums.byLevel(
+            responses.add(StoredSums.byLevel(
                             client,
                             image,
                             prefix,
                             separator,
-                            new TopicPlace(levels.get(from).text(), 0),
-                            new TopicPlace(last.text() + (last.isTopic() ? '\0' : Character.MAX_VALUE), 0))
+                            new PartitionCursor(levels.get(from).text(), 0),
+                            new PartitionCursor(last.text() + (last.isTopic() ? '\0' : Character.MAX_VALUE), 0))
                     .thenAccept(found -> {
                         synchronized (sums) {
                             sums.putAll(found);
@@ -141,7 +141,7 @@ final class TopicTree {
                     }));
             from = to;
         }
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> sums);
     }
 
@@ -157,8 +157,8 @@ final class TopicTree {
         return all;
     }
 
-    private static Answer answer(List<Level> levels, Map<String, TopicSum> sums, Optional<String> next) {
-        return Answer.json(out -> {
+    private static Response toResponse(List<Level> levels, Map<String, TopicSum> sums, Optional<String> next) {
+        return Response.json(out -> {
             out.writeStartObject();
             out.writeArrayFieldStart("levels");
             for (Level level : levels) {

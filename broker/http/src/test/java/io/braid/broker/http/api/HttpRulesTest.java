@@ -47,8 +47,8 @@ class HttpRulesTest {
         } else {
             assertThatThrownBy(() -> router.find(method, path))
                     .isInstanceOfSatisfying(
-                            Refusal.class,
-                            refusal -> assertThat(refusal.status().code()).isEqualTo(Integer.parseInt(template)))
+                            HttpError.class,
+                            rejection -> assertThat(rejection.status().code()).isEqualTo(Integer.parseInt(template)))
                     .hasMessageContaining(rest == null ? "" : rest);
         }
     }
@@ -92,7 +92,7 @@ class HttpRulesTest {
     void malformedQueryIsRejected(String query) {
         assertThatThrownBy(() -> Query.parse(query, Set.of("a", "b")))
                 .isInstanceOfSatisfying(
-                        Refusal.class, error -> assertThat(error.code()).isEqualTo("INVALID_REQUEST"));
+                        HttpError.class, error -> assertThat(error.code()).isEqualTo("INVALID_REQUEST"));
     }
 
     @Test
@@ -117,15 +117,15 @@ class HttpRulesTest {
         "127.0.0.1.evil.example, ,                   false",
     })
     void crossOriginRequestsAreRejected(String host, String origin, boolean allowed) {
-        SiteCheck sites = new SiteCheck(List.of("a.example"));
+        CrossSiteCheck sites = new CrossSiteCheck(List.of("a.example"));
         Map<String, String> headers = origin == null ? Map.of("host", host) : Map.of("host", host, "origin", origin);
         if (allowed) {
             sites.check(Requests.of("GET", "/v1/topics", headers));
         } else {
             assertThatThrownBy(() -> sites.check(Requests.of("GET", "/v1/topics", headers)))
                     .isInstanceOfSatisfying(
-                            Refusal.class,
-                            refusal -> assertThat(refusal.status().code()).isEqualTo(403));
+                            HttpError.class,
+                            rejection -> assertThat(rejection.status().code()).isEqualTo(403));
         }
     }
 
@@ -139,12 +139,12 @@ class HttpRulesTest {
     })
     void writesRequireTheJsonContentType(String type, boolean allowed) {
         Map<String, String> headers = type == null ? Map.of() : Map.of("content-type", type);
-        SiteCheck sites = new SiteCheck(List.of());
+        CrossSiteCheck sites = new CrossSiteCheck(List.of());
         if (allowed) {
             sites.check(Requests.of("POST", "/v1/topics", headers));
         } else {
             assertThatThrownBy(() -> sites.check(Requests.of("POST", "/v1/topics", headers)))
-                    .isInstanceOf(Refusal.class);
+                    .isInstanceOf(HttpError.class);
         }
     }
 
@@ -167,7 +167,7 @@ class HttpRulesTest {
     })
     void authenticationDependsOnListenerSecurityAndCredentials(
             boolean secured, boolean open, String from, boolean encrypted, String given, String outcome) {
-        HttpLogin login = new HttpLogin(
+        HttpAuthenticator login = new HttpAuthenticator(
                 secured,
                 open,
                 (user, password, address) -> CompletableFuture.completedFuture(
@@ -175,14 +175,15 @@ class HttpRulesTest {
                                 ? Optional.of(Identity.permanent(new Principal("User", user)))
                                 : Optional.empty()));
         Map<String, String> headers = given == null ? Map.of() : Map.of("authorization", given);
-        CompletableFuture<Identity> who = login.who(Requests.of("GET", "/v1/topics", headers, from, encrypted));
+        CompletableFuture<Identity> who =
+                login.authenticate(Requests.of("GET", "/v1/topics", headers, from, encrypted));
         if (outcome.matches("[0-9]+")) {
             assertThatThrownBy(who::join)
                     .isInstanceOf(CompletionException.class)
                     .cause()
                     .isInstanceOfSatisfying(
-                            Refusal.class,
-                            refusal -> assertThat(refusal.status().code()).isEqualTo(Integer.parseInt(outcome)));
+                            HttpError.class,
+                            rejection -> assertThat(rejection.status().code()).isEqualTo(Integer.parseInt(outcome)));
         } else {
             assertThat(who.join().principal().name()).isEqualTo(outcome);
         }

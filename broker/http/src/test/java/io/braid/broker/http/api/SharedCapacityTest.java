@@ -16,7 +16,7 @@ class SharedCapacityTest {
         try {
             capacity.lease(user).add(amount);
             return 200;
-        } catch (Refusal e) {
+        } catch (HttpError e) {
             return e.status().code();
         }
     }

@@ -3,8 +3,8 @@ package io.braid.broker.http.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.braid.broker.http.Answer;
-import io.braid.broker.http.api.Refusal;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.StoredRecord.Bytes;
 import io.braid.protocol.Principal;
 import java.io.ByteArrayInputStream;
@@ -73,7 +73,7 @@ class RecordRulesTest {
 
     private static String show(ValueFormat format, byte[] value, int max) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        Answer.write(out -> format.write(out, Bytes.of(ByteBuffer.wrap(value), max)), text);
+        Response.write(out -> format.write(out, Bytes.of(ByteBuffer.wrap(value), max)), text);
         return text.toString(StandardCharsets.UTF_8);
     }
 
@@ -91,7 +91,7 @@ class RecordRulesTest {
     @Test
     void malformedPositionsAreRejected() {
         for (String text : List.of("0", "a:1", "0:1,", "0:-1", "{0:1")) {
-            assertThatThrownBy(() -> Positions.parse(text)).as(text).isInstanceOf(Refusal.class);
+            assertThatThrownBy(() -> Positions.parse(text)).as(text).isInstanceOf(HttpError.class);
         }
     }
 
@@ -208,7 +208,7 @@ class RecordRulesTest {
                                     .get(partition)
                                     .subList(offset.intValue(), (int) until)
                                     .forEach(page::add);
-                            page.looked(partition, until);
+                            page.markScanned(partition, until);
                         });
                     }
                     page.poll().ifPresent(read::add);
@@ -239,7 +239,7 @@ class RecordRulesTest {
                 "{\"value\": {\"base64\": \"*\"}}", "value");
         for (Map.Entry<String, String> one : wrong.entrySet()) {
             assertThatThrownBy(() -> parse(one.getKey()))
-                    .isInstanceOf(Refusal.class)
+                    .isInstanceOf(HttpError.class)
                     .hasMessageContaining(one.getValue());
         }
     }
@@ -299,7 +299,7 @@ class RecordRulesTest {
                 "{'value': 1, 'headers': 1}"
             })
     void invalidBodyIsRejected(String body) {
-        assertThatThrownBy(() -> parse(body.replace('\'', '"'))).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> parse(body.replace('\'', '"'))).isInstanceOf(HttpError.class);
     }
 
     @Test
@@ -318,13 +318,13 @@ class RecordRulesTest {
 
     @Test
     void waitingUsersTakeTurns() {
-        Turns turns = new Turns(1);
+        ConcurrencyLimiter turns = new ConcurrencyLimiter(1);
         CompletableFuture<Void> running = new CompletableFuture<>();
-        var first = turns.take(new Principal("User", "a"), () -> running);
+        var first = turns.submit(new Principal("User", "a"), () -> running);
         List<String> order = new ArrayList<>();
         for (String user : List.of("a", "a", "a", "b")) {
             var unused =
-                    turns.take(new Principal("User", user), () -> CompletableFuture.completedFuture(order.add(user)));
+                    turns.submit(new Principal("User", user), () -> CompletableFuture.completedFuture(order.add(user)));
         }
         running.complete(null);
         assertThat(first).isDone();

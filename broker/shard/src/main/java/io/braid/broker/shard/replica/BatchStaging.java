@@ -1,6 +1,6 @@
 package io.braid.broker.shard.replica;
 
-import io.braid.broker.shard.replica.RefusedBatches.Admission;
+import io.braid.broker.shard.replica.RejectedBatches.Admission;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
 import io.braid.log.table.PartitionTable;
@@ -20,14 +20,14 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class BatchStaging {
     private final ShardStore store;
-    private final RefusedBatches refused;
+    private final RejectedBatches rejected;
     private final EntryBatch entries = new EntryBatch();
     private final IntHashSet rows = new IntHashSet();
     private final List<PartitionAppend> appends = new ArrayList<>();
 
-    BatchStaging(ShardStore store, RefusedBatches refused) {
+    BatchStaging(ShardStore store, RejectedBatches rejected) {
         this.store = store;
-        this.refused = refused;
+        this.rejected = rejected;
     }
 
     /** Returns the entries to append. The batches come last. */
@@ -62,7 +62,7 @@ final class BatchStaging {
         }
         append.onLogStart(partitions.logStartOffset(row));
         long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
-        if (producerId >= 0 && !(isOfTransaction(append, row, producerId) && inSequence(append, row))) {
+        if (producerId >= 0 && !(checkTransactional(append, row, producerId) && inSequence(append, row))) {
             return;
         }
         long offset = partitions.nextOffset(row);
@@ -101,7 +101,7 @@ final class BatchStaging {
     /** Fails all staged batches. */
     void fail(Errors error, String message) {
         for (PartitionAppend append : appends) {
-            refused.add(append, append.row(), store.producers());
+            rejected.add(append, append.row(), store.producers());
             append.fail(error, message);
         }
         forget();
@@ -111,7 +111,7 @@ final class BatchStaging {
     // ---- producer sequences
 
     /** While a producer has an open transaction, all its batches must be transactional. */
-    private boolean isOfTransaction(PartitionAppend append, int row, long producerId) {
+    private boolean checkTransactional(PartitionAppend append, int row, long producerId) {
         if (BatchHeader.isTransactional(append.batch(), append.batch().position())
                 || store.transactions().firstOffset(row, producerId) < 0) {
             return true;
@@ -158,7 +158,7 @@ final class BatchStaging {
     }
 
     private boolean mayBeFirst(PartitionAppend append, long producerId, int sequence) {
-        Admission admission = refused.admit(append);
+        Admission admission = rejected.admit(append);
         if (admission == Admission.OUT_OF_ORDER) {
             outOfOrder(append, producerId, sequence, "before it retried an earlier batch that was rejected");
         } else if (admission == Admission.RETRY) {

@@ -78,7 +78,7 @@ final class CommitState {
     }
 
     /** Records an appended batch that is committed immediately because no other replica must acknowledge it. */
-    void onCommittedAtOnce(int row, int bytes) {
+    void onCommittedImmediately(int row, int bytes) {
         listener.onAdvance(row, bytes);
     }
 

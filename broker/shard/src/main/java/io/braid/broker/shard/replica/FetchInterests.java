@@ -91,11 +91,11 @@ public final class FetchInterests {
         removeIf(withoutData, key -> topics.contains(key.topicId()));
     }
 
-    private static <K> void removeIf(Map<K, FetchInterest[]> interests, Predicate<K> gone) {
+    private static <K> void removeIf(Map<K, FetchInterest[]> interests, Predicate<K> removed) {
         Iterator<Map.Entry<K, FetchInterest[]>> all = interests.entrySet().iterator();
         while (all.hasNext()) {
             Map.Entry<K, FetchInterest[]> each = all.next();
-            if (gone.test(each.getKey())) {
+            if (removed.test(each.getKey())) {
                 Arrays.stream(each.getValue()).forEach(FetchInterest::onChange);
                 all.remove();
             }

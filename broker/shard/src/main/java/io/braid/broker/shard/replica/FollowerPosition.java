@@ -21,8 +21,8 @@ public record FollowerPosition(
         return new FollowerPosition(shardId, error, -1, -1, 0, -1, 0);
     }
 
-    public FollowerPosition failed(Errors why) {
-        return new FollowerPosition(shardId, why, leaderId, leaderEpoch, fetchLsn, lastEpoch, ackLsn);
+    public FollowerPosition failed(Errors reason) {
+        return new FollowerPosition(shardId, reason, leaderId, leaderEpoch, fetchLsn, lastEpoch, ackLsn);
     }
 
     public boolean follows() {

@@ -104,7 +104,7 @@ final class LeaderState {
     // ---- followers
 
     /** Validates a fetch without regard to the log's contents, and returns the error or NONE. */
-    Errors refusal(ReplicaFetch fetch) {
+    Errors validate(ReplicaFetch fetch) {
         if (fetch.leaderEpoch() != leaderEpoch()) {
             return fetch.leaderEpoch() < leaderEpoch() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH;
         }

@@ -146,7 +146,7 @@ public final class PartitionAppend {
 
     /** Rejects a conditional append. The result is final once all entries below the LSN are committed. */
     void endsAt(long offset, long lsn) {
-        error = AppendCondition.REFUSED;
+        error = AppendCondition.CONFLICT;
         message = "the partition ends at " + offset + ", not at " + onlyAt;
         end = offset;
         ackLsn = lsn;
@@ -167,9 +167,9 @@ public final class PartitionAppend {
     }
 
     /** Fails the append. The first error takes precedence. */
-    public void fail(Errors why, String sentence) {
+    public void fail(Errors reason, String sentence) {
         if (error == Errors.NONE || provisional) {
-            error = why;
+            error = reason;
             message = sentence;
             baseOffset = -1;
             ackLsn = -1;

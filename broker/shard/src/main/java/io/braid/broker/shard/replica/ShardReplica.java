@@ -36,8 +36,8 @@ public final class ShardReplica {
     private final ShardStore store;
     private final BatchStaging staging;
     private final CommitState commit;
-    private final FetchAnswers answers;
-    private final RefusedBatches refused = new RefusedBatches();
+    private final FetchResponder responder;
+    private final RejectedBatches rejected = new RejectedBatches();
 
     private ShardAssignment assignment;
     /** Null unless this broker leads. */
@@ -53,9 +53,9 @@ public final class ShardReplica {
         this.shardId = shardId;
         this.config = config;
         this.store = store;
-        this.staging = new BatchStaging(store, refused);
+        this.staging = new BatchStaging(store, rejected);
         this.commit = new CommitState(store, listener);
-        this.answers = new FetchAnswers(shardId, store);
+        this.responder = new FetchResponder(shardId, store);
     }
 
     // ---- role
@@ -99,7 +99,7 @@ public final class ShardReplica {
 
     private void lead(long nowMs) throws IOException {
         if (assignment.leaderEpoch() > 0) {
-            refused.onChangeOfLeader(nowMs);
+            rejected.onChangeOfLeader(nowMs);
         }
         if (assignment.replicated() && store.nextLsn() > 0) {
             staging.startEpochIfNew(assignment.leaderEpoch());
@@ -170,7 +170,7 @@ public final class ShardReplica {
             appendStaged(nowMs);
         } catch (IOException e) {
             while (next < appends.size()) {
-                refuse(appends.get(next++), Errors.KAFKA_STORAGE_ERROR, e.getMessage());
+                reject(appends.get(next++), Errors.KAFKA_STORAGE_ERROR, e.getMessage());
             }
             throw e;
         }
@@ -178,11 +178,11 @@ public final class ShardReplica {
 
     private void stage(PartitionAppend append) {
         if (leader == null || append.isFenced(leader.leaderEpoch())) {
-            refuse(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
+            reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
         } else if (append.isTopicDeleted() || commit.isDying(append.topicId())) {
             append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
         } else if (!leader.hasEnoughInSync(append.minInSyncReplicas())) {
-            refuse(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append));
+            reject(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append));
         } else if (append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {
             append.fail(Errors.MESSAGE_TOO_LARGE, tooLarge(append));
         } else {
@@ -191,16 +191,16 @@ public final class ShardReplica {
     }
 
     /** Rejects a batch with a retriable error. Its producer is expected to resend it. */
-    public void refuse(PartitionAppend append, Errors error, String message) {
+    public void reject(PartitionAppend append, Errors error, String message) {
         int row = rowOf(append);
-        refused.add(append, row, store.producers());
+        rejected.add(append, row, store.producers());
         append.onLogStart(row < 0 ? 0 : store.partitions().logStartOffset(row));
         append.fail(error, message);
     }
 
-    /** Records that batches for this shard were rejected without a call to {@link #refuse}. */
+    /** Records that batches for this shard were rejected without a call to {@link #reject}. */
     public void onBatchesDropped() {
-        refused.invalidateProbes();
+        rejected.invalidateProbes();
     }
 
     private int rowOf(PartitionAppend append) {
@@ -222,7 +222,7 @@ public final class ShardReplica {
         }
         appendedBatches += appends.size();
         appendedBytes += bytes;
-        boolean committed = commitAtOnce();
+        boolean committed = commitImmediately();
         long after = store.nextLsn();
         for (int i = 0; i < appends.size(); i++) {
             PartitionAppend append = appends.get(i);
@@ -231,7 +231,7 @@ public final class ShardReplica {
             appendedRecords +=
                     BatchHeader.lastOffsetDelta(append.batch(), append.batch().position()) + 1L;
             if (committed) {
-                commit.onCommittedAtOnce(append.row(), size);
+                commit.onCommittedImmediately(append.row(), size);
             } else {
                 commit.onBatch(
                         staging.entries().lsn(others + i),
@@ -275,7 +275,7 @@ public final class ShardReplica {
         if (row >= 0) {
             commit.onLogStart(store.nextLsn() - 1, row, from, newLogStart);
         }
-        commitAtOnce();
+        commitImmediately();
     }
 
     /** Appends an entry that deletes a topic's data from this shard. It takes effect when it is committed. */
@@ -288,7 +288,7 @@ public final class ShardReplica {
                 commit.deletion(store.nextLsn() + staging.entries().size() - 1, topicId);
         appendEntries(nowMs);
         commit.onDeletion(deletion);
-        commitAtOnce();
+        commitImmediately();
     }
 
     /**
@@ -320,10 +320,10 @@ public final class ShardReplica {
             staging.entries().addBatch(rows[i], leader.leaderEpoch(), batches.slice(at, size));
         }
         appendEntries(nowMs);
-        boolean committed = commitAtOnce();
+        boolean committed = commitImmediately();
         for (int i = 0; i < offsets.length; i++) {
             if (committed) {
-                commit.onCommittedAtOnce(rows[from + i], CommitListener.ENOUGH_BYTES);
+                commit.onCommittedImmediately(rows[from + i], CommitListener.ENOUGH_BYTES);
             } else {
                 commit.onBatch(staging.entries().lsn(others + i), rows[from + i], offsets[i], offsets[i] + 1, size);
             }
@@ -437,26 +437,26 @@ public final class ShardReplica {
 
     // ---- leader side
 
-    /** Records a follower's position. A fetch that {@link #answer} rejects, or that diverges, is ignored. */
+    /** Records a follower's position. A fetch that {@link #respond} rejects, or that diverges, is ignored. */
     public void onFetch(ReplicaFetch fetch, long nowMs) {
-        if (answers.fits(leader, fetch)) {
+        if (responder.matches(leader, fetch)) {
             leader.onFetch(fetch, store.nextLsn(), nowMs);
         }
     }
 
     /** Returns the response to a fetch, without entries. {@link #hasEntriesFor} determines whether to add them. */
-    public ReplicaAnswer answer(ReplicaFetch fetch) {
-        return answers.answer(leader, assignment, commit.commitLsn(), fetch);
+    public FetchResult respond(ReplicaFetch fetch) {
+        return responder.respond(leader, assignment, commit.commitLsn(), fetch);
     }
 
     /** Returns whether the response should include the entries from {@code fetchLsn} on. */
-    public boolean hasEntriesFor(ReplicaFetch fetch, ReplicaAnswer answer) {
-        return answers.hasEntriesFor(fetch, answer);
+    public boolean hasEntriesFor(ReplicaFetch fetch, FetchResult response) {
+        return responder.hasEntriesFor(fetch, response);
     }
 
     /** Advances time, and marks the followers that have all entries as caught up. */
     public void tick(long nowMs) {
-        refused.tick(nowMs);
+        rejected.tick(nowMs);
         if (leader != null) {
             leader.tick(store.nextLsn(), nowMs);
         }
@@ -512,22 +512,22 @@ public final class ShardReplica {
      *     them again
      * @throws LogFullException if the disk is full; nothing was appended, so fetch them again later
      */
-    public boolean apply(ReplicaAnswer answer, long nowMs) throws IOException {
+    public boolean apply(FetchResult response, long nowMs) throws IOException {
         boolean meant =
-                follower != null && answer.error() == Errors.NONE && answer.leaderEpoch() == follower.leaderEpoch();
-        if (meant && answer.divergence().isPresent()) {
-            answer.entries().release();
-            return !follower.matched() && truncate(answer.divergence().get(), nowMs);
+                follower != null && response.error() == Errors.NONE && response.leaderEpoch() == follower.leaderEpoch();
+        if (meant && response.divergence().isPresent()) {
+            response.entries().release();
+            return !follower.matched() && truncate(response.divergence().get(), nowMs);
         }
-        if (!meant || answer.entries().firstLsn() != store.nextLsn()) {
-            answer.entries().release();
+        if (!meant || response.entries().firstLsn() != store.nextLsn()) {
+            response.entries().release();
             return false;
         }
         follower.onMatched();
-        if (!answer.entries().isEmpty()) {
-            store.appendReplicated(answer.entries(), nowMs, new Taken());
+        if (!response.entries().isEmpty()) {
+            store.appendReplicated(response.entries(), nowMs, new ReplicatedEntries());
         }
-        commit.advance(Math.min(answer.commitLsn(), store.nextLsn()));
+        commit.advance(Math.min(response.commitLsn(), store.nextLsn()));
         return false;
     }
 
@@ -545,7 +545,7 @@ public final class ShardReplica {
     }
 
     /** Tracks the entries that were replicated from the leader. */
-    private final class Taken implements AppliedEntries {
+    private final class ReplicatedEntries implements AppliedEntries {
         @Override
         public void onBatch(long lsn, int partitionRow, long startOffset, long endOffset, int bytes) {
             commit.onBatch(lsn, partitionRow, startOffset, endOffset, bytes);
@@ -577,7 +577,7 @@ public final class ShardReplica {
     }
 
     /** Commits the appended entries immediately if the ISR has no other members, and returns whether it did. */
-    private boolean commitAtOnce() {
+    private boolean commitImmediately() {
         if (config.flush() == FlushMode.GROUP || !leader.alone() || commit.hasTail()) {
             return false;
         }

@@ -31,21 +31,21 @@ class FollowerFetchTest {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
 
-        ReplicaAnswer answer = f.ask(leader, new ReplicaFetch(0, broker, incarnation, leaderEpoch, 0, -1, 0, 1));
+        FetchResult response = f.request(leader, new ReplicaFetch(0, broker, incarnation, leaderEpoch, 0, -1, 0, 1));
 
-        assertThat(answer.error()).isEqualTo(expected);
-        assertThat(answer.leaderId()).isEqualTo(1);
-        assertThat(answer.leaderEpoch()).isEqualTo(5);
+        assertThat(response.error()).isEqualTo(expected);
+        assertThat(response.leaderId()).isEqualTo(1);
+        assertThat(response.leaderEpoch()).isEqualTo(5);
     }
 
     @Test
     void newerIncarnationResetsTheFollowersProgress() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        f.ask(leader, f.fetch(2, 5, 1, 5));
-        f.ask(leader, new ReplicaFetch(0, 2, 99, 5, 0, -1, 0, 1));
+        f.request(leader, f.fetch(2, 5, 1, 5));
+        f.request(leader, new ReplicaFetch(0, 2, 99, 5, 0, -1, 0, 1));
 
-        ReplicaAnswer dead = f.ask(leader, f.fetch(2, 5, 2, 5));
+        FetchResult dead = f.request(leader, f.fetch(2, 5, 2, 5));
 
         assertThat(dead.error()).isEqualTo(Errors.STALE_BROKER_EPOCH);
         assertThat(leader.commitLsn()).isEqualTo(1);
@@ -56,7 +56,7 @@ class FollowerFetchTest {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
 
-        f.ask(leader, f.fetch(2, 5, 2, 4));
+        f.request(leader, f.fetch(2, 5, 2, 4));
 
         assertThat(leader.commitLsn()).isZero();
     }
@@ -67,10 +67,10 @@ class FollowerFetchTest {
         f.write(leader, TestBatches.plain(0, 1, 0));
         ReplicaFetch ahead = new ReplicaFetch(0, 2, 12, 5, 2, ReplicaFetch.CONTINUES, 1, 1);
 
-        assertThat(f.ask(leader, ahead).error()).isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
-        f.ask(leader, f.fetch(2, 5, 0, -1));
+        assertThat(f.request(leader, ahead).error()).isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
+        f.request(leader, f.fetch(2, 5, 0, -1));
 
-        assertThat(f.ask(leader, ahead).error()).isEqualTo(Errors.NONE);
+        assertThat(f.request(leader, ahead).error()).isEqualTo(Errors.NONE);
         assertThat(leader.commitLsn()).isEqualTo(1);
     }
 }

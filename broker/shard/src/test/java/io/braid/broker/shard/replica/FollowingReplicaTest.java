@@ -22,7 +22,7 @@ class FollowingReplicaTest {
         second.advanceCommit();
     }
 
-    private ReplicaAnswer follow() throws Exception {
+    private FetchResult follow() throws Exception {
         return f.follow(first, firstStore, second, 2);
     }
 
@@ -30,9 +30,9 @@ class FollowingReplicaTest {
     void followerOfAnEmptyShardIsEmpty() throws Exception {
         assign(1, 5, 1, 2);
 
-        ReplicaAnswer answer = follow();
+        FetchResult response = follow();
 
-        assertThat(answer.matches()).isTrue();
+        assertThat(response.matches()).isTrue();
         assertThat(store.nextLsn()).isZero();
         assertThat(second.position()).isEqualTo(new FollowerPosition(0, Errors.NONE, 1, 5, 0, -1, 0));
     }
@@ -60,7 +60,7 @@ class FollowingReplicaTest {
         for (int i = 0; i < 5; i++) {
             f.write(first, TestBatches.plain(0, 1, 0));
         }
-        ReplicaAnswer all = f.ask(first, f.fetch(2, 5, 0, -1));
+        FetchResult all = f.request(first, f.fetch(2, 5, 0, -1));
 
         second.apply(all.with(firstStore.read(0, 3)), f.nowMs);
 
@@ -95,7 +95,7 @@ class FollowingReplicaTest {
         assign(2, 6, 1, 2);
         f.write(second, TestBatches.plain(0, 1, 0));
 
-        ReplicaAnswer diverges = f.follow(second, store, first, 1);
+        FetchResult diverges = f.follow(second, store, first, 1);
         assertThat(diverges.divergence()).isPresent();
         assertThat(firstStore.nextLsn()).isEqualTo(2);
         f.follow(second, store, first, 1);
@@ -115,7 +115,7 @@ class FollowingReplicaTest {
         follow();
         f.write(first, TestBatches.plain(0, 2, 0));
         assign(2, 6, 1, 2);
-        ReplicaAnswer diverges = f.follow(second, store, first, 1);
+        FetchResult diverges = f.follow(second, store, first, 1);
         f.follow(second, store, first, 1);
         assertThat(firstStore.nextLsn()).isEqualTo(3);
 
@@ -137,9 +137,9 @@ class FollowingReplicaTest {
         second.assign(unclean, f.nowMs);
         f.write(usurper, TestBatches.plain(0, 1, 0));
 
-        ReplicaAnswer answer = f.ask(usurper, second.position().fetch(2, 12, 1));
+        FetchResult response = f.request(usurper, second.position().fetch(2, 12, 1));
 
-        second.apply(answer, f.nowMs);
+        second.apply(response, f.nowMs);
 
         assertThat(store.nextLsn()).isEqualTo(2);
         assertThat(second.position().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
@@ -149,16 +149,16 @@ class FollowingReplicaTest {
     void mismatchedResponsesAreDropped() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 1, 0));
-        ReplicaAnswer answer = f.ask(first, f.fetch(2, 5, 0, -1));
+        FetchResult response = f.request(first, f.fetch(2, 5, 0, -1));
 
-        second.apply(answer.with(firstStore.read(1, 1)), f.nowMs);
+        second.apply(response.with(firstStore.read(1, 1)), f.nowMs);
         assertThat(store.nextLsn()).as("a gap").isZero();
-        second.apply(answer.with(firstStore.read(0, 2)), f.nowMs);
-        second.apply(answer.with(firstStore.read(0, 2)), f.nowMs);
+        second.apply(response.with(firstStore.read(0, 2)), f.nowMs);
+        second.apply(response.with(firstStore.read(0, 2)), f.nowMs);
         assertThat(store.nextLsn()).as("twice").isEqualTo(2);
         second.assign(f.assignment(3, 6, 2, 3), f.nowMs);
         f.write(first, TestBatches.plain(0, 1, 0));
-        second.apply(answer.with(firstStore.read(2, 1)), f.nowMs);
+        second.apply(response.with(firstStore.read(2, 1)), f.nowMs);
 
         assertThat(store.nextLsn()).as("a response from another epoch").isEqualTo(2);
     }
@@ -167,7 +167,7 @@ class FollowingReplicaTest {
     void commitLsnIsIgnoredUntilTheLogIsMatched() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
-        ReplicaAnswer diverging = new ReplicaAnswer(
+        FetchResult diverging = new FetchResult(
                 0,
                 Errors.NONE,
                 1,

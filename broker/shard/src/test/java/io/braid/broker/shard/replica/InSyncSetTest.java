@@ -23,10 +23,10 @@ class InSyncSetTest {
     void followerThatCaughtUpJoins() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        f.ask(leader, f.fetch(2, 5, 1, 5));
+        f.request(leader, f.fetch(2, 5, 1, 5));
         assertThat(leader.proposal(f.nowMs)).isEmpty();
 
-        f.ask(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
 
         assertThat(leader.proposal(f.nowMs)).isPresent();
         assertThat(leader.proposal(f.nowMs)).as("one in flight").isEmpty();
@@ -38,7 +38,7 @@ class InSyncSetTest {
         f.write(leader, TestBatches.plain(0, 1, 0));
         lead(6, 1, 3);
 
-        f.ask(leader, f.fetch(2, 6, 2, 5));
+        f.request(leader, f.fetch(2, 6, 2, 5));
 
         assertThat(leader.proposal(f.nowMs)).isEmpty();
     }
@@ -47,8 +47,8 @@ class InSyncSetTest {
     void deadOrFencedIncarnationIsNotProposed() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        f.ask(leader, f.fetch(2, 5, 2, 5));
-        f.ask(leader, f.fetch(3, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(3, 5, 2, 5));
         f.brokerEpochs[2] = 22;
         f.fenced[3] = true;
         lead(5, 1);
@@ -60,7 +60,7 @@ class InSyncSetTest {
     void followerLeavesWhenItLagsTooLongAndNotForAnIdleShard() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        f.ask(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
         f.nowMs += 10 * ReplicaFixture.LAG_MS;
         leader.tick(f.nowMs);
         assertThat(leader.proposal(f.nowMs)).as("idle").isEmpty();
@@ -83,7 +83,7 @@ class InSyncSetTest {
             long end = store.nextLsn();
             f.write(leader, TestBatches.plain(0, 1, 0));
             f.nowMs += ReplicaFixture.LAG_MS / 2;
-            f.ask(leader, f.fetch(2, 5, end, 5)); // always one entry behind
+            f.request(leader, f.fetch(2, 5, end, 5)); // always one entry behind
             leader.tick(f.nowMs);
 
             assertThat(leader.proposal(f.nowMs)).isEmpty();
@@ -94,7 +94,7 @@ class InSyncSetTest {
     void rejectedProposalIsRetriedAfterABackoff() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        f.ask(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
         Command.AlterShard proposal = leader.proposal(f.nowMs).orElseThrow();
 
         leader.onProposalResult(proposal, Errors.INELIGIBLE_REPLICA, f.nowMs);
@@ -104,7 +104,7 @@ class InSyncSetTest {
                 .as("the rejected member is no longer required")
                 .isEqualTo(3);
         assertThat(leader.proposal(f.nowMs)).isEmpty();
-        f.ask(leader, f.fetch(2, 5, 3, 5));
+        f.request(leader, f.fetch(2, 5, 3, 5));
         assertThat(leader.proposal(f.nowMs + 1000)).isPresent();
     }
 
@@ -112,7 +112,7 @@ class InSyncSetTest {
     void staleVersionIsRetriedWhenTheImageHasCaughtUp() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        f.ask(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
         Command.AlterShard proposal = leader.proposal(f.nowMs).orElseThrow();
 
         leader.onProposalResult(proposal, Errors.INVALID_UPDATE_VERSION, f.nowMs);
@@ -128,7 +128,7 @@ class InSyncSetTest {
     void proposalWithALostResponseAppliesUntilTheVersionChanges() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        f.ask(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
         Command.AlterShard lost = leader.proposal(f.nowMs).orElseThrow();
         leader.onProposalResult(lost, Errors.REQUEST_TIMED_OUT, f.nowMs);
         f.fenced[2] = true;

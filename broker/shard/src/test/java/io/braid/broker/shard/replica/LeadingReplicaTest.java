@@ -62,9 +62,9 @@ class LeadingReplicaTest {
         lead(6, 1, 2);
 
         assertThat(leader.settled()).isFalse();
-        f.ask(leader, f.fetch(2, 6, 2, 5));
+        f.request(leader, f.fetch(2, 6, 2, 5));
         assertThat(leader.settled()).isFalse();
-        f.ask(leader, f.fetch(2, 6, 3, 6));
+        f.request(leader, f.fetch(2, 6, 3, 6));
 
         assertThat(leader.settled()).isTrue();
     }
@@ -80,7 +80,7 @@ class LeadingReplicaTest {
 
         assertThat(again.highWatermarksKnown()).isFalse();
         assertThat(again.highWatermark(row)).isZero();
-        f.ask(again, f.fetch(2, 6, 2, 5));
+        f.request(again, f.fetch(2, 6, 2, 5));
 
         assertThat(again.highWatermarksKnown()).isTrue();
         assertThat(again.highWatermark(row)).isEqualTo(4);
@@ -123,10 +123,10 @@ class LeadingReplicaTest {
         again.advanceCommit();
         assertThat(told).hasValue(0);
 
-        f.ask(again, f.fetch(2, 6, 2, 5));
+        f.request(again, f.fetch(2, 6, 2, 5));
         assertThat(told).hasValue(1);
 
-        f.ask(again, f.fetch(2, 6, 3, 6));
+        f.request(again, f.fetch(2, 6, 3, 6));
         assertThat(told).as("once").hasValue(1);
     }
 
@@ -138,12 +138,12 @@ class LeadingReplicaTest {
         PartitionAppend a = f.write(leader, TestBatches.plain(0, 3, 2));
         int row = leader.find(TestBatches.TOPIC, 0);
 
-        f.ask(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
         assertThat(leader.commitLsn()).isZero();
         assertThat(leader.highWatermark(row)).isZero();
-        f.ask(leader, f.fetch(3, 5, 1, 5));
+        f.request(leader, f.fetch(3, 5, 1, 5));
         assertThat(leader.commitLsn()).isEqualTo(1);
-        f.ask(leader, f.fetch(3, 5, 2, 5));
+        f.request(leader, f.fetch(3, 5, 2, 5));
 
         assertThat(leader.commitLsn()).isEqualTo(a.ackLsn());
         assertThat(leader.highWatermark(row)).isEqualTo(3);
@@ -156,7 +156,7 @@ class LeadingReplicaTest {
         forcing.assign(f.assignment(1, 5, 1, 2), f.nowMs);
         f.write(forcing, TestBatches.plain(0, 1, 0));
 
-        f.ask(forcing, f.fetch(2, 5, 2, 5));
+        f.request(forcing, f.fetch(2, 5, 2, 5));
         assertThat(forcing.commitLsn()).isZero();
         disk.force();
 
@@ -168,7 +168,7 @@ class LeadingReplicaTest {
     void proposedMemberIsRequiredBeforeTheProposalIsCommitted() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
-        f.ask(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
         Command.AlterShard proposal = leader.proposal(f.nowMs).orElseThrow();
 
         f.write(leader, TestBatches.plain(0, 1, 0));
@@ -176,7 +176,7 @@ class LeadingReplicaTest {
         assertThat(proposal.inSync())
                 .containsExactly(new Command.InSyncReplica(1, 11), new Command.InSyncReplica(2, 12));
         assertThat(leader.commitLsn()).isEqualTo(2);
-        f.ask(leader, f.fetch(2, 5, 3, 5));
+        f.request(leader, f.fetch(2, 5, 3, 5));
         assertThat(leader.commitLsn()).isEqualTo(3);
     }
 
@@ -291,13 +291,13 @@ class LeadingReplicaTest {
         f.write(leader, TestBatches.plain(0, 1, 0));
         lead(5, 1);
         afterAWhile();
-        PartitionAppend refused = f.write(leader, TestBatches.sequenced(0, 0, 3, 2));
+        PartitionAppend rejected = f.write(leader, TestBatches.sequenced(0, 0, 3, 2));
         PartitionAppend tooEarly = f.write(leader, TestBatches.sequenced(0, 3, 3, 1));
         PartitionAppend elsewhere = f.write(leader, TestBatches.sequenced(1, 0, 3, 1));
         PartitionAppend again = f.write(leader, TestBatches.sequenced(0, 0, 3, 1));
         PartitionAppend next = f.write(leader, TestBatches.sequenced(0, 3, 3, 1));
 
-        assertThat(refused.error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(rejected.error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(tooEarly.error()).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(elsewhere.error()).isEqualTo(Errors.NONE);
         assertThat(again.error()).isEqualTo(Errors.NONE);
@@ -355,7 +355,7 @@ class LeadingReplicaTest {
         lead(5, 1);
         afterAWhile();
         List<Integer> waiting =
-                IntStream.range(0, RefusedBatches.MAX_ENTRIES + 100).boxed().toList();
+                IntStream.range(0, RejectedBatches.MAX_ENTRIES + 100).boxed().toList();
         List<Integer> waitingAfterRound = new ArrayList<>();
         for (int round = 0; round < 3; round++) {
             List<PartitionAppend> batches = waiting.stream()
@@ -369,7 +369,7 @@ class LeadingReplicaTest {
             waitingAfterRound.add(waiting.size());
         }
 
-        assertThat(waitingAfterRound).containsExactly(RefusedBatches.MAX_ENTRIES + 100, 100, 0);
+        assertThat(waitingAfterRound).containsExactly(RejectedBatches.MAX_ENTRIES + 100, 100, 0);
     }
 
     /** Sends batches of three records to partition 0, and returns their errors. */
@@ -382,7 +382,7 @@ class LeadingReplicaTest {
     }
 
     private void afterAWhile() throws Exception {
-        f.nowMs += RefusedBatches.AFTER_CHANGE_OF_LEADER_MS;
+        f.nowMs += RejectedBatches.AFTER_CHANGE_OF_LEADER_MS;
         leader.tick(f.nowMs);
     }
 
@@ -393,7 +393,7 @@ class LeadingReplicaTest {
         lead(6, 1);
         PartitionAppend early = f.write(leader, TestBatches.sequenced(0, 3, 3, 1));
         for (int i = 0; i < 3; i++) {
-            f.nowMs += RefusedBatches.GENERATION_MS;
+            f.nowMs += RejectedBatches.GENERATION_MS;
             leader.tick(f.nowMs);
         }
 
@@ -438,13 +438,13 @@ class LeadingReplicaTest {
     void logStartMovesForReadersWhenItIsCommitted() throws Exception {
         lead(5, 1, 2);
         f.write(leader, TestBatches.plain(0, 5, 0));
-        f.ask(leader, f.fetch(2, 5, 2, 5));
+        f.request(leader, f.fetch(2, 5, 2, 5));
         leader.appendLogStart(TestBatches.TOPIC, 0, 3, f.nowMs);
         leader.advanceCommit();
         int row = leader.find(TestBatches.TOPIC, 0);
 
         assertThat(leader.logStartOffset(row)).isZero();
-        f.ask(leader, f.fetch(2, 5, 3, 5));
+        f.request(leader, f.fetch(2, 5, 3, 5));
 
         assertThat(leader.logStartOffset(row)).isEqualTo(3);
     }
@@ -459,7 +459,7 @@ class LeadingReplicaTest {
 
         assertThat(late.error()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(leader.isDying(TestBatches.TOPIC)).isTrue();
-        f.ask(leader, f.fetch(2, 5, 3, 5));
+        f.request(leader, f.fetch(2, 5, 3, 5));
         assertThat(leader.isDying(TestBatches.TOPIC)).isFalse();
     }
 
@@ -474,7 +474,7 @@ class LeadingReplicaTest {
         leader.append(List.of(first, rival, next), f.nowMs);
 
         assertThat(first.baseOffset()).isZero();
-        assertThat(rival.error()).isEqualTo(AppendCondition.REFUSED);
+        assertThat(rival.error()).isEqualTo(AppendCondition.CONFLICT);
         assertThat(rival.end()).isEqualTo(3);
         assertThat(next.baseOffset()).isEqualTo(3);
     }

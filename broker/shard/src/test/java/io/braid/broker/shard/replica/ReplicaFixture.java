@@ -47,26 +47,26 @@ final class ReplicaFixture {
         return new ReplicaFetch(0, brokerId, brokerEpochs[brokerId], leaderEpoch, lsn, lastEpoch, lsn, 1 << 20);
     }
 
-    ReplicaAnswer ask(ShardReplica leader, ReplicaFetch fetch) {
+    FetchResult request(ShardReplica leader, ReplicaFetch fetch) {
         leader.onFetch(fetch, nowMs);
         leader.advanceCommit();
-        return leader.answer(fetch);
+        return leader.respond(fetch);
     }
 
     /** Runs one fetch of a follower and returns the leader's response. */
-    ReplicaAnswer follow(ShardReplica leader, MemoryStore leaderStore, ShardReplica follower, int brokerId)
+    FetchResult follow(ShardReplica leader, MemoryStore leaderStore, ShardReplica follower, int brokerId)
             throws Exception {
         FollowerPosition position = follower.position();
         ReplicaFetch fetch = position.fetch(brokerId, brokerEpochs[brokerId], 1 << 20);
-        ReplicaAnswer answer = ask(leader, fetch);
-        if (leader.hasEntriesFor(fetch, answer)) {
-            answer = answer.with(leaderStore.read(fetch.fetchLsn(), 1000));
+        FetchResult response = request(leader, fetch);
+        if (leader.hasEntriesFor(fetch, response)) {
+            response = response.with(leaderStore.read(fetch.fetchLsn(), 1000));
         }
-        follower.apply(answer, nowMs);
-        return answer;
+        follower.apply(response, nowMs);
+        return response;
     }
 
-    static Errors refusal(ReplicaAnswer answer) {
-        return answer.error();
+    static Errors rejection(FetchResult response) {
+        return response.error();
     }
 }

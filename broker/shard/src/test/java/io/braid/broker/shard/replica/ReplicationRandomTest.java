@@ -81,7 +81,7 @@ class ReplicationRandomTest {
         final int id;
         final MemoryStore store = new MemoryStore();
         final ArrayDeque<ClusterImage> images = new ArrayDeque<>();
-        final List<ReplicaAnswer> answers = new ArrayList<>();
+        final List<FetchResult> responses = new ArrayList<>();
         final Map<Integer, Long> highWatermarks = new HashMap<>();
         ShardReplica replica;
         long epoch;
@@ -148,9 +148,9 @@ class ReplicationRandomTest {
             Broker b = brokers.get(random.nextInt(3));
             switch (random.nextInt(34)) {
                 case 0, 1, 2, 3, 4 -> produce(b);
-                case 5, 6, 7, 8, 9, 10 -> ask(b);
+                case 5, 6, 7, 8, 9, 10 -> request(b);
                 case 11, 12, 13, 14, 15, 16 -> deliverFetch(random.nextInt(8) == 0);
-                case 17, 18, 19, 20, 21, 22, 23 -> deliverAnswer(b, random.nextInt(8) == 0);
+                case 17, 18, 19, 20, 21, 22, 23 -> deliverResponse(b, random.nextInt(8) == 0);
                 case 24, 25, 26, 27 -> deliverImage(b);
                 case 28, 29 -> tick(b);
                 case 30 -> deliverProposal();
@@ -179,7 +179,7 @@ class ReplicationRandomTest {
             b.replica.advanceCommit();
         }
 
-        private void ask(Broker b) {
+        private void request(Broker b) {
             if (b.up() && b.replica.position().follows()) {
                 FollowerPosition at = b.replica.position();
                 fetches.add(at.fetch(b.id, b.epoch, 1 + random.nextInt(5)));
@@ -200,42 +200,42 @@ class ReplicationRandomTest {
                 if (leader.up() && leader.replica.leads()) {
                     leader.replica.onFetch(fetch, nowMs);
                     leader.replica.advanceCommit();
-                    ReplicaAnswer answer = leader.replica.answer(fetch);
-                    if (leader.replica.hasEntriesFor(fetch, answer)) {
-                        answer = answer.with(leader.store.read(fetch.fetchLsn(), fetch.maxBytes()));
+                    FetchResult response = leader.replica.respond(fetch);
+                    if (leader.replica.hasEntriesFor(fetch, response)) {
+                        response = response.with(leader.store.read(fetch.fetchLsn(), fetch.maxBytes()));
                     }
                     if (follower.up() && follower.epoch == fetch.brokerEpoch()) {
-                        follower.answers.add(answer);
+                        follower.responses.add(response);
                     }
                 }
             }
         }
 
-        private void deliverAnswer(Broker b, boolean keep) throws Exception {
-            if (b.up() && !b.answers.isEmpty()) {
-                int i = random.nextInt(b.answers.size());
-                ReplicaAnswer answer = b.answers.get(i);
+        private void deliverResponse(Broker b, boolean keep) throws Exception {
+            if (b.up() && !b.responses.isEmpty()) {
+                int i = random.nextInt(b.responses.size());
+                FetchResult response = b.responses.get(i);
                 if (keep) {
                     // A copy of the entries stays for a second delivery.
-                    b.answers.set(i, answer.with(copy(answer)));
+                    b.responses.set(i, response.with(copy(response)));
                 } else {
-                    b.answers.remove(i);
+                    b.responses.remove(i);
                 }
-                b.replica.apply(answer, nowMs);
+                b.replica.apply(response, nowMs);
             }
         }
 
-        private static io.braid.log.entry.EntryRun copy(ReplicaAnswer answer) {
+        private static io.braid.log.entry.EntryRun copy(FetchResult response) {
             List<io.braid.protocol.records.FetchedRecords.Part> parts = new ArrayList<>();
-            for (var part : answer.entries().entries().parts()) {
+            for (var part : response.entries().entries().parts()) {
                 parts.add(new io.braid.protocol.records.FetchedRecords.Bytes(
                         ((io.braid.protocol.records.FetchedRecords.Bytes) part)
                                 .buffer()
                                 .copy()));
             }
             return new io.braid.log.entry.EntryRun(
-                    answer.entries().firstLsn(),
-                    answer.entries().endLsn(),
+                    response.entries().firstLsn(),
+                    response.entries().endLsn(),
                     io.braid.protocol.records.FetchedRecords.of(parts));
         }
 
@@ -318,7 +318,7 @@ class ReplicationRandomTest {
             }
             boolean another = shard().isr().stream().anyMatch(id -> id != b.id);
             b.replica = null;
-            b.answers.clear();
+            b.responses.clear();
             b.images.clear();
             b.run++;
             // The last ISR member is re-elected only if it shows that it kept its log.
@@ -461,7 +461,7 @@ class ReplicationRandomTest {
                     deliverImage(b);
                     force(b);
                     tick(b);
-                    ask(b);
+                    request(b);
                 }
                 drain();
                 check();
@@ -475,7 +475,7 @@ class ReplicationRandomTest {
             for (int round = 0; round < 40; round++) {
                 for (Broker b : brokers) {
                     force(b);
-                    ask(b);
+                    request(b);
                 }
                 drain();
             }
@@ -492,8 +492,8 @@ class ReplicationRandomTest {
             while (!fetches.isEmpty() || !proposals.isEmpty() || !results.isEmpty()) {
                 deliverFetch(false);
                 for (Broker b : brokers) {
-                    while (!b.answers.isEmpty()) {
-                        deliverAnswer(b, false);
+                    while (!b.responses.isEmpty()) {
+                        deliverResponse(b, false);
                     }
                 }
                 deliverProposal();

@@ -1,0 +1,29 @@
+package io.braid.broker.fetch;
+
+import java.util.function.Predicate;
+
+/**
+ * The parameters of a fetch other than its partitions.
+ *
+ * @param keepsInterests whether the session outlives the request, so that its partitions stay registered with their
+ *     shards
+ * @param fullResponse whether the response lists every partition, as for a full or sessionless fetch
+ * @param committed whether the client uses {@code read_committed}
+ * @param minBytes the bytes to wait for, for at most {@code maxWaitMs}
+ * @param maxBytes the maximum size of the records in the response
+ * @param mayRead tests whether the client may read a topic
+ * @param mayReadPrefix tests whether the client may read all topics with a prefix
+ * @param rack the client's rack, or an empty string
+ * @param listener the listener that the client connected to
+ */
+record FetchParams(
+        boolean keepsInterests,
+        boolean fullResponse,
+        boolean committed,
+        int minBytes,
+        int maxBytes,
+        int maxWaitMs,
+        Predicate<String> mayRead,
+        Predicate<String> mayReadPrefix,
+        String rack,
+        String listener) {}

@@ -1,0 +1,113 @@
+package io.braid.broker.coordinator;
+
+import java.util.ArrayDeque;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * Keeps a partition's log within a multiple of the size of its state, without compaction. When the log holds far more
+ * records than the state needs, the state is written as a snapshot, one slice at a time, and all earlier records are
+ * deleted.
+ *
+ * <p>A slice holds complete entries of the state as of the time it is written. Every change during the snapshot is
+ * logged after the first slice, so a replay from that slice reaches the same state. A snapshot is also written when a
+ * newer record layout becomes available. Owned by the partition's thread.
+ */
+final class LogSnapshotter<R> {
+    private static final long DEFAULT_MIN_RECORDS = 10_000;
+    private static final int MAX_LOG_TO_STATE_RATIO = 4;
+    private static final int SLICE_RECORDS = 2000;
+
+    private final long minRecords;
+    private final ArrayDeque<String> keysLeft = new ArrayDeque<>();
+    private long startOffset;
+    private long nextOffset;
+    private boolean writing;
+    private boolean outdated;
+    // Whether the next batch holds the first or the last records of the snapshot.
+    private boolean begins;
+    private boolean ends;
+    private long snapshotFrom;
+
+    LogSnapshotter() {
+        this(DEFAULT_MIN_RECORDS);
+    }
+
+    /** @param minRecords the log size, in records, below which no snapshot is needed */
+    LogSnapshotter(long minRecords) {
+        this.minRecords = minRecords;
+    }
+
+    /** Resets the state after the log has been loaded. */
+    void onLoaded(long logStartOffset, long logEndOffset) {
+        startOffset = logStartOffset;
+        nextOffset = logEndOffset;
+        writing = false;
+        outdated = false;
+        begins = false;
+        ends = false;
+        keysLeft.clear();
+    }
+
+    /** Requests a snapshot, for example because the log may hold records in an older layout. */
+    void requestSnapshot() {
+        outdated = true;
+    }
+
+    /** Returns whether a slice is due, either to start a snapshot or to continue one. */
+    boolean isDue(long stateRecords) {
+        return writing
+                ? !keysLeft.isEmpty()
+                : outdated || nextOffset - startOffset > Math.max(minRecords, MAX_LOG_TO_STATE_RATIO * stateRecords);
+    }
+
+    /** Writes the next slice to {@code records}. */
+    void nextSlice(CoordinatorState<R> state, Consumer<R> records) {
+        if (!writing) {
+            writing = true;
+            outdated = false;
+            keysLeft.addAll(state.keys());
+            begins = true;
+        }
+        long[] written = {0};
+        while (written[0] < SLICE_RECORDS && !keysLeft.isEmpty()) {
+            state.snapshot(keysLeft.poll(), record -> {
+                written[0]++;
+                records.accept(record);
+            });
+        }
+        ends = keysLeft.isEmpty();
+    }
+
+    /** Completes a snapshot that has no records, and returns the offset below which the log is not needed. */
+    OptionalLong finishEmpty() {
+        return begins && ends ? appended(nextOffset, nextOffset, takeBegins(), takeEnds()) : OptionalLong.empty();
+    }
+
+    /** Returns and clears whether the batches being flushed start the snapshot. */
+    boolean takeBegins() {
+        boolean taken = begins;
+        begins = false;
+        return taken;
+    }
+
+    boolean takeEnds() {
+        boolean taken = ends;
+        ends = false;
+        return taken;
+    }
+
+    /** Records a committed batch. If it completes a snapshot, returns the offset below which the log is not needed. */
+    OptionalLong appended(long baseOffset, long batchEnd, boolean beginsSnapshot, boolean endsSnapshot) {
+        nextOffset = batchEnd;
+        if (beginsSnapshot) {
+            snapshotFrom = baseOffset;
+        }
+        if (!endsSnapshot) {
+            return OptionalLong.empty();
+        }
+        writing = false;
+        startOffset = snapshotFrom;
+        return OptionalLong.of(snapshotFrom);
+    }
+}

@@ -1,0 +1,156 @@
+package io.braid.broker.group;
+
+import io.braid.broker.coordinator.Computation;
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
+import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
+import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.coordinator.Reply;
+import io.braid.broker.transaction.TransactionEnd;
+import io.braid.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The inputs and outputs of one decision of a core.
+ *
+ * <p>{@link #write} applies a record immediately, so that later steps of the same decision see its effect. Owned by the
+ * core's thread and used once; pass it down, but never store it.
+ */
+public final class DecisionContext {
+    /** In characters, each of which encodes to at most three bytes. */
+    private static final int MAX_PREFIX = 10_000;
+
+    private final GroupState state;
+    private final ClusterImage image;
+    private final long nowMs;
+    private final IdGenerator ids;
+    private final EndedTransactions ended;
+    private final List<GroupRecord> records = new ArrayList<>();
+    private final List<DeferredResponse<?>> responses = new ArrayList<>();
+    private final List<Computation<GroupRequest>> computations = new ArrayList<>();
+    private int rebalances;
+
+    DecisionContext(GroupState state, ClusterImage image, long nowMs, IdGenerator ids, EndedTransactions ended) {
+        this.state = state;
+        this.image = image;
+        this.nowMs = nowMs;
+        this.ids = ids;
+        this.ended = ended;
+    }
+
+    // ---- inputs
+
+    /** Returns the time in epoch milliseconds. It never decreases between the decisions of a core. */
+    public long nowMs() {
+        return nowMs;
+    }
+
+    /** Returns the cluster metadata, including topics and group configurations. */
+    public ClusterImage image() {
+        return image;
+    }
+
+    public Optional<Group> group(String groupId) {
+        return state.group(groupId);
+    }
+
+    /** Returns whether the group exists or has committed offsets. */
+    public boolean exists(String groupId) {
+        return state.group(groupId).isPresent() || state.offsets(groupId) != null;
+    }
+
+    GroupState state() {
+        return state;
+    }
+
+    public MemoryAccount memory() {
+        return state.memory();
+    }
+
+    /** Returns whether the user may add {@code moreBytes} of state to the group; see {@link MemoryAccount#admits}. */
+    public boolean admits(String groupId, String user, long moreBytes, Growth growth) {
+        return state.memory().admits(groupId, user, moreBytes, growth, nowMs);
+    }
+
+    /**
+     * Returns a new member id in Kafka's format, {@code prefix-uuid}. The prefix is the client id or the instance id,
+     * truncated so that the result fits in a protocol string.
+     */
+    public String newMemberId(String prefix) {
+        int end = Math.min(prefix.length(), MAX_PREFIX);
+        if (end < prefix.length() && Character.isLowSurrogate(prefix.charAt(end))) {
+            end--; // do not split a surrogate pair
+        }
+        return prefix.substring(0, end) + "-" + newUuid();
+    }
+
+    /** Returns a new random id as a Java UUID. */
+    public java.util.UUID newUuid() {
+        var id = ids.next();
+        return new java.util.UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    }
+
+    /** Returns whether the producer's transaction with this stamp ended recently. */
+    boolean hasEnded(long producerId, long stamp) {
+        return ended.has(producerId, stamp);
+    }
+
+    // ---- outputs
+
+    void onTransactionEnded(TransactionEnd end) {
+        ended.add(end.producerId(), end.stamp(), nowMs);
+    }
+
+    /** Applies the record and queues it for the log. */
+    public void write(GroupRecord record) {
+        records.add(record);
+        state.apply(record);
+    }
+
+    /** Writes an offset, after deleting the offsets of an earlier topic with the same name. */
+    void commitOffset(OffsetCommitted record) {
+        GroupOffsets offsets = state.offsets(record.groupId());
+        if (offsets != null && !offsets.has(record.topic(), record.topicId())) {
+            removeOffsets(record.groupId(), record.topic());
+        }
+        write(record);
+    }
+
+    /** Deletes a group's committed offsets for a topic. */
+    void removeOffsets(String groupId, String topic) {
+        state.offsets(groupId)
+                .forEach(
+                        topic, (name, id, partition, offset) -> write(new OffsetRemoved(groupId, name, id, partition)));
+    }
+
+    /** Queues a response, to be sent once all records written so far are committed. */
+    public <R> void respond(Reply<R> to, R response) {
+        responses.add(DeferredResponse.of(to, response));
+    }
+
+    /** Like {@link #respond}, but fails the entire request with an error. */
+    public <R> void fail(Reply<R> to, Errors error) {
+        responses.add(DeferredResponse.failure(to, error));
+    }
+
+    /** Queues a computation for a background thread. Its result returns as a separate request. */
+    public void compute(Computation<GroupRequest> computation) {
+        computations.add(computation);
+    }
+
+    /** Counts a rebalance, which is a new generation or a new target assignment. */
+    public void rebalanced() {
+        rebalances++;
+    }
+
+    int rebalances() {
+        return rebalances;
+    }
+
+    Decision<GroupRecord, GroupRequest> decision() {
+        return new Decision<>(records, responses, computations);
+    }
+}

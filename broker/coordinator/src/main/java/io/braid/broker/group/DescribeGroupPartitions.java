@@ -1,0 +1,90 @@
+package io.braid.broker.group;
+
+import io.braid.broker.coordinator.Reply;
+import io.braid.broker.group.GroupPartitionsPage.Committed;
+import io.braid.image.TopicImage;
+import io.braid.protocol.page.PartitionCursor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Reads one group's committed offsets, starting at a cursor, and its members' assignments. */
+final class DescribeGroupPartitions extends GroupCall<PartitionCursor, GroupPartitionsPage> {
+    private final int max;
+    private final Predicate<String> visible;
+
+    /**
+     * @param max the number of partitions to scan, with or without an offset
+     * @param visible selects the topics to include; the others affect neither the size nor the end of the result
+     */
+    DescribeGroupPartitions(
+            String groupId,
+            PartitionCursor from,
+            int max,
+            Predicate<String> visible,
+            Reply<GroupPartitionsPage> reply) {
+        super(groupId, from, reply);
+        this.max = max;
+        this.visible = visible;
+    }
+
+    @Override
+    public void decide(DecisionContext context) {
+        if (!context.exists(groupId())) {
+            context.fail(reply(), Errors.GROUP_ID_NOT_FOUND);
+            return;
+        }
+        List<MemberAssignment> assignments = context.group(groupId())
+                .map(group -> group.memberAssignments(0, Integer.MAX_VALUE))
+                .orElse(List.of());
+        List<Committed> topics = new ArrayList<>();
+        PartitionCursor end = committed(context, topics);
+        context.respond(reply(), new GroupPartitionsPage(topics, assignments, end));
+    }
+
+    private PartitionCursor committed(DecisionContext context, List<Committed> to) {
+        GroupOffsets offsets = context.state().offsets(groupId());
+        int room = max;
+        if (offsets == null) {
+            return PartitionCursor.START;
+        }
+        for (String name : offsets.topicsFrom(request().topic())) {
+            if (!visible.test(name)) {
+                continue;
+            }
+            if (room == 0) {
+                return new PartitionCursor(name, 0);
+            }
+            Optional<TopicImage> topic = context.image().topic(name).filter(known -> offsets.has(name, known.id()));
+            if (topic.isEmpty()) {
+                continue; // the topic was just deleted
+            }
+            int from = request().firstPartitionOf(name);
+            int count = topic.get().partitionCount();
+            int last = (int) Math.min(count, (long) from + room);
+            to.add(committed(offsets, topic.get(), from, last));
+            if (last < count) {
+                return new PartitionCursor(name, last);
+            }
+            room -= Math.max(1, last - from);
+        }
+        return PartitionCursor.START;
+    }
+
+    private static Committed committed(GroupOffsets of, TopicImage topic, int from, int end) {
+        int[] partitions = new int[Math.max(0, end - from)];
+        long[] offsets = new long[partitions.length];
+        int count = 0;
+        for (int partition = from; partition < end; partition++) {
+            CommittedOffset offset = of.get(topic.name(), topic.id(), partition);
+            if (offset != null) {
+                partitions[count] = partition;
+                offsets[count++] = offset.offset();
+            }
+        }
+        return new Committed(topic, Arrays.copyOf(partitions, count), Arrays.copyOf(offsets, count));
+    }
+}

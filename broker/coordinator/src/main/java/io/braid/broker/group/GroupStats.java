@@ -1,0 +1,70 @@
+package io.braid.broker.group;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A snapshot of this broker's groups, for metrics. Immutable.
+ *
+ * @param groups the number of groups by type and state
+ * @param lags the lag in records by group and topic; at most {@link #MAX_LAGS} entries
+ * @param unmeasured the groups whose lag is incomplete because some partition leaders did not respond
+ */
+public record GroupStats(Map<Kind, Long> groups, List<Lag> lags, Set<String> unmeasured) {
+    /** The maximum number of group and topic pairs whose lag is measured. */
+    public static final int MAX_LAGS = 1000;
+
+    public GroupStats {
+        groups = Map.copyOf(groups);
+        lags = List.copyOf(lags);
+        unmeasured = Set.copyOf(unmeasured);
+    }
+
+    /** A group type and state, as ListGroups reports them. */
+    public record Kind(String type, String state) {
+        public Kind {
+            Objects.requireNonNull(type);
+            Objects.requireNonNull(state);
+        }
+    }
+
+    /** A group's lag in a topic, summed over the partitions with a committed offset. */
+    public record Lag(String group, String topic, long records) {
+        public Lag {
+            Objects.requireNonNull(group);
+            Objects.requireNonNull(topic);
+        }
+    }
+
+    /** One group as read on its partition's thread, with the offsets whose lag will be measured. */
+    record Sample(String groupId, Kind kind, List<Committed> offsets) {}
+
+    record Committed(Uuid topicId, int partition, long offset) {}
+
+    /**
+     * Reads the groups of a partition and at most {@code maxOffsets} of their offsets. Runs on the partition's thread.
+     */
+    static List<Sample> count(GroupState state, int maxOffsets) {
+        List<Sample> counted = new ArrayList<>();
+        int left = maxOffsets;
+        for (String groupId : state.groupIds()) {
+            Kind kind = state.group(groupId)
+                    .map(group -> new Kind(group.type().toString(), group.stateName()))
+                    .orElseGet(() -> new Kind(GroupType.CLASSIC.toString(), ClassicState.EMPTY.protocolName()));
+            List<Committed> offsets = new ArrayList<>();
+            GroupOffsets of = state.offsets(groupId);
+            if (of != null && of.size() <= left) {
+                left -= of.size();
+                of.forEach((topic, topicId, partition, offset) ->
+                        offsets.add(new Committed(topicId, partition, offset.offset())));
+            }
+            counted.add(new Sample(groupId, kind, offsets));
+        }
+        return counted;
+    }
+}

@@ -1,0 +1,206 @@
+package io.braid.broker.group;
+
+import io.braid.broker.coordinator.RecordLayout;
+import io.braid.controller.UnknownFormatException;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The record layout of the first releases, written while {@code metadata.version} is below 3. A key holds the version,
+ * type, group id and any further identifiers; a value holds the version, fields and tagged fields.
+ */
+final class LegacyLayout implements RecordLayout<GroupRecord> {
+    private static final byte VERSION = 0;
+    private static final byte OFFSET = 0;
+    private static final byte CLASSIC_GROUP = 1;
+
+    private final ConsumerProtocol consumerProtocol;
+    private final Supplier<ClusterImage> image;
+
+    /** @param image resolves topic names, because this layout stores only topic ids */
+    LegacyLayout(ConsumerProtocol consumerProtocol, Supplier<ClusterImage> image) {
+        this.consumerProtocol = consumerProtocol;
+        this.image = image;
+    }
+
+    /**
+     * Returns whether a key uses this layout. The only ambiguous prefix is 0, 1, which starts both a classic group key
+     * here and an offset commit key in {@link KafkaLayout}. The group id's length follows, as a varint here and as two
+     * bytes there. Kafka's key also holds a topic and a partition, so it is always longer than the varint implies.
+     */
+    static boolean matches(byte[] key) {
+        if (key.length < 3 || key[0] != VERSION) {
+            return false;
+        }
+        if (key[1] != CLASSIC_GROUP) {
+            return key[1] == OFFSET || key[1] >= ConsumerGroupRecord.FIRST_TYPE;
+        }
+        if (key[2] < 0) {
+            return true; // a multi-byte varint; Kafka's length would be negative
+        }
+        return key.length == 3 + key[2];
+    }
+
+    // ---- writing
+
+    @Override
+    public byte[] key(GroupRecord record) {
+        ByteWriter out = new ByteWriter(64);
+        out.writeByte(VERSION);
+        if (record instanceof OffsetCommitted committed) {
+            offsetKey(out, committed.groupId(), committed.topicId(), committed.partition());
+        } else if (record instanceof OffsetRemoved removed) {
+            offsetKey(out, removed.groupId(), removed.topicId(), removed.partition());
+        } else if (record instanceof ConsumerGroupRecord of) {
+            out.writeByte(of.type());
+            out.writeString(of.groupId());
+            of.writeKey(out);
+        } else {
+            out.writeByte(CLASSIC_GROUP);
+            out.writeString(record.groupId());
+        }
+        return out.toByteArray();
+    }
+
+    @Override
+    public byte[] value(GroupRecord record) {
+        ByteWriter out = new ByteWriter(64);
+        out.writeByte(VERSION);
+        if (record instanceof OffsetCommitted committed) {
+            writeOffset(out, committed.offset());
+        } else if (record instanceof ClassicGroupChanged changed) {
+            writeGroup(out, changed);
+        } else if (record instanceof ConsumerGroupRecord of && !of.isTombstone()) {
+            of.writeValue(out);
+        } else {
+            return null;
+        }
+        return out.toByteArray();
+    }
+
+    private static void offsetKey(ByteWriter out, String groupId, Uuid topicId, int partition) {
+        out.writeByte(OFFSET);
+        out.writeString(groupId);
+        out.writeUuid(topicId);
+        out.writeVarint(partition);
+    }
+
+    private static void writeOffset(ByteWriter out, CommittedOffset offset) {
+        out.writeSigned(offset.offset());
+        out.writeSigned(offset.leaderEpoch());
+        out.writeString(offset.metadata());
+        out.writeSigned(offset.commitMs());
+        out.writeSigned(offset.expireMs());
+        out.writeNoTaggedFields();
+    }
+
+    private static void writeGroup(ByteWriter out, ClassicGroupChanged group) {
+        out.writeSigned(group.generation());
+        out.writeString(group.protocolType());
+        out.writeString(group.protocol());
+        out.writeString(group.leader());
+        out.writeSigned(group.changedMs());
+        out.writeList(group.members(), LegacyLayout::writeMember);
+        out.writeNoTaggedFields();
+    }
+
+    private static void writeMember(ByteWriter out, ClassicGroupChanged.Member member) {
+        out.writeString(member.memberId());
+        out.writeString(member.instanceId());
+        out.writeString(member.clientId());
+        out.writeString(member.clientHost());
+        out.writeSigned(member.rebalanceTimeoutMs());
+        out.writeSigned(member.sessionTimeoutMs());
+        out.writeBytes(member.metadata());
+        out.writeBytes(member.assignment());
+        out.writeNoTaggedFields();
+    }
+
+    // ---- reading
+
+    /** Also returns null for an offset of a deleted topic, because topic ids are never reused. */
+    @Override
+    public GroupRecord read(byte[] key, byte[] value) {
+        ByteReader keyIn = new ByteReader(key);
+        expectVersion(keyIn);
+        byte type = keyIn.readByte();
+        String groupId = keyIn.readString();
+        ByteReader valueIn = null;
+        if (value != null) {
+            valueIn = new ByteReader(value);
+            expectVersion(valueIn);
+        }
+        GroupRecord record = read(type, groupId, keyIn, valueIn);
+        keyIn.expectEnd();
+        if (valueIn != null) {
+            valueIn.expectEnd();
+        }
+        return record;
+    }
+
+    private GroupRecord read(byte type, String groupId, ByteReader key, ByteReader value) {
+        if (type >= ConsumerGroupRecord.FIRST_TYPE) {
+            return consumerProtocol.read(type, groupId, key, value);
+        }
+        if (type == OFFSET) {
+            Uuid topicId = key.readUuid();
+            int partition = key.readVarint();
+            CommittedOffset offset = value == null ? null : readOffset(value);
+            String topic = image.get().topic(topicId).map(TopicImage::name).orElse(null);
+            if (topic == null) {
+                return null;
+            }
+            return offset == null
+                    ? new OffsetRemoved(groupId, topic, topicId, partition)
+                    : new OffsetCommitted(groupId, topic, topicId, partition, offset);
+        }
+        if (type == CLASSIC_GROUP) {
+            return value == null ? new ClassicGroupRemoved(groupId) : readGroup(groupId, value);
+        }
+        throw new UnknownFormatException("group record", type, VERSION);
+    }
+
+    private static CommittedOffset readOffset(ByteReader in) {
+        CommittedOffset offset = new CommittedOffset(
+                in.readSigned(), in.readSignedInt(), in.readString(), in.readSigned(), in.readSigned());
+        in.skipTaggedFields();
+        return offset;
+    }
+
+    private static ClassicGroupChanged readGroup(String groupId, ByteReader in) {
+        int generation = in.readSignedInt();
+        String protocolType = in.readString();
+        String protocol = in.readString();
+        String leader = in.readString();
+        long changedMs = in.readSigned();
+        List<ClassicGroupChanged.Member> members = in.readList(LegacyLayout::readMember);
+        in.skipTaggedFields();
+        return new ClassicGroupChanged(groupId, generation, protocolType, protocol, leader, changedMs, members);
+    }
+
+    private static ClassicGroupChanged.Member readMember(ByteReader in) {
+        ClassicGroupChanged.Member member = new ClassicGroupChanged.Member(
+                in.readString(),
+                in.readString(),
+                in.readString(),
+                in.readString(),
+                in.readSignedInt(),
+                in.readSignedInt(),
+                in.readBytes(),
+                in.readBytes());
+        in.skipTaggedFields();
+        return member;
+    }
+
+    private static void expectVersion(ByteReader in) {
+        byte version = in.readByte();
+        if (version != VERSION) {
+            throw new UnknownFormatException("group record", -1, version);
+        }
+    }
+}

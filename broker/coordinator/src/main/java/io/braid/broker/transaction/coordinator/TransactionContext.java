@@ -1,0 +1,114 @@
+package io.braid.broker.transaction.coordinator;
+
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
+import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
+import io.braid.broker.coordinator.Reply;
+import io.braid.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The inputs and outputs of one decision of a core. {@link #write} applies a state immediately, so that later steps of
+ * the same decision see it. Owned by the core's thread and used once.
+ */
+final class TransactionContext {
+    private final TransactionCore core;
+    private final ClusterImage image;
+    private final long nowMs;
+    private final List<TransactionRecord> records = new ArrayList<>();
+    private final List<DeferredResponse<?>> responses = new ArrayList<>();
+
+    TransactionContext(TransactionCore core, ClusterImage image, long nowMs) {
+        this.core = core;
+        this.image = image;
+        this.nowMs = nowMs;
+    }
+
+    /** Returns the time in epoch milliseconds. It never decreases between the decisions of a core. */
+    long nowMs() {
+        return nowMs;
+    }
+
+    ClusterImage image() {
+        return image;
+    }
+
+    TransactionConfig config() {
+        return core.config();
+    }
+
+    Optional<TransactionState> state(String transactionalId) {
+        return core.state().get(transactionalId);
+    }
+
+    /** Returns the stamp of the open or completing transaction. */
+    long stamp(String transactionalId) {
+        return core.open(transactionalId).stamp();
+    }
+
+    /**
+     * Returns whether there is memory for the id's next state.
+     *
+     * @param user the principal, or "" if it is unknown
+     */
+    boolean admits(String transactionalId, String user, TransactionState next) {
+        TransactionStates states = core.state();
+        Growth growth = states.get(transactionalId).isPresent() ? Growth.EXISTING : Growth.NEW;
+        return states.memory().admits(transactionalId, user, states.growth(transactionalId, next), growth, nowMs);
+    }
+
+    /** Applies the state and queues it for the log. */
+    void write(String transactionalId, TransactionState state) {
+        write(new TransactionRecord(transactionalId, Optional.of(state)));
+    }
+
+    /** Writes a tombstone for the id. */
+    void remove(String transactionalId) {
+        write(new TransactionRecord(transactionalId, Optional.empty()));
+    }
+
+    private void write(TransactionRecord record) {
+        records.add(record);
+        core.state().apply(record);
+    }
+
+    /** Queues a response, to be sent once all records written so far are committed. */
+    <R> void respond(Reply<R> to, R response) {
+        responses.add(DeferredResponse.of(to, response));
+    }
+
+    /** Like {@link #respond}, but fails the entire request with an error. */
+    <R> void fail(Reply<R> to, Errors error) {
+        responses.add(DeferredResponse.failure(to, error));
+    }
+
+    /**
+     * Processes the request again after the current transaction has completed, or rejects it with
+     * CONCURRENT_TRANSACTIONS on timeout.
+     */
+    void awaitEnd(TransactionRequest request) {
+        core.open(request.key()).await(request, nowMs);
+    }
+
+    /** Allocates a producer id and continues with the request that {@code then} builds from it. */
+    void withProducerId(LongFunction<TransactionRequest> then) {
+        respond(core.effects().producerId(), then);
+    }
+
+    /** Sends the decided outcome to the participants, or completes the transaction immediately if there are none. */
+    void end(String transactionalId) {
+        core.end(this, transactionalId);
+    }
+
+    void onMarkerResults(MarkerResults responses) {
+        core.onMarkerResults(this, responses);
+    }
+
+    Decision<TransactionRecord, TransactionRequest> decision() {
+        return new Decision<>(records, responses, List.of());
+    }
+}

@@ -1,0 +1,87 @@
+package io.braid.broker.gateway;
+
+import io.braid.protocol.page.GroupsPageResponse;
+import io.braid.protocol.page.GroupsPageResponse.Group;
+import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.page.PartitionCursor;
+import io.braid.protocol.page.TopicSum;
+import io.braid.protocol.page.TopicSumsResponse;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Merges one page from each broker into a cluster-wide page. Stateless. */
+final class PageMerger {
+    /** The maximum page size, which equals that of a single broker. */
+    static final int MAX_PAGE_SIZE = 10_000;
+
+    /** @param next the cursor for the next page, or "" if this is the last */
+    private record Page<T>(List<T> entries, String next) {}
+
+    private PageMerger() {}
+
+    static GroupsPageResponse groups(List<GroupsPageResponse> responses) {
+        Page<Group> page = join(
+                responses.stream()
+                        .map(response -> new Page<>(response.groups(), response.next()))
+                        .toList(),
+                Group::id);
+        return new GroupsPageResponse(page.entries(), page.next());
+    }
+
+    static ListPageResponse transactions(List<ListPageResponse> responses) {
+        Page<TransactionState> page = join(
+                responses.stream()
+                        .map(response -> new Page<>(
+                                ((ListTransactionsResponseData) response.response()).transactionStates(),
+                                response.next()))
+                        .toList(),
+                TransactionState::transactionalId);
+        return new ListPageResponse(
+                PageApis.TRANSACTIONS,
+                new ListTransactionsResponseData().setTransactionStates(page.entries()),
+                page.next());
+    }
+
+    /**
+     * Merges pages that are sorted by id.
+     *
+     * <p>The result ends at the lowest cursor, because that broker may have further entries before the other cursors.
+     */
+    private static <T> Page<T> join(List<Page<T>> pages, Function<T, String> id) {
+        TreeMap<String, T> entries = new TreeMap<>(); // two brokers may report an entry that has just moved
+        pages.forEach(page -> page.entries().forEach(entry -> entries.put(id.apply(entry), entry)));
+        Optional<String> end =
+                pages.stream().map(Page::next).filter(next -> !next.isEmpty()).min(Comparator.naturalOrder());
+        List<T> known = List.copyOf(
+                end.map(last -> entries.headMap(last, true)).orElse(entries).values());
+        return known.size() <= MAX_PAGE_SIZE
+                ? new Page<>(known, end.orElse(""))
+                : new Page<>(known.subList(0, MAX_PAGE_SIZE), id.apply(known.get(MAX_PAGE_SIZE - 1)));
+    }
+
+    /** Merges sums. Every broker has counted the same topics, but only the storage of the partitions that it leads. */
+    static TopicSumsResponse sums(List<TopicSumsResponse> responses) {
+        PartitionCursor next = responses.get(0).next();
+        if (!responses.stream().allMatch(response -> response.next().equals(next))) {
+            return new TopicSumsResponse(
+                    Errors.COORDINATOR_NOT_AVAILABLE); // some brokers do not know a new topic yet, so the client must
+            // retry
+        }
+        TreeMap<String, TopicSum> sums = new TreeMap<>();
+        responses.get(0).sums().forEach(sum -> sums.put(sum.prefix(), sum));
+        for (TopicSumsResponse response : responses.subList(1, responses.size())) {
+            for (TopicSum sum : response.sums()) {
+                TopicSum stored = new TopicSum(sum.prefix(), 0, 0, sum.records(), sum.bytes(), sum.written());
+                sums.merge(sum.prefix(), stored, TopicSum::plus);
+            }
+        }
+        return new TopicSumsResponse(List.copyOf(sums.values()), next);
+    }
+}

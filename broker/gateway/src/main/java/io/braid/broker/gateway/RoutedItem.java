@@ -1,0 +1,31 @@
+package io.braid.broker.gateway;
+
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The part of a message for one partition, group or transactional id.
+ *
+ * @param name the topic name, which may be empty if the id is set, or the group id or transactional id
+ * @param partition 0 if the item is not a partition
+ */
+record RoutedItem<T>(String name, Uuid topicId, int partition, T data) {
+    static <T> RoutedItem<T> of(String topic, int partition, T data) {
+        return new RoutedItem<>(topic, Uuid.ZERO_UUID, partition, data);
+    }
+
+    static <T> RoutedItem<T> of(String name, T data) {
+        return new RoutedItem<>(name, Uuid.ZERO_UUID, 0, data);
+    }
+
+    /** Returns the same item with data from another message. */
+    <U> RoutedItem<U> with(U other) {
+        return new RoutedItem<>(name, topicId, partition, other);
+    }
+
+    Key key() {
+        return new Key(name, topicId, partition);
+    }
+
+    /** Identifies an item. */
+    record Key(String name, Uuid topicId, int partition) {}
+}

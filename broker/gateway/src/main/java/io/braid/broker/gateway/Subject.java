@@ -1,7 +1,0 @@
-package io.braid.broker.gateway;
-
-/**
- * A partition, a group's offsets or a transactional id. Changes with the same key must take effect in the client's
- * order.
- */
-record Subject(Place place, Row.Key key) {}

@@ -1,0 +1,172 @@
+package io.braid.broker.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+
+/** An HTTP response. Immutable. */
+public final class Response {
+    private static final String TEXT = "text/plain; charset=utf-8";
+    private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String JSON = "application/json";
+    private static final Set<HttpResponseStatus> MAY_BE_EMPTY =
+            Set.of(HttpResponseStatus.NO_CONTENT, HttpResponseStatus.NOT_MODIFIED);
+    private static final JsonFactory JSON_FACTORY = new JsonFactory();
+    private static final byte[] EMPTY_BODY = new byte[0];
+
+    private final HttpResponseStatus status;
+    private final Map<String, String> headers;
+    private final byte[] body;
+    private final Optional<Consumer<EventStream>> events;
+
+    private Response(HttpResponseStatus status, Map<String, String> headers, byte[] body) {
+        this(status, headers, body, Optional.empty());
+    }
+
+    private Response(
+            HttpResponseStatus status,
+            Map<String, String> headers,
+            byte[] body,
+            Optional<Consumer<EventStream>> events) {
+        this.status = status;
+        this.headers = headers;
+        this.body = body;
+        this.events = events;
+    }
+
+    static Response of(HttpResponseStatus status, String line) {
+        Response response = of(status, TEXT, (line + "\n").getBytes(StandardCharsets.UTF_8));
+        return status.equals(HttpResponseStatus.METHOD_NOT_ALLOWED) ? response.with("allow", "GET, HEAD") : response;
+    }
+
+    static Response metrics(String text) {
+        return of(HttpResponseStatus.OK, PROMETHEUS, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Creates a response with a body. The array is not copied. */
+    public static Response of(HttpResponseStatus status, String type, byte[] body) {
+        return new Response(status, Map.of("content-type", type), body);
+    }
+
+    /** Builds a JSON response, or throws {@link RecordTooLargeException} if it exceeds {@link HttpLimits#MAX_RESPONSE_BYTES}. */
+    public static Response json(HttpResponseStatus status, JsonBody body) {
+        ResponseBuffer bytes = new ResponseBuffer();
+        write(body, bytes);
+        bytes.write('\n'); // for readability in a terminal
+        return of(status, JSON, bytes.toByteArray())
+                .with("x-content-type-options", "nosniff")
+                .with("cache-control", "no-store");
+    }
+
+    public static Response json(JsonBody body) {
+        return json(HttpResponseStatus.OK, body);
+    }
+
+    /** Builds a response in the error format of the REST API. */
+    static Response error(HttpResponseStatus status, String code, String message) {
+        return json(status, out -> {
+            out.writeStartObject();
+            out.writeObjectFieldStart("error");
+            out.writeStringField("code", code);
+            out.writeStringField("message", message);
+            out.writeEndObject();
+            out.writeEndObject();
+        });
+    }
+
+    /** Writes a JSON value on one line. */
+    public static void write(JsonBody body, OutputStream to) {
+        try (JsonGenerator out = JSON_FACTORY.createGenerator(to)) {
+            body.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Creates a response with server-sent events, which continues until either side ends it.
+     *
+     * @param source receives the stream on the event loop once it has started
+     */
+    public static Response events(Consumer<EventStream> source) {
+        return new Response(
+                HttpResponseStatus.OK,
+                Map.of(
+                        "content-type", "text/event-stream",
+                        "cache-control", "no-store",
+                        "x-accel-buffering", "no", // disables response buffering in nginx
+                        "x-content-type-options", "nosniff"),
+                EMPTY_BODY,
+                Optional.of(source));
+    }
+
+    /** Returns the event source, or empty if this response is not an event stream. */
+    public Optional<Consumer<EventStream>> events() {
+        return events;
+    }
+
+    /** Creates a response without a body. */
+    public static Response empty(HttpResponseStatus status) {
+        return new Response(status, Map.of(), EMPTY_BODY);
+    }
+
+    /** Returns a copy with an additional header. */
+    public Response with(String header, String value) {
+        Map<String, String> more = new LinkedHashMap<>(headers);
+        more.put(header, value);
+        return new Response(status, more, body, events);
+    }
+
+    /** Returns the value of a header. The name must be in lower case. */
+    Optional<String> header(String name) {
+        return Optional.ofNullable(headers.get(name));
+    }
+
+    public int bodyBytes() {
+        return body.length;
+    }
+
+    public HttpResponseStatus status() {
+        return status;
+    }
+
+    /** Returns the status line and headers that precede the events. */
+    HttpResponse streamHead(boolean chunked) {
+        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
+        headers.forEach((name, value) -> response.headers().set(name, value));
+        response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        HttpUtil.setTransferEncodingChunked(response, chunked);
+        return response;
+    }
+
+    FullHttpResponse toHttp(boolean keepAlive) {
+        FullHttpResponse response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
+        headers.forEach((name, value) -> response.headers().set(name, value));
+        if (body.length > 0 || !MAY_BE_EMPTY.contains(status)) {
+            response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        }
+        response.headers()
+                .set(HttpHeaderNames.CONNECTION, keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
+        return response;
+    }
+}

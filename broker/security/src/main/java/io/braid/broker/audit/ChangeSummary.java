@@ -1,0 +1,253 @@
+package io.braid.broker.audit;
+
+import io.braid.controller.CommandCodec;
+import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.page.DeletePrefixRequest;
+import io.braid.protocol.page.DeletePrefixResponse;
+import io.braid.quorum.message.SubmitCommandRequest;
+import io.braid.quorum.message.SubmitCommandResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Summarizes administrative requests and their results for the audit log. Configuration values are omitted because some
+ * are secrets. Stateless.
+ */
+final class ChangeSummary {
+    /** The maximum number of resources listed for one request. */
+    private static final int MAX_LISTED = 20;
+
+    private ChangeSummary() {}
+
+    static String of(ApiMessage request) {
+        if (request instanceof CreateTopicsRequestData create) {
+            return list(create.topics(), topic -> topic.name());
+        }
+        if (request instanceof DeleteTopicsRequestData delete) {
+            return delete.topics().isEmpty()
+                    ? list(delete.topicNames(), name -> name)
+                    : list(
+                            delete.topics(),
+                            topic -> topic.name() == null ? topic.topicId().toString() : topic.name());
+        }
+        if (request instanceof CreatePartitionsRequestData grow) {
+            return list(grow.topics(), topic -> topic.name() + " to " + topic.count());
+        }
+        if (request instanceof DeleteRecordsRequestData delete) {
+            return list(delete.topics(), topic -> topic.name());
+        }
+        if (request instanceof DeleteGroupsRequestData delete) {
+            return list(delete.groupsNames(), name -> name);
+        }
+        if (request instanceof OffsetDeleteRequestData delete) {
+            return delete.groupId() + ": " + list(delete.topics(), topic -> topic.name());
+        }
+        if (request instanceof CreateAclsRequestData create) {
+            return list(
+                    create.creations(),
+                    acl -> acl(
+                            acl.principal(),
+                            acl.permissionType(),
+                            acl.operation(),
+                            acl.resourceType(),
+                            acl.resourcePatternType(),
+                            acl.resourceName(),
+                            acl.host()));
+        }
+        if (request instanceof DeleteAclsRequestData delete) {
+            return list(
+                    delete.filters(),
+                    acl -> acl(
+                            acl.principalFilter(),
+                            acl.permissionType(),
+                            acl.operation(),
+                            acl.resourceTypeFilter(),
+                            acl.patternTypeFilter(),
+                            acl.resourceNameFilter(),
+                            acl.hostFilter()));
+        }
+        return ofSettings(request);
+    }
+
+    private static String ofSettings(ApiMessage request) {
+        if (request instanceof AlterConfigsRequestData alter) {
+            return list(
+                    alter.resources(),
+                    of -> resource(of.resourceType(), of.resourceName()) + " "
+                            + list(of.configs(), config -> config.name()));
+        }
+        if (request instanceof IncrementalAlterConfigsRequestData alter) {
+            return list(
+                    alter.resources(),
+                    of -> resource(of.resourceType(), of.resourceName()) + " "
+                            + list(of.configs(), config -> config.name()));
+        }
+        if (request instanceof AlterClientQuotasRequestData alter) {
+            return list(
+                    alter.entries(),
+                    of -> list(of.entity(), part -> part.entityType() + "=" + part.entityName()) + " "
+                            + list(of.ops(), op -> op.key() + "=" + (op.remove() ? "" : op.value())));
+        }
+        if (request instanceof AlterUserScramCredentialsRequestData alter) {
+            String set = list(alter.upsertions(), user -> user.name());
+            String deleted = list(alter.deletions(), user -> user.name());
+            return Stream.of(set.isEmpty() ? "" : "set " + set, deleted.isEmpty() ? "" : "deleted " + deleted)
+                    .filter(text -> !text.isEmpty())
+                    .collect(Collectors.joining(" "));
+        }
+        if (request instanceof AlterPartitionReassignmentsRequestData alter) {
+            return list(alter.topics(), topic -> topic.name());
+        }
+        if (request instanceof ElectLeadersRequestData elect) {
+            return elect.topicPartitions() == null ? "all" : list(elect.topicPartitions(), topic -> topic.topic());
+        }
+        if (request instanceof UpdateFeaturesRequestData update) {
+            return list(update.featureUpdates(), of -> of.feature() + "=" + of.maxVersionLevel());
+        }
+        if (request instanceof UnregisterBrokerRequestData unregister) {
+            return "broker " + unregister.brokerId();
+        }
+        if (request instanceof DeletePrefixRequest delete) {
+            return delete.prefix() + "*";
+        }
+        if (request instanceof SubmitCommandRequest submit) {
+            try {
+                return CommandCodec.decode(submit.proposal()).command().toString();
+            } catch (MalformedException e) {
+                return "no command";
+            }
+        }
+        return request.getClass().getSimpleName();
+    }
+
+    private static <T> String list(Collection<T> all, Function<T, String> name) {
+        String text = all.stream().limit(MAX_LISTED).map(name).collect(Collectors.joining(", "));
+        return all.size() > MAX_LISTED ? text + " and " + (all.size() - MAX_LISTED) + " more" : text;
+    }
+
+    private static String acl(
+            String principal, byte permission, byte operation, byte type, byte patternType, String name, String host) {
+        return principal + " " + AclPermissionType.fromCode(permission) + " " + AclOperation.fromCode(operation) + " "
+                + ResourceType.fromCode(type) + " " + PatternType.fromCode(patternType) + " " + name + " from " + host;
+    }
+
+    private static String resource(byte type, String name) {
+        return ConfigResource.Type.forId(type) + " " + name;
+    }
+
+    /** Counts the error codes in a response. Returns an empty map if the response reports no results. */
+    static Map<Errors, Integer> results(ApiMessage response) {
+        if (response instanceof CreateTopicsResponseData created) {
+            return count(created.topics(), result -> result.errorCode());
+        }
+        if (response instanceof DeleteTopicsResponseData deleted) {
+            return count(deleted.responses(), result -> result.errorCode());
+        }
+        if (response instanceof CreatePartitionsResponseData grown) {
+            return count(grown.results(), result -> result.errorCode());
+        }
+        if (response instanceof DeleteRecordsResponseData deleted) {
+            return count(
+                    deleted.topics().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .toList(),
+                    result -> result.errorCode());
+        }
+        if (response instanceof DeleteGroupsResponseData deleted) {
+            return count(deleted.results(), result -> result.errorCode());
+        }
+        if (response instanceof OffsetDeleteResponseData deleted) {
+            return count(List.of(deleted), result -> result.errorCode());
+        }
+        if (response instanceof CreateAclsResponseData created) {
+            return count(created.results(), result -> result.errorCode());
+        }
+        if (response instanceof DeleteAclsResponseData deleted) {
+            return count(deleted.filterResults(), result -> result.errorCode());
+        }
+        return resultsOfSettings(response);
+    }
+
+    private static Map<Errors, Integer> resultsOfSettings(ApiMessage response) {
+        if (response instanceof AlterConfigsResponseData altered) {
+            return count(altered.responses(), result -> result.errorCode());
+        }
+        if (response instanceof IncrementalAlterConfigsResponseData altered) {
+            return count(altered.responses(), result -> result.errorCode());
+        }
+        if (response instanceof AlterClientQuotasResponseData altered) {
+            return count(altered.entries(), result -> result.errorCode());
+        }
+        if (response instanceof AlterUserScramCredentialsResponseData altered) {
+            return count(altered.results(), result -> result.errorCode());
+        }
+        if (response instanceof AlterPartitionReassignmentsResponseData altered) {
+            return count(List.of(altered), result -> result.errorCode());
+        }
+        if (response instanceof ElectLeadersResponseData elected) {
+            return count(List.of(elected), result -> result.errorCode());
+        }
+        if (response instanceof UpdateFeaturesResponseData updated) {
+            return count(List.of(updated), result -> result.errorCode());
+        }
+        if (response instanceof UnregisterBrokerResponseData unregistered) {
+            return count(List.of(unregistered), result -> result.errorCode());
+        }
+        if (response instanceof DeletePrefixResponse deleted) {
+            return deleted.error() == Errors.NONE
+                    ? Map.of(Errors.NONE, deleted.deleted(), Errors.TOPIC_AUTHORIZATION_FAILED, deleted.denied())
+                    : Map.of(deleted.error(), 1);
+        }
+        return response instanceof SubmitCommandResponse submitted
+                ? Map.of(submitted.result().error(), 1)
+                : Map.of();
+    }
+
+    private static <T> Map<Errors, Integer> count(Collection<T> results, Function<T, Short> code) {
+        return results.stream()
+                .collect(Collectors.toMap(result -> Errors.forCode(code.apply(result)), r -> 1, Integer::sum));
+    }
+}

@@ -1,0 +1,40 @@
+package io.braid.broker.shard;
+
+import io.braid.broker.shard.replica.LogStarts;
+import io.braid.log.read.LogOffsets;
+import io.braid.log.read.OrderedLog;
+import io.braid.log.table.EpochTable;
+
+/**
+ * A snapshot of a shard's entire log, across all topics. Immutable and usable from any thread.
+ *
+ * @param epochs the start of each leader epoch
+ * @param decided whether there were no open or aborted transactions, in which case all committed entries are
+ *     visible
+ * @param starts the log start offsets, below which records are not visible
+ * @param marks the views' cached scan results; the only mutable component
+ */
+public record SharedLogSnapshot(
+        int shardId, OrderedLog entries, EpochTable epochs, boolean decided, LogStarts starts, ViewMarks marks) {
+    public LogOffsets offsets() {
+        return entries.offsets();
+    }
+
+    /** Returns the lowest offset that may still have data. */
+    public long startOffset() {
+        return offsets().of(entries.firstLsn());
+    }
+
+    /** Returns the offset after the last entry. */
+    public long endOffset() {
+        return offsets().of(entries.nextLsn());
+    }
+
+    /**
+     * Returns the leader epoch in which the record at an offset was appended, or the first record's epoch for an
+     * earlier offset.
+     */
+    public int epochAt(long offset) {
+        return Math.max(0, epochs.epochAt(offsets().lsn(offset)));
+    }
+}

@@ -1,0 +1,277 @@
+package io.braid.broker.shard;
+
+import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.shard.replica.ShardStore;
+import io.braid.broker.transaction.Join;
+import io.braid.broker.transaction.OpenPartition;
+import io.braid.broker.transaction.TransactionEnd;
+import io.braid.broker.transaction.TransactionJoins;
+import io.braid.log.disk.LogFullException;
+import io.braid.log.table.TransactionTable;
+import io.braid.protocol.records.EndOfTransaction;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.ToIntFunction;
+import org.agrona.collections.IntArrayList;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A shard's participation in transactions. The leader joins a transaction before it accepts the transaction's first
+ * batch, and writes the markers to all partitions together.
+ *
+ * <p>Owned by the shard thread; the coordinator responds on other threads.
+ */
+public final class TransactionParticipant implements ProducerJoins.Outcome {
+    private final Host host;
+    private final ShardStore log;
+    private final ShardReplica replica;
+    private final TransactionJoins coordinator;
+    private final ProducerJoins joins;
+    /** The topics, by producer, whose markers are in the log but not yet known to be on enough replicas. */
+    private final Map<Long, Set<Uuid>> unsafeEnds = new HashMap<>();
+
+    /** The local replica of the shard. All methods except {@link #submit} are called on its thread. */
+    public interface Host {
+        int shardId();
+
+        /** Returns the leader epoch, or -1 if this broker does not lead the shard or its log is offline. */
+        int leaderEpoch();
+
+        /** Returns whether the log no longer accepts appends. */
+        boolean offline();
+
+        /** Runs a step on the shard thread, passing the time in milliseconds. Any thread. */
+        void submit(LongConsumer step);
+
+        /** Accepts batches that are ready to be appended. */
+        void take(AppendTask task);
+
+        /** Appends the accepted batches that are not in the log yet. */
+        void appendPending(long nowMs);
+
+        /** Called after an entry that no task waits for was appended. */
+        void onControlEntry();
+
+        /** Reports NONE once the entries below the LSN are committed, or an error if the outcome is unknown. */
+        void whenCommitted(long lsn, Consumer<Errors> response);
+
+        /** Takes the shard offline because its log has failed. */
+        void goOffline(Exception e);
+    }
+
+    /**
+     * Creates the participant.
+     *
+     * @param log the replica's log
+     */
+    public TransactionParticipant(Host host, ShardStore log, ShardReplica replica, TransactionJoins coordinator) {
+        this.host = host;
+        this.log = log;
+        this.replica = replica;
+        this.coordinator = coordinator;
+        this.joins = new ProducerJoins(host.shardId(), this::sendJoin, this);
+    }
+
+    // ---- joining
+
+    /** Stages a task with transactional batches as soon as the shard has joined their transaction. */
+    public void add(AppendTask task) {
+        joins.add(task);
+    }
+
+    private void sendJoin(Join join) {
+        var unused =
+                coordinator.join(join).thenAccept(response -> host.submit(nowMs -> joins.onJoined(join, response)));
+    }
+
+    @Override
+    public void stage(AppendTask task) {
+        host.take(task);
+    }
+
+    @Override
+    public void reject(AppendTask task, Errors error) {
+        for (PartitionAppend append : task.appends()) {
+            if (error.exception() instanceof RetriableException) {
+                replica.reject(append, error, null);
+            } else {
+                append.fail(error, null);
+            }
+        }
+        task.onDone().run();
+    }
+
+    /** Fails all waiting tasks because this broker no longer leads. */
+    public void onLeadLost(Errors error) {
+        joins.onLeadLost(error);
+        unsafeEnds.clear();
+    }
+
+    /** Expires waiting tasks. Must be called several times per second. */
+    public void tick(long nowMs) {
+        joins.tick(nowMs);
+    }
+
+    // ---- ending
+
+    /** Implements {@link io.braid.broker.transaction.TransactionalShards#end}. */
+    public void end(
+            int leaderEpoch,
+            TransactionEnd end,
+            ToIntFunction<Uuid> minInSyncReplicas,
+            long nowMs,
+            Consumer<Errors> response) {
+        int epoch = host.leaderEpoch();
+        if (epoch < 0) {
+            response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
+        } else if (leaderEpoch != epoch) {
+            response.accept(leaderEpoch < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
+        } else if (!joins.onEnd(end)) {
+            response.accept(Errors.NONE);
+        } else {
+            host.appendPending(nowMs);
+            TransactionTable transactions = log.transactions();
+            IntArrayList rows = new IntArrayList();
+            transactions.forEachOf(end.producerId(), row -> {
+                if (transactions.epoch(row, end.producerId()) <= end.producerEpoch()) {
+                    rows.addInt(row);
+                }
+            });
+            append(rows, end, minInSyncReplicas, nowMs, response);
+        }
+    }
+
+    /** Implements {@link io.braid.broker.transaction.TransactionalShards#endIn}. */
+    void endIn(
+            List<OpenPartition> partitions,
+            TransactionEnd end,
+            ToIntFunction<Uuid> minInSyncReplicas,
+            long nowMs,
+            Consumer<Errors> response) {
+        if (host.leaderEpoch() < 0) {
+            response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
+            return;
+        }
+        host.appendPending(nowMs);
+        IntArrayList rows = new IntArrayList();
+        for (OpenPartition partition : partitions) {
+            int row = replica.find(partition.topicId(), partition.partition());
+            int producer = row < 0 ? -1 : log.producers().find(row, end.producerId());
+            if (producer >= 0 && log.producers().epoch(producer) > end.producerEpoch()) {
+                response.accept(Errors.INVALID_PRODUCER_EPOCH);
+                return;
+            }
+            if (row >= 0 && log.transactions().firstOffset(row, end.producerId()) >= 0) {
+                rows.addInt(row);
+            }
+        }
+        append(rows, end, minInSyncReplicas, nowMs, response);
+    }
+
+    /**
+     * Appends the markers and responds once they and all earlier entries are committed, because an earlier marker may
+     * still be uncommitted. A marker must be as durable as the transaction's records, so it needs as many in-sync
+     * replicas as their topics require for acks=all. Otherwise the sender receives an error and retries.
+     */
+    private void append(
+            IntArrayList partitionRows,
+            TransactionEnd end,
+            ToIntFunction<Uuid> minInSyncReplicas,
+            long nowMs,
+            Consumer<Errors> response) {
+        if (host.offline()) {
+            response.accept(Errors.KAFKA_STORAGE_ERROR);
+            return;
+        }
+        int[] rows = partitionRows.toIntArray();
+        Arrays.sort(rows);
+        Set<Uuid> topics = topicsOf(rows);
+        topics.addAll(unsafeEnds.getOrDefault(end.producerId(), Set.of()));
+        if (!hasEnoughInSync(topics, minInSyncReplicas)) {
+            response.accept(Errors.NOT_ENOUGH_REPLICAS);
+            return;
+        }
+        try {
+            if (rows.length > 0) {
+                replica.appendEnds(
+                        rows,
+                        EndOfTransaction.of(
+                                end.producerId(), end.producerEpoch(), end.commit(), end.coordinatorEpoch(), nowMs),
+                        nowMs);
+                host.onControlEntry();
+            }
+            unsafeEnds.put(end.producerId(), topics);
+            host.whenCommitted(
+                    log.nextLsn(),
+                    error -> response.accept(outcome(error, end.producerId(), topics, minInSyncReplicas)));
+        } catch (LogFullException e) {
+            response.accept(Errors.KAFKA_STORAGE_ERROR);
+        } catch (IOException | RuntimeException e) {
+            host.goOffline(e);
+            response.accept(Errors.KAFKA_STORAGE_ERROR);
+        }
+    }
+
+    private Set<Uuid> topicsOf(int[] rows) {
+        Set<Uuid> topics = new HashSet<>();
+        Uuid last = Uuid.ZERO_UUID;
+        for (int row : rows) { // The partitions of a topic are usually adjacent.
+            long msb = log.partitions().topicIdMsb(row);
+            long lsb = log.partitions().topicIdLsb(row);
+            if (last.getMostSignificantBits() != msb || last.getLeastSignificantBits() != lsb) {
+                last = new Uuid(msb, lsb);
+                topics.add(last);
+            }
+        }
+        return topics;
+    }
+
+    /** Reads the current settings, so that lowering {@code min.insync.replicas} or deleting a topic releases a waiting transaction. */
+    private boolean hasEnoughInSync(Set<Uuid> topics, ToIntFunction<Uuid> minInSyncReplicas) {
+        int required = 0;
+        for (Uuid topic : topics) {
+            required = Math.max(required, minInSyncReplicas.applyAsInt(topic));
+        }
+        return replica.hasEnoughInSync(required);
+    }
+
+    private Errors outcome(Errors error, long producerId, Set<Uuid> topics, ToIntFunction<Uuid> minInSyncReplicas) {
+        if (error != Errors.NONE) {
+            return error;
+        }
+        if (!hasEnoughInSync(topics, minInSyncReplicas)) {
+            return Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+        }
+        unsafeEnds.remove(producerId);
+        return Errors.NONE;
+    }
+
+    // ---- inspection
+
+    /** Implements {@link io.braid.broker.transaction.TransactionalShards#open}. */
+    void open(long producerId, BiConsumer<Errors, List<OpenPartition>> response) {
+        if (host.leaderEpoch() < 0) {
+            response.accept(Errors.NOT_LEADER_OR_FOLLOWER, List.of());
+            return;
+        }
+        List<OpenPartition> open = new ArrayList<>();
+        log.transactions().forEachOf(producerId, row -> {
+            Uuid topic =
+                    new Uuid(log.partitions().topicIdMsb(row), log.partitions().topicIdLsb(row));
+            open.add(new OpenPartition(topic, log.partitions().partition(row)));
+        });
+        response.accept(Errors.NONE, open);
+    }
+}

@@ -1,0 +1,82 @@
+package io.braid.broker.shard.replica;
+
+import io.braid.image.ShardImage;
+import io.braid.log.entry.EntryRun;
+import io.braid.log.table.EpochEndLsn;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Computes the response to a follower's fetch: whether its log matches this one, where it diverges, or why the fetch is
+ * rejected. Has no side effects. Owned by the shard thread.
+ */
+final class FetchResponder {
+    private final int shardId;
+    private final ShardStore store;
+
+    FetchResponder(int shardId, ShardStore store) {
+        this.shardId = shardId;
+        this.store = store;
+    }
+
+    /**
+     * Returns whether the fetch is valid and the follower's position matches this log.
+     *
+     * @param leader null unless this broker leads
+     */
+    boolean matches(LeaderState leader, ReplicaFetch fetch) {
+        return validate(leader, fetch) == Errors.NONE && divergence(fetch).isEmpty();
+    }
+
+    /**
+     * Returns the response without entries. {@link #hasEntriesFor} determines whether to add them.
+     *
+     * @param leader null unless this broker leads
+     * @param assignment the latest assignment, or null if there is none
+     */
+    FetchResult respond(LeaderState leader, ShardAssignment assignment, long commitLsn, ReplicaFetch fetch) {
+        Errors error = validate(leader, fetch);
+        Optional<EpochEndLsn> divergence = error == Errors.NONE ? divergence(fetch) : Optional.empty();
+        long startLsn = store.startLsn();
+        if (error == Errors.NONE && divergence.isEmpty() && fetch.fetchLsn() < startLsn) {
+            error = Errors.OFFSET_OUT_OF_RANGE;
+        }
+        return new FetchResult(
+                shardId,
+                error,
+                assignment == null ? ShardImage.NO_LEADER : assignment.leader(),
+                assignment == null ? ShardReplica.NO_EPOCH : assignment.leaderEpoch(),
+                commitLsn,
+                startLsn,
+                store.nextLsn(),
+                divergence,
+                EntryRun.empty(fetch.fetchLsn()));
+    }
+
+    /** Returns whether the response should include the entries from {@code fetchLsn} on. */
+    boolean hasEntriesFor(ReplicaFetch fetch, FetchResult response) {
+        return response.matches() && fetch.maxBytes() > 0 && fetch.fetchLsn() < store.nextLsn();
+    }
+
+    private Errors validate(LeaderState leader, ReplicaFetch fetch) {
+        if (leader == null) {
+            return Errors.NOT_LEADER_OR_FOLLOWER;
+        }
+        Errors error = leader.validate(fetch);
+        if (error == Errors.NONE && fetch.lastEpoch() == ReplicaFetch.CONTINUES) {
+            boolean continues = leader.matched(fetch) && fetch.fetchLsn() <= store.nextLsn();
+            return continues ? Errors.NONE : Errors.UNKNOWN_LEADER_EPOCH;
+        }
+        return error;
+    }
+
+    /** Detects a divergence from the epoch table alone (KIP-595). */
+    private Optional<EpochEndLsn> divergence(ReplicaFetch fetch) {
+        if (fetch.lastEpoch() == ReplicaFetch.CONTINUES || fetch.fetchLsn() == 0) {
+            return Optional.empty();
+        }
+        EpochEndLsn end = store.epochs().endOf(fetch.lastEpoch(), store.nextLsn());
+        boolean same = end.leaderEpoch() == fetch.lastEpoch() && fetch.fetchLsn() <= end.endLsn();
+        return same ? Optional.empty() : Optional.of(end);
+    }
+}

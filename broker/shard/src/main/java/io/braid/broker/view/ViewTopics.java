@@ -1,0 +1,86 @@
+package io.braid.broker.view;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.log.read.ExpectedBatches;
+import io.braid.log.read.LogOrderReader;
+import java.nio.charset.StandardCharsets;
+import org.apache.kafka.common.Uuid;
+
+/** Selects the topics of a shard that belong to a view, for one response. Owned by one reader. */
+final class ViewTopics implements LogOrderReader.Topics {
+    private final ClusterImage image;
+    private final TopicNames.OfShard names;
+    private final byte[] prefix;
+
+    /** The names for the upcoming batches, starting at {@link #next}. */
+    private final FoundNames ahead = new FoundNames();
+    /** The name of a topic that was looked up out of order. */
+    private final FoundNames single = new FoundNames();
+
+    private ExpectedBatches expected = new ExpectedBatches();
+    private int next;
+    private int end;
+
+    // The most recently queried topic.
+    private long lastMsb;
+    private long lastLsb;
+    private FoundNames lastIn;
+    private int lastAt;
+    private boolean lastShown;
+
+    ViewTopics(ClusterImage image, TopicNames.OfShard names, TopicImage view) {
+        this.image = image;
+        this.names = names;
+        this.prefix = view.viewOf().getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void expect(ExpectedBatches batches) {
+        expected = batches;
+        next = 0;
+        end = batches.count();
+        lastIn = null;
+        names.find(batches, ahead);
+    }
+
+    /** Returns the upcoming batches. */
+    ExpectedBatches expected() {
+        return expected;
+    }
+
+    @Override
+    public boolean contains(long idMsb, long idLsb) {
+        if (lastIn == null || idMsb != lastMsb || idLsb != lastLsb) {
+            lookUp(idMsb, idLsb);
+            lastMsb = idMsb;
+            lastLsb = idLsb;
+            lastShown = lastIn.startsWith(lastAt, prefix);
+        }
+        return lastShown;
+    }
+
+    /** Whether the topic of the last {@link #contains} call no longer exists. */
+    boolean isDeleted() {
+        return !lastIn.exists(lastAt);
+    }
+
+    /** Sets the source headers to a partition of the topic from the last {@link #contains} call. */
+    void setSource(SourceHeaders headers, int partition) {
+        lastIn.setSource(lastAt, headers, partition);
+    }
+
+    private void lookUp(long idMsb, long idLsb) {
+        while (next < end) {
+            int i = next++;
+            if (expected.topicIdMsb(i) == idMsb && expected.topicIdLsb(i) == idLsb) {
+                lastIn = ahead;
+                lastAt = i;
+                return;
+            }
+        }
+        single.set(0, image.topic(new Uuid(idMsb, idLsb)).map(TopicImage::name).orElse(""));
+        lastIn = single;
+        lastAt = 0;
+    }
+}

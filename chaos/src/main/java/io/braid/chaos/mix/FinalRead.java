@@ -1,0 +1,98 @@
+package io.braid.chaos.mix;
+
+import io.braid.chaos.history.Op;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** Reads all committed records of the mix after the faults and the workloads have ended. Used by one thread. */
+final class FinalRead {
+    private static final String BARRIER = "mix-barrier";
+    private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
+
+    private interface Attempt {
+        void run() throws InterruptedException, ExecutionException;
+    }
+
+    private final MixClients clients;
+    private final long deadlineMs;
+    private int readers;
+
+    FinalRead(MixClients clients, Duration timeout) {
+        this.clients = clients;
+        this.deadlineMs = clients.history().nowMs() + timeout.toMillis();
+    }
+
+    void run(List<Workload> workloads) throws InterruptedException {
+        try (KafkaConsumer<byte[], byte[]> offsets =
+                clients.consumer(Op.FINAL_READER, MixClients.Route.DIRECT, Map.of())) {
+            retry(() -> awaitMetadata(offsets.partitionsFor(MixTopics.ALL_VIEW).size()));
+            retry(() -> read(offsets, MixTopics.ALL_VIEW, MixTopics.PREFIX));
+            // Compaction can remove a tombstone during one pass, after the reader has seen the older value.
+            retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
+            retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
+            for (Workload workload : workloads) {
+                retry(workload::readFinalState);
+            }
+        } catch (KafkaException e) {
+            clients.history().note(Op.Note.Kind.STUCK, Op.FINAL_READER, "cannot read the feature mix: " + e);
+        }
+    }
+
+    /** Writes to a new topic in every shard. A leader that accepts the write has applied all earlier topic deletions. */
+    private void awaitMetadata(int shards) throws InterruptedException, ExecutionException {
+        MixTopics.create(clients.admin(), MixTopics.topic(BARRIER, Optional.of(shards)));
+        try (KafkaProducer<byte[], byte[]> producer = clients.producer(BARRIER, MixClients.Route.DIRECT, Map.of())) {
+            List<Future<RecordMetadata>> writes = IntStream.range(0, shards)
+                    .mapToObj(partition -> producer.send(new ProducerRecord<>(BARRIER, partition, null, new byte[0])))
+                    .toList();
+            for (Future<RecordMetadata> write : writes) {
+                write.get();
+            }
+        }
+    }
+
+    /** @param prefix the prefix of the topics whose records the source returns */
+    private void read(KafkaConsumer<byte[], byte[]> offsets, String source, String prefix) {
+        String process = Op.FINAL_READER + "-" + ++readers;
+        try (RecordingReader reader = new RecordingReader(clients, process, MixClients.Route.DIRECT, COMMITTED)) {
+            reader.assign(source);
+            Map<TopicPartition, Long> ends =
+                    offsets.endOffsets(reader.positions().keySet());
+            while (reader.positions().entrySet().stream().anyMatch(at -> at.getValue() < ends.get(at.getKey()))) {
+                if (clients.history().nowMs() > deadlineMs) {
+                    throw new TimeoutException("the reader is at " + reader.positions() + ", the ends are " + ends);
+                }
+                reader.poll();
+            }
+            Map<String, Object> fields = Map.of("source", source, "prefix", prefix, "partitions", ends.size());
+            clients.history().add(new Op.Event(clients.history().nowMs(), process, "read-all", fields));
+        }
+    }
+
+    private void retry(Attempt attempt) throws InterruptedException {
+        while (true) {
+            try {
+                attempt.run();
+                return;
+            } catch (KafkaException | ExecutionException e) {
+                if (clients.history().nowMs() > deadlineMs) {
+                    throw new KafkaException(e);
+                }
+                clients.error(Op.FINAL_READER, e);
+                Thread.sleep(500);
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.braid.client.producer;
+
+import io.braid.client.ClusterClient;
+import io.braid.client.network.BrokerLink;
+import io.braid.client.network.ClientSoftware;
+import io.braid.client.network.Failures;
+import io.braid.protocol.watch.WatchApi;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Checks whether the cluster supports {@link io.braid.protocol.AppendCondition}. A broker without support would append
+ * unconditionally, so the producer sends no condition until a broker has confirmed that all brokers support it. A
+ * positive result is cached, because the cluster's feature level never decreases. Thread-safe.
+ */
+final class ConditionalAppendSupport {
+    private static final String FEATURE = "metadata.version";
+    private static final int FIRST_LEVEL = 8;
+    private static final short API_VERSIONS_VERSION = 3;
+
+    private final ClusterClient cluster;
+    private volatile boolean supported;
+
+    ConditionalAppendSupport(ClusterClient cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Blocks until the cluster is known to support conditional appends.
+     *
+     * @param maxWaitNs the maximum time to block; ignored on the event loop, which never blocks
+     * @throws UnsupportedVersionException if the cluster does not support them; the next call checks again
+     * @throws TimeoutException if no broker responds in time
+     */
+    void check(long maxWaitNs) throws InterruptedException {
+        if (supported) {
+            return;
+        }
+        boolean mayWait = !cluster.eventLoop().inEventLoop();
+        CompletableFuture<Boolean> response = cluster.ask(
+                "support for conditional appends",
+                link -> query(link, cluster.config().requestTimeout()));
+        try {
+            supported = response.get(mayWait ? maxWaitNs : 0, TimeUnit.NANOSECONDS);
+        } catch (java.util.concurrent.TimeoutException e) {
+            throw new TimeoutException(
+                    "support for conditional appends is not known after " + maxWaitNs / 1_000_000 + " ms", e);
+        } catch (ExecutionException e) {
+            Throwable cause = Failures.cause(e.getCause());
+            throw cause instanceof RuntimeException known ? known : new ApiException(cause);
+        }
+        if (!supported) {
+            throw new UnsupportedVersionException(
+                    "conditional appends require a Braid cluster whose " + FEATURE + " is at least " + FIRST_LEVEL
+                            + ", because older brokers ignore the condition; run braid features upgrade");
+        }
+    }
+
+    /** Requests the features again, because a connection only knows those from the time it was opened. */
+    private static CompletableFuture<Boolean> query(BrokerLink link, Duration timeout) {
+        return link.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
+                .thenApply(response -> isSupported((ApiVersionsResponseData) response));
+    }
+
+    /** Also checks that the broker is Braid, because Kafka has a feature with the same name but different levels. */
+    static boolean isSupported(ApiVersionsResponseData response) {
+        Errors.forCode(response.errorCode()).maybeThrow();
+        boolean braid = response.apiKeys().stream()
+                .anyMatch(api -> api.apiKey() == WatchApi.KEY || api.apiKey() == WatchApi.DIRECT_KEY);
+        return braid
+                && response.finalizedFeatures().stream()
+                        .anyMatch(
+                                feature -> feature.name().equals(FEATURE) && feature.maxVersionLevel() >= FIRST_LEVEL);
+    }
+}

@@ -1,0 +1,30 @@
+package io.braid.client.producer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConditionalAppendSupportTest {
+    @ParameterizedTest
+    @CsvSource({
+        "Braid,                   10050, 8,  true",
+        "Braid later,             10050, 9,  true",
+        "a gateway of Braid,      10051, 8,  true",
+        "Braid with older nodes,  10050, 7,  false",
+        "Kafka 4.3,               74,    30, false",
+        "Kafka 2.4,               0,     0,  false",
+    })
+    void areSupportedOnlyIfAllBrokersSupportThem(String who, short key, short level, boolean heeded) {
+        ApiVersionsResponseData response = new ApiVersionsResponseData();
+        response.apiKeys().add(new ApiVersion().setApiKey((short) 0).setMaxVersion((short) 13));
+        response.apiKeys().mustAdd(new ApiVersion().setApiKey(key == 0 ? 1 : key));
+        response.finalizedFeatures()
+                .add(new FinalizedFeatureKey().setName("metadata.version").setMaxVersionLevel(level));
+
+        assertThat(ConditionalAppendSupport.isSupported(response)).as(who).isEqualTo(heeded);
+    }
+}

@@ -1,0 +1,23 @@
+package io.braid.cli.connection;
+
+import io.braid.cli.console.Failure;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.errors.InterruptException;
+
+/** Waits for futures of the Kafka client library. */
+public final class KafkaFutures {
+
+    private KafkaFutures() {}
+
+    /** Returns the result of the future, or throws the cause of its failure. */
+    public static <T> T await(Future<T> response) {
+        try {
+            return response.get();
+        } catch (ExecutionException e) {
+            throw Failure.root(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+}

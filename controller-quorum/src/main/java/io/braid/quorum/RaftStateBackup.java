@@ -1,0 +1,60 @@
+package io.braid.quorum;
+
+import io.braid.log.disk.CheckedProperties;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+
+/**
+ * The file {@code raft-state} next to the Raft directory: a backup of this member's last known term and voter entry.
+ * Ratis keeps them in {@code raft-meta} and {@code raft-meta.conf}, but replaces those with empty files if a write
+ * fails, for example on a full disk.
+ */
+record RaftStateBackup(long term, LogEntryProto voters) {
+    static final String FILE = "raft-state";
+    private static final String VERSION = "1";
+
+    /** The term may have advanced since the backup, and this member may have voted, but not this many terms ahead. */
+    private static final int TERMS_AHEAD = 1_000;
+
+    /** Returns the contents for {@code raft-meta}, with a term in which this member has not voted. */
+    byte[] voteFile() {
+        return ("term=" + (term + TERMS_AHEAD) + "\nvotedFor=\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Writes the file atomically and fsyncs it. */
+    void write(Path directory) throws IOException {
+        CheckedProperties.write(
+                directory.resolve(FILE),
+                Map.of(
+                        "version",
+                        VERSION,
+                        "term",
+                        Long.toString(term),
+                        "voters",
+                        Base64.getUrlEncoder().withoutPadding().encodeToString(voters.toByteArray())));
+    }
+
+    /** Returns empty if the file is missing or unusable. */
+    static Optional<RaftStateBackup> read(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        Optional<Properties> read = Files.exists(file) ? CheckedProperties.read(file) : Optional.empty();
+        if (read.isEmpty() || !VERSION.equals(read.get().getProperty("version"))) {
+            return Optional.empty();
+        }
+        try {
+            byte[] voters = Base64.getUrlDecoder().decode(read.get().getProperty("voters", ""));
+            return Optional.of(new RaftStateBackup(
+                    Long.parseLong(read.get().getProperty("term")), LogEntryProto.parseFrom(voters)));
+        } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package io.braid.log.merge;
+
+import io.braid.log.files.LogFiles;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.index.SegmentInfo;
+import io.braid.log.retention.BatchSelector;
+import io.braid.log.segment.Segment;
+import io.braid.log.segment.SegmentFile;
+import io.braid.log.segment.SegmentList;
+import io.braid.log.sorted.SegmentManifest;
+import io.braid.log.sorted.SortedWriter;
+import io.braid.log.table.PartitionTableSnapshot;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Merges adjacent segments into one sorted segment file that can replace them. Used by one thread at a time; blocks.
+ */
+final class AdjacentMerge implements MergeOutput {
+    private final List<Segment> inputs;
+    private final LogFiles files;
+    private final LiveManifest manifest;
+    private final int logTag;
+    private final BatchSelector rule;
+    private final PartitionTableSnapshot partitions;
+    private final SegmentList log;
+    private final List<Segment> retained = new ArrayList<>();
+    private final List<MergeSource> sources = new ArrayList<>();
+
+    private int prepared;
+    private long preparedBytes;
+    private AdjacentSegments batches;
+    private SegmentMerge merge;
+    private SortedWriter writer;
+    private int number;
+    private Path file;
+    private PartitionKey partition;
+    private int previousSegment;
+    private Optional<SegmentInfo> made = Optional.empty();
+
+    /**
+     * Creates a merge.
+     *
+     * @param inputs adjacent segments in log order
+     * @param rule selects the batches to keep
+     * @param log all segments of the log
+     */
+    AdjacentMerge(
+            LogFiles files,
+            LiveManifest manifest,
+            List<Segment> inputs,
+            int logTag,
+            BatchSelector rule,
+            PartitionTableSnapshot partitions,
+            SegmentList log) {
+        this.files = files;
+        this.manifest = manifest;
+        this.inputs = List.copyOf(inputs);
+        this.logTag = logTag;
+        this.rule = rule;
+        this.partitions = partitions;
+        this.log = log;
+        for (int i = 1; i < inputs.size(); i++) {
+            if (inputs.get(i - 1).endLsn() > inputs.get(i).firstLsn()
+                    || inputs.get(i - 1).lastOrdinal() >= inputs.get(i).ordinal()) {
+                throw new IllegalArgumentException(inputs.get(i - 1).info() + " does not precede "
+                        + inputs.get(i).info());
+            }
+        }
+    }
+
+    List<Segment> inputs() {
+        return inputs;
+    }
+
+    /**
+     * Continues the merge. Returns true once the output is complete and fsynced.
+     *
+     * @param maxBytes the read limit, which may be exceeded by one batch
+     */
+    boolean advance(long maxBytes) throws IOException {
+        if (sources.isEmpty()) {
+            retain();
+        }
+        long limit = bytesRead() + maxBytes;
+        while (prepared < sources.size() && bytesRead() < limit) {
+            long some = sources.get(prepared).prepare(limit - bytesRead());
+            preparedBytes += some;
+            prepared += some == 0 ? 1 : 0;
+        }
+        if (prepared < sources.size() || bytesRead() >= limit) {
+            return false;
+        }
+        if (merge == null) {
+            batches = new AdjacentSegments(sources);
+            merge = new SegmentMerge(batches, rule, this);
+        }
+        boolean done = merge.advance(limit - bytesRead());
+        if (done && writer != null) {
+            made = Optional.of(writer.finish(info(), 0, log.before(inputs.get(0).ordinal())));
+        }
+        return done;
+    }
+
+    private void retain() throws IOException {
+        for (Segment segment : inputs) {
+            if (!segment.file().tryRetain()) {
+                throw segment.deleted();
+            }
+            retained.add(segment);
+            ControlFilter filter =
+                    new ControlFilter(partitions, segment == log.all().get(0));
+            sources.add(
+                    segment.isSorted()
+                            ? new SortedSource(segment, logTag, filter)
+                            : new AppendedSource(segment, logTag, filter));
+        }
+    }
+
+    private SegmentInfo info() {
+        SegmentInfo first = inputs.get(0).info();
+        SegmentInfo last = inputs.get(inputs.size() - 1).info();
+        long sealedMs = inputs.stream()
+                .mapToLong(segment -> segment.info().sealedMs())
+                .max()
+                .orElseThrow();
+        return new SegmentInfo(
+                first.firstSegment(), last.lastSegment(), first.firstLsn(), last.endLsn(), 0, sealedMs, number);
+    }
+
+    @Override
+    public void begin(PartitionKey key, int previous) {
+        partition = key;
+        previousSegment = previous;
+    }
+
+    /** Adds a batch. The file is created lazily, because no batch may survive. */
+    @Override
+    public void add(long lsn, ByteBuffer batch) throws IOException {
+        if (writer == null) {
+            List<ByteBuffer> controls = new ArrayList<>();
+            for (MergeSource source : sources) {
+                controls.addAll(source.controls());
+            }
+            number = manifest.nextNumber();
+            file = files.sorted(number);
+            writer = new SortedWriter(file, inputs.get(0).ordinal(), logTag, controls, manifest.step());
+        }
+        if (partition != null) {
+            writer.begin(partition, previousSegment);
+            partition = null;
+        }
+        writer.add(lsn, batch);
+    }
+
+    long bytesRead() {
+        return preparedBytes + (batches == null ? 0 : batches.bytesRead());
+    }
+
+    /** Returns whether an input has been deleted during the merge because all of its data became dead. */
+    boolean isOutdated() {
+        return inputs.stream().anyMatch(Segment::isDropped);
+    }
+
+    /** Returns the manifest entry for the output, or empty if no batch survived. */
+    Optional<SegmentManifest.Sorted> entry() {
+        return made.map(
+                info -> SegmentManifest.Sorted.of(info, 0, file.getFileName().toString()));
+    }
+
+    /** Returns the output segment. */
+    Segment segment() {
+        return Segment.sealed(made.orElseThrow(), SegmentFile.sealed(files, file));
+    }
+
+    /** Releases the inputs. */
+    void release() throws IOException {
+        for (Segment segment : retained) {
+            segment.file().release();
+        }
+        retained.clear();
+        if (writer != null) {
+            writer.close();
+        }
+    }
+
+    /** Keeps the output file because the manifest may list it. Recovery decides whether it is valid. */
+    void keepFile() {
+        made = Optional.empty();
+    }
+
+    /** Deletes the output. */
+    void discard() throws IOException {
+        release();
+        if (made.isPresent()) {
+            Files.deleteIfExists(file);
+            made = Optional.empty();
+        }
+    }
+}

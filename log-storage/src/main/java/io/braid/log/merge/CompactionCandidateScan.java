@@ -1,0 +1,261 @@
+package io.braid.log.merge;
+
+import io.braid.log.compact.CompactionPolicy;
+import io.braid.log.compact.DirtyPart;
+import io.braid.log.compact.TopicCompaction;
+import io.braid.log.index.BatchCursor;
+import io.braid.log.index.DirectoryEntry;
+import io.braid.log.index.PartitionIndex;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.segment.CompactedSet;
+import io.braid.log.table.PartitionTableSnapshot;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Scans a log for partitions that {@link MergePlanner} considers due for compaction, and for the live data in runs of
+ * compacted segments that the same pass should replace. Used by one thread at a time; blocks.
+ */
+final class CompactionCandidateScan {
+    /** The number of scans between two full scans of all partitions. */
+    private static final int FULL_EVERY = 40;
+
+    // State carried over from earlier scans.
+    private int examinedBelow;
+    private long policyVersion;
+    /**
+     * Whether any partition is compacted. If none is, only new partitions or changed settings trigger a scan, because
+     * scanning very many partitions is slow.
+     */
+    private boolean compacts;
+
+    private long partitionsAdded;
+    private long nextDueMs;
+    private int scans;
+    /** The ordinal of the segment that should be sealed before the next scan, or -1. */
+    private int awaited = -1;
+
+    // State of the current scan.
+    private CompactionView view;
+    private CompactionPolicy policy;
+    private long nowMs;
+    private boolean full;
+    private long dueMs;
+    private double maxDirtyRatio;
+    private boolean seal;
+    private List<PartitionJob> jobs;
+    private Uuid settingsOf;
+    private Optional<TopicCompaction> settings = Optional.empty();
+
+    /**
+     * The result of a scan.
+     *
+     * @param jobs the partitions to write, in key order
+     * @param seal whether the active segment is old enough to be sealed
+     * @param again whether more work will be due once the active or an earlier segment is sealed
+     */
+    record Result(List<PartitionJob> jobs, double maxDirtyRatio, boolean seal, boolean again) {}
+
+    /** Makes the next scan a full scan. */
+    void reset() {
+        examinedBelow = 0;
+        scans = 0;
+        awaited = -1;
+    }
+
+    Result scan(CompactionView seen, CompactionPolicy topics, long now) throws IOException {
+        view = seen;
+        policy = topics;
+        nowMs = now;
+        full = scans++ % FULL_EVERY == 0 || topics.version() != policyVersion || now >= nextDueMs;
+        dueMs = Long.MAX_VALUE;
+        maxDirtyRatio = 0;
+        seal = false;
+        jobs = new ArrayList<>();
+        settingsOf = null;
+        if (full || compacts || view.partitions().added() != partitionsAdded) {
+            scanAll();
+        }
+        if (full || !jobs.isEmpty()) {
+            absorbRuns();
+        }
+        jobs.sort(Comparator.comparing(PartitionJob::key));
+        examinedBelow = view.endOrdinal();
+        policyVersion = topics.version();
+        partitionsAdded = view.partitions().added();
+        nextDueMs = full ? dueMs : Math.min(nextDueMs, dueMs);
+        awaited = seal ? view.activeOrdinal() : awaited;
+        return new Result(jobs, maxDirtyRatio, seal, view.endOrdinal() <= awaited);
+    }
+
+    private void scanAll() throws IOException {
+        compacts = false;
+        try {
+            view.partitions().forEach(row -> {
+                try {
+                    scan(row);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private Optional<TopicCompaction> settings(int row) {
+        PartitionTableSnapshot partitions = view.partitions();
+        long msb = partitions.topicIdMsb(row);
+        long lsb = partitions.topicIdLsb(row);
+        if (settingsOf == null
+                || settingsOf.getMostSignificantBits() != msb
+                || settingsOf.getLeastSignificantBits() != lsb) {
+            settingsOf = new Uuid(msb, lsb);
+            settings = policy.of(settingsOf);
+        }
+        return settings;
+    }
+
+    private void scan(int row) throws IOException {
+        Optional<TopicCompaction> found = settings(row);
+        if (found.isEmpty()) {
+            return;
+        }
+        compacts = true;
+        int newest = view.partitions().newestSegment(row);
+        if (newest >= 0 && newest == view.activeOrdinal()) {
+            seal |= nowMs - view.activeSinceMs() >= found.get().sealMs();
+        }
+        if (full || newest >= examinedBelow) {
+            scan(row, found.get());
+        }
+    }
+
+    private void scan(int row, TopicCompaction topic) throws IOException {
+        long start = view.partitions().logStartOffset(row);
+        PartitionIndex index = view.index().of(view.partitions(), row);
+        long compactedEnd = index.compactedEnd();
+        long dirtyOffset = Math.max(start, compactedEnd);
+        long limit = limit(index, row, dirtyOffset, topic);
+        if (dirtyOffset >= limit) {
+            return;
+        }
+        BatchCursor first = index.from(dirtyOffset);
+        if (!first.next() || first.baseOffset() >= limit) {
+            return;
+        }
+        long dirtyBytes = Math.max(first.sizeBytes(), index.bytesBetween(dirtyOffset, limit));
+        long cleanBytes = index.bytesBetween(start, compactedEnd);
+        DirtyPart part = new DirtyPart(cleanBytes, dirtyBytes, first.newestMs());
+        maxDirtyRatio = Math.max(maxDirtyRatio, part.dirtyRatio());
+        if (MergePlanner.isDue(part, topic, nowMs)) {
+            jobs.add(new PartitionJob(
+                    row, key(row), start, dirtyOffset, limit, cleanBytes + dirtyBytes, topic.deleteRetentionMs()));
+        } else {
+            dueMs = Math.min(dueMs, part.dueMs(topic));
+        }
+    }
+
+    private PartitionKey key(int row) {
+        PartitionTableSnapshot partitions = view.partitions();
+        return new PartitionKey(partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row));
+    }
+
+    /**
+     * Returns the end offset of the data that may be compacted: sealed, committed, before any open transaction, and
+     * older than the minimum lag.
+     */
+    private long limit(PartitionIndex index, int row, long dirtyOffset, TopicCompaction topic) throws IOException {
+        long limit = Math.min(
+                index.firstOffsetFromSegment(view.endOrdinal()),
+                view.transactions().firstOpen(row, view.partitions().nextOffset(row)));
+        if (topic.minLagMs() <= 0 || dirtyOffset >= limit) {
+            return limit;
+        }
+        BatchCursor batch = index.from(dirtyOffset);
+        while (batch.next() && batch.baseOffset() < limit) {
+            if (batch.newestMs() > nowMs - topic.minLagMs()) {
+                dueMs = Math.min(dueMs, batch.newestMs() + topic.minLagMs());
+                return batch.baseOffset();
+            }
+        }
+        return limit;
+    }
+
+    private void absorbRuns() throws IOException {
+        CompactedSet set = view.segments().compacted();
+        Set<PartitionKey> taken = new HashSet<>();
+        long size = 0;
+        for (PartitionJob job : jobs) {
+            taken.add(job.key());
+            size += job.bytes();
+        }
+        boolean newer = !jobs.isEmpty();
+        List<CompactedSet.Member> members = set.members();
+        for (int end = members.size(); end > 0; ) {
+            int run = members.get(end - 1).run();
+            int from = end;
+            while (from > 0 && members.get(from - 1).run() == run) {
+                from--;
+            }
+            RunContents contents = contents(members.subList(from, end), taken);
+            newer &= contents.liveBytes <= size;
+            if (MergePlanner.shouldAbsorb(contents.bytes, contents.liveBytes, newer)) {
+                for (PartitionJob job : contents.live) {
+                    jobs.add(job);
+                    taken.add(job.key());
+                }
+                size += contents.liveBytes;
+            }
+            end = from;
+        }
+    }
+
+    /** The live partitions of a run that have no job yet. */
+    private static final class RunContents {
+        private final List<PartitionJob> live = new ArrayList<>();
+        private long liveBytes;
+        private long bytes;
+    }
+
+    private RunContents contents(List<CompactedSet.Member> run, Set<PartitionKey> taken) throws IOException {
+        RunContents contents = new RunContents();
+        Set<PartitionKey> seen = new HashSet<>();
+        for (CompactedSet.Member member : run) {
+            contents.bytes += member.segment().endPosition();
+            member.segment().index().forEach(entry -> {
+                PartitionKey key = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+                if (isLive(member, entry) && !taken.contains(key) && seen.add(key)) {
+                    PartitionJob job = copy(key);
+                    contents.live.add(job);
+                    contents.liveBytes += job.bytes();
+                }
+                return true;
+            });
+        }
+        return contents;
+    }
+
+    private boolean isLive(CompactedSet.Member member, DirectoryEntry entry) throws IOException {
+        int row = view.partitions().find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+        return row >= 0
+                && entry.lastOffset() >= view.partitions().logStartOffset(row)
+                && view.segments().compacted().isCurrent(member, entry);
+    }
+
+    private PartitionJob copy(PartitionKey key) throws IOException {
+        int row = view.partitions().find(key.idMsb(), key.idLsb(), key.partition());
+        PartitionIndex index = view.index().of(view.partitions(), row);
+        long start = view.partitions().logStartOffset(row);
+        long end = index.compactedEnd();
+        long bytes = index.bytesBetween(start, end);
+        return new PartitionJob(row, key, start, end, end, bytes, 0);
+    }
+}

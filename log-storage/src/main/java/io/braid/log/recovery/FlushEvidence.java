@@ -1,0 +1,52 @@
+package io.braid.log.recovery;
+
+import io.braid.log.disk.RangeReader;
+import io.braid.log.entry.EntryHeader;
+import io.braid.log.entry.EntryScanner;
+import io.braid.log.entry.LogPosition;
+import io.braid.log.files.LogFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Determines how far a log is known to have been flushed, from the flush mark and the entry headers in unsealed files.
+ * The files are read lazily, because only an anomaly requires them. Used by one thread.
+ */
+final class FlushEvidence {
+    private final LogFiles files;
+    private final List<Path> unsealed;
+    private final int logTag;
+    private long forced;
+    private boolean entriesRead;
+
+    FlushEvidence(LogFiles files, long forcedMark, List<Path> unsealed, int logTag) {
+        this.files = files;
+        this.forced = forcedMark;
+        this.unsealed = List.copyOf(unsealed);
+        this.logTag = logTag;
+    }
+
+    /** Returns whether the log was flushed up to and including the byte at a {@link LogPosition}. */
+    boolean covers(long logPosition) throws IOException {
+        if (logPosition < forced) {
+            return true;
+        }
+        if (!entriesRead) {
+            for (Path file : unsealed) {
+                readEntries(file);
+            }
+            entriesRead = true;
+        }
+        return logPosition < forced;
+    }
+
+    private void readEntries(Path file) throws IOException {
+        try (RangeReader reader = files.open(file)) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
+            while (scanner.next(-1) == EntryScanner.Step.ENTRY || scanner.search(-1)) {
+                forced = Math.max(forced, EntryHeader.forced(scanner.buffer(), scanner.header()));
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.braid.log.sorted;
+
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentStore;
+import io.braid.log.entry.EntryHeader;
+import io.braid.log.entry.EntryScanner;
+import io.braid.log.files.LogFiles;
+import io.braid.log.index.PartitionKey;
+import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads compacted segments in the format of release 83ae5b0. {@code compacted-RRRRRRRRRR-OOOOOOOOOO.log} holds entries
+ * like a normal segment, each in a separate frame and with LSN 0, sorted by partition and offset. R is the number of
+ * the first file of its run and O its own number, starting at 0. The index is a separate file.
+ *
+ * <p>Every such file that exists is valid. The text file {@code compacted} lists them, one per line, so that lost files
+ * can be detected. They are added to the {@link SegmentManifest} when the log is first opened, and deleted when their
+ * partitions are compacted again. Stateless; blocks.
+ */
+public final class LegacyCompaction {
+    private static final Pattern NAME = Pattern.compile("compacted-(\\d{10})-(\\d{10})\\.log");
+
+    private LegacyCompaction() {}
+
+    /** Returns whether the file is a compacted segment in this format. */
+    public static boolean is(Path file) {
+        return NAME.matcher(file.getFileName().toString()).matches();
+    }
+
+    /** Adds the segments that exist or are listed to a manifest. */
+    public static SegmentManifest addTo(SegmentManifest manifest, LogFiles files) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (Path path : DurableFiles.list(files.directory())) {
+            names.add(path.getFileName().toString());
+        }
+        if (names.contains(LogFiles.LEGACY_COMPACTED)) {
+            Path list = files.directory().resolve(LogFiles.LEGACY_COMPACTED);
+            names.addAll(Files.readAllLines(list, StandardCharsets.ISO_8859_1));
+        }
+        List<SegmentManifest.Sorted> found = new ArrayList<>();
+        for (String name : names.stream().distinct().toList()) {
+            Matcher parts = NAME.matcher(name);
+            if (parts.matches()) {
+                int number = Integer.parseInt(parts.group(2));
+                int ordinal = SegmentManifest.FIRST_COMPACTED + number;
+                int run = SegmentManifest.FIRST_COMPACTED + Integer.parseInt(parts.group(1));
+                Path file = files.directory().resolve(name);
+                long bytes = Files.exists(file) ? Files.size(file) : 0;
+                found.add(new SegmentManifest.Sorted(number, run, ordinal, ordinal, 0, 0, bytes, name));
+            }
+        }
+        return found.isEmpty() ? manifest : manifest.with(found);
+    }
+
+    /** Visits a file's contents like {@link SortedFile#forEach}. */
+    public static void forEach(SegmentStore store, Path file, int logTag, SortedFile.Visitor visitor)
+            throws IOException {
+        try (RangeReader reader = store.open(file)) {
+            EntryScanner scanner = new EntryScanner(reader, logTag);
+            scanner.bufferEntireEntries();
+            PartitionKey last = null;
+            while (next(scanner, visitor)) {
+                ByteBuffer buffer = scanner.buffer();
+                int header = scanner.header();
+                PartitionKey key = new PartitionKey(
+                        EntryHeader.topicIdMsb(buffer, header),
+                        EntryHeader.topicIdLsb(buffer, header),
+                        EntryHeader.partition(buffer, header));
+                if (!key.equals(last)) {
+                    visitor.onPartition(key.idMsb(), key.idLsb(), key.partition(), -1);
+                    last = key;
+                }
+                int batch = scanner.payload();
+                visitor.onBatch(
+                        -1,
+                        buffer.slice(batch, BatchHeader.sizeInBytes(buffer, batch)),
+                        scanner.entryPosition() + (batch - header));
+            }
+        }
+    }
+
+    private static boolean next(EntryScanner scanner, SortedFile.Visitor visitor) throws IOException {
+        EntryScanner.Step step = scanner.next(EntryScanner.ANY_LSN);
+        if (step == EntryScanner.Step.ENTRY) {
+            return true;
+        }
+        long at = scanner.position();
+        boolean more = scanner.search(EntryScanner.ANY_LSN);
+        if (more || step == EntryScanner.Step.INVALID) {
+            visitor.onCorruption(at, "no valid entry");
+        }
+        return more;
+    }
+}

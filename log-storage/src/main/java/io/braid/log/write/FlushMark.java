@@ -1,0 +1,58 @@
+package io.braid.log.write;
+
+import io.braid.log.entry.LogPosition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
+
+/**
+ * A 16-byte file that records how far a log has been flushed. Recovery uses it to distinguish corruption from an
+ * unflushed tail even if nothing was appended after the last flush. The mark itself is not fsynced, because an older
+ * mark is still correct. Layout, big-endian: int64 {@link LogPosition}, uint32 CRC32C of that position, uint32 zero.
+ * Used by one thread at a time.
+ */
+public final class FlushMark implements AutoCloseable {
+    private static final int SIZE = 16;
+
+    private final Path file;
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(SIZE);
+    private FileChannel channel;
+
+    FlushMark(Path file) {
+        this.file = file;
+    }
+
+    /** Returns the mark, or 0 if it is missing or corrupt. */
+    public static long read(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return 0;
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+        return bytes.capacity() == SIZE && bytes.getInt(Long.BYTES) == crc(bytes) ? bytes.getLong(0) : 0;
+    }
+
+    void write(long forced) throws IOException {
+        if (channel == null || !channel.isOpen()) {
+            channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        }
+        buffer.clear().putLong(0, forced).putInt(Long.BYTES, crc(buffer)).putInt(Long.BYTES + Integer.BYTES, 0);
+        channel.write(buffer, 0);
+    }
+
+    private static int crc(ByteBuffer bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.duplicate().clear().limit(Long.BYTES));
+        return (int) crc.getValue();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (channel != null) {
+            channel.close();
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.braid.perf.compare;
+
+/**
+ * The size of a comparison. Immutable.
+ *
+ * @param rounds the number of rounds per broker
+ * @param seconds the duration of a workload
+ * @param warmUpSeconds the warm-up time before each workload
+ * @param brokerWarmUpSeconds the warm-up time after each node startup
+ * @param gb the amount of data to consume
+ * @param partitions the maximum partition count for Braid
+ * @param kafkaPartitions the series of partition counts for Apache Kafka, which may not reach the last one
+ * @param braidPartitions the series of partition counts for Braid
+ * @param failoverPartitions the number of idle partitions in the failover test
+ * @param connections the number of connections opened concurrently
+ * @param rate the record rate of the OpenMessaging benchmark workloads
+ */
+record BenchmarkSize(
+        int rounds,
+        int seconds,
+        int warmUpSeconds,
+        int brokerWarmUpSeconds,
+        double gb,
+        int partitions,
+        String kafkaPartitions,
+        String braidPartitions,
+        int failoverPartitions,
+        int rate,
+        int connections) {
+
+    /** About two hours on two cores. */
+    static final BenchmarkSize FULL = new BenchmarkSize(
+            3, 8, 3, 30, 2, 1_000_000, "1000,10000,25000", "1000,10000,100000,1000000", 3_000, 50_000, 10_000);
+
+    /** About 15 minutes on two cores. */
+    static final BenchmarkSize QUICK =
+            new BenchmarkSize(1, 5, 2, 8, 1, 100_000, "1000,5000", "1000,10000,100000", 1_000, 20_000, 10_000);
+
+    /** A smoke test whose results are meaningless. */
+    static final BenchmarkSize TINY = new BenchmarkSize(1, 1, 1, 1, 0.01, 200, "10,20", "10,20", 20, 500, 50);
+}

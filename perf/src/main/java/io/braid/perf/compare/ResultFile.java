@@ -1,0 +1,81 @@
+package io.braid.perf.compare;
+
+import io.braid.perf.measure.ResultLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The file of result lines. A workload's lines are appended together with a completion marker, so that a later run can
+ * resume. Owned by one thread.
+ */
+final class ResultFile {
+    private static final String DONE = "done";
+
+    private final Path file;
+    private final Set<String> done = new HashSet<>();
+    private boolean machineKnown;
+
+    /** Opens the file, which need not exist. Truncates an incomplete last line left by a killed run. */
+    ResultFile(Path file) throws IOException {
+        this.file = file;
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        if (!Files.exists(file)) {
+            return;
+        }
+        String text = Files.readString(file);
+        int whole = text.lastIndexOf('\n') + 1;
+        if (whole < text.length()) {
+            Files.writeString(file, text.substring(0, whole));
+        }
+        for (String line : (Iterable<String>) text.substring(0, whole).lines()::iterator) {
+            Map<String, Object> members = ResultLine.parse(line);
+            if (DONE.equals(members.get("workload"))) {
+                done.add(key(members.get("case"), members.get("broker"), ((Number) members.get("round")).intValue()));
+            }
+            machineKnown |= "machine".equals(members.get("workload"));
+        }
+    }
+
+    Path path() {
+        return file;
+    }
+
+    boolean machineKnown() {
+        return machineKnown;
+    }
+
+    boolean isDone(Workload workload, String broker, int round) {
+        return done.contains(key(workload.name(), broker, round));
+    }
+
+    /** Appends a workload's lines and its completion marker in one write. */
+    void addDone(Workload workload, String broker, int round, List<ResultLine> lines) throws IOException {
+        ResultLine end = new ResultLine(DONE)
+                .put("case", workload.name())
+                .put("broker", broker)
+                .put("round", round);
+        add(java.util.stream.Stream.concat(lines.stream(), java.util.stream.Stream.of(end))
+                .toList());
+        done.add(key(workload.name(), broker, round));
+    }
+
+    /** Appends lines without a completion marker: general information, or a failure to be retried. */
+    void add(List<ResultLine> lines) throws IOException {
+        Files.writeString(
+                file,
+                lines.stream().map(line -> line.text() + "\n").collect(Collectors.joining()),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    private static String key(Object name, Object broker, int round) {
+        return name + " " + broker + " " + round;
+    }
+}

@@ -1,0 +1,69 @@
+package io.braid.perf.groups;
+
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** The assignment of one topic's partitions, as reported by the members. Thread-safe. */
+final class AssignmentTracker {
+    private final int partitions;
+    private final Map<Integer, BitSet> shares = new HashMap<>();
+
+    AssignmentTracker(int partitions) {
+        this.partitions = partitions;
+    }
+
+    /** Adds a member with an empty assignment. */
+    synchronized void enter(int member) {
+        shares.put(member, new BitSet());
+    }
+
+    synchronized void add(int member, Collection<Integer> gained) {
+        gained.forEach(shares.get(member)::set);
+        notifyAll();
+    }
+
+    synchronized void remove(int member, Collection<Integer> lost) {
+        lost.forEach(shares.get(member)::clear);
+        notifyAll();
+    }
+
+    /** Removes a member and its assignment. */
+    synchronized void leave(int member) {
+        shares.remove(member);
+        notifyAll();
+    }
+
+    /**
+     * Returns whether every partition has exactly one owner and, if there are enough partitions, every member owns one.
+     */
+    synchronized boolean settled() {
+        BitSet taken = new BitSet(partitions);
+        for (BitSet share : shares.values()) {
+            if (taken.intersects(share) || (share.isEmpty() && partitions >= shares.size())) {
+                return false;
+            }
+            taken.or(share);
+        }
+        return taken.cardinality() == partitions;
+    }
+
+    /**
+     * Waits until the assignment is complete.
+     *
+     * @return false on timeout
+     */
+    synchronized boolean awaitSettled(long limitMs) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
+        while (!settled()) {
+            long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+            if (leftMs <= 0) {
+                return false;
+            }
+            wait(leftMs);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,142 @@
+package io.braid.perf.measure;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Reads the resource usage of processes from /proc and jcmd. Requires Linux and processes of the same user. Stateless;
+ * blocks.
+ */
+public final class ProcessStats {
+    private ProcessStats() {}
+
+    /** Returns the total CPU time of a process in milliseconds, or -1 if it has exited. */
+    public static long cpuMs(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().totalCpuDuration())
+                .map(Duration::toMillis)
+                .orElse(-1L);
+    }
+
+    /** Returns the total user and system CPU seconds of the processes, ignoring those that have exited. */
+    public static double cpuSeconds(List<Long> pids) {
+        return pids.stream().mapToLong(pid -> Math.max(0, cpuMs(pid))).sum() / 1e3;
+    }
+
+    /**
+     * Returns {@code rssBytes}, {@code rssAnonBytes}, {@code threads}, {@code fds}, {@code maps}, {@code dataFileMaps}
+     * (mapped shard files), and the {@code voluntarySwitches} and {@code involuntarySwitches} of the live threads.
+     */
+    public static Map<String, Long> process(long pid) throws IOException {
+        Path proc = Path.of("/proc", Long.toString(pid));
+        Map<String, Long> figures = new LinkedHashMap<>();
+        for (String line : Files.readAllLines(proc.resolve("status"))) {
+            if (line.startsWith("VmRSS:")) {
+                figures.put("rssBytes", number(line) * 1024);
+            } else if (line.startsWith("RssAnon:")) {
+                figures.put("rssAnonBytes", number(line) * 1024);
+            } else if (line.startsWith("Threads:")) {
+                figures.put("threads", number(line));
+            }
+        }
+        try (Stream<Path> descriptors = Files.list(proc.resolve("fd"))) {
+            figures.put("fds", descriptors.count());
+        }
+        List<String> maps = Files.readAllLines(proc.resolve("maps"), StandardCharsets.ISO_8859_1);
+        figures.put("maps", (long) maps.size());
+        figures.put(
+                "dataFileMaps",
+                maps.stream().filter(map -> map.contains("/shards/")).count());
+        putSwitches(proc, figures);
+        return figures;
+    }
+
+    /** Returns the sums of {@link #process} over several processes. */
+    public static Map<String, Long> processes(List<Long> pids) throws IOException {
+        Map<String, Long> sum = new LinkedHashMap<>();
+        for (long pid : pids) {
+            process(pid).forEach((name, value) -> sum.merge(name, value, Long::sum));
+        }
+        return sum;
+    }
+
+    private static void putSwitches(Path proc, Map<String, Long> figures) throws IOException {
+        long voluntary = 0;
+        long involuntary = 0;
+        List<Path> threads;
+        try (Stream<Path> found = Files.list(proc.resolve("task"))) {
+            threads = found.toList();
+        }
+        for (Path thread : threads) {
+            List<String> status;
+            try {
+                status = Files.readAllLines(thread.resolve("status"));
+            } catch (NoSuchFileException e) {
+                continue; // The thread has exited.
+            } catch (IOException e) {
+                if (!Files.exists(thread)) {
+                    continue; // An exited thread can also cause "no such process".
+                }
+                throw e;
+            }
+            for (String line : status) {
+                if (line.startsWith("voluntary_ctxt_switches:")) {
+                    voluntary += number(line);
+                } else if (line.startsWith("nonvoluntary_ctxt_switches:")) {
+                    involuntary += number(line);
+                }
+            }
+        }
+        figures.put("voluntarySwitches", voluntary);
+        figures.put("involuntarySwitches", involuntary);
+    }
+
+    private static long number(String line) {
+        return Long.parseLong(line.replaceAll("\\D", ""));
+    }
+
+    /**
+     * Returns the machine's CPU seconds since boot, excluding idle and I/O wait time, or NaN without /proc/stat.
+     * Subtracting the broker and client CPU time yields the background load.
+     */
+    public static double machineCpuSeconds() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/stat"))) {
+            String[] fields = lines.findFirst().orElse("").trim().split("\\s+", -1);
+            long ticks = 0;
+            for (int field : BUSY_FIELDS) {
+                ticks += Long.parseLong(fields[field]);
+            }
+            return ticks / TICKS_PER_SECOND;
+        } catch (IOException e) {
+            return Double.NaN;
+        }
+    }
+
+    /** The user, nice, system, irq, softirq and steal fields in the first line of /proc/stat. */
+    private static final int[] BUSY_FIELDS = {1, 2, 3, 6, 7, 8};
+
+    private static final double TICKS_PER_SECOND = 100;
+
+    /**
+     * Triggers a full GC in a JVM and returns its live heap in bytes.
+     *
+     * @throws IOException if the process has exited or is not a JVM of this user
+     */
+    public static long heapAfterGc(long pid) throws IOException, InterruptedException {
+        String text = Jcmd.of(pid).run("GC.class_histogram");
+        String total = text.lines()
+                .filter(line -> line.startsWith("Total"))
+                .findFirst()
+                .orElseThrow(() -> new IOException(
+                        "unexpected jcmd output: " + text.lines().findFirst().orElse("nothing")));
+        return Long.parseLong(total.trim().split("\\s+", -1)[2]);
+    }
+}

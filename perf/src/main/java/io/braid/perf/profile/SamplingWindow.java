@@ -1,0 +1,79 @@
+package io.braid.perf.profile;
+
+import io.braid.perf.measure.UsageWindow;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** An interval during which processes are sampled. Owned by one thread; blocks. */
+final class SamplingWindow {
+    private static final String KERNEL_THREADS = "2";
+
+    private final List<Long> pids;
+    private final StackSampler sampler;
+    private final Map<Long, ThreadTimes> before = new HashMap<>();
+    private final UsageWindow usage;
+    private final double kernelThreadsBefore;
+    private final KernelCounters countersBefore;
+
+    SamplingWindow(List<Long> pids, StackSampler sampler) throws IOException, InterruptedException {
+        this.pids = List.copyOf(pids);
+        this.sampler = sampler;
+        for (long pid : pids) {
+            sampler.start(pid);
+            before.put(pid, ThreadTimes.of(pid));
+        }
+        usage = UsageWindow.start(pids);
+        kernelThreadsBefore = kernelThreadSeconds();
+        countersBefore = KernelCounters.of(pids);
+    }
+
+    /**
+     * The resources used during the interval.
+     *
+     * @param account the CPU breakdown of the sampled processes
+     * @param usage the usage of this process and the machine
+     * @param kernelThreadSeconds the CPU time of kernel threads, which serve all writes on this machine
+     * @param counters the kernel counters of the processes and the machine
+     */
+    record Used(CpuBreakdown account, UsageWindow.Usage usage, double kernelThreadSeconds, KernelCounters counters) {}
+
+    Used end() throws IOException, InterruptedException {
+        UsageWindow.Usage all = usage.stop();
+        KernelCounters counters = KernelCounters.of(pids).since(countersBefore);
+        double kernelThreads = kernelThreadSeconds() - kernelThreadsBefore;
+        Map<Long, ThreadTimes> used = new HashMap<>();
+        for (long pid : pids) {
+            used.put(pid, ThreadTimes.of(pid).since(before.get(pid)));
+        }
+        CpuBreakdown account = new CpuBreakdown();
+        for (long pid : pids) {
+            account.add(used.get(pid), sampler.stop(pid));
+        }
+        return new Used(account, all, Math.max(0, kernelThreads), counters);
+    }
+
+    /** Returns the CPU time of kernel threads, which perform background write-back. */
+    private static double kernelThreadSeconds() throws IOException {
+        double sum = 0;
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
+            for (Path process : processes) {
+                try {
+                    String stat = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
+                    if (ThreadTimes.parent(stat).equals(KERNEL_THREADS)) {
+                        ThreadTimes.Times times = ThreadTimes.times(stat);
+                        sum += times.user() + times.kernel();
+                    }
+                } catch (IOException e) {
+                    // The process has exited.
+                }
+            }
+        }
+        return sum;
+    }
+}

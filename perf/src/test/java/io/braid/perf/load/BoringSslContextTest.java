@@ -1,0 +1,39 @@
+package io.braid.perf.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.braid.perf.measure.BrokerOptions;
+import io.braid.perf.measure.Brokers;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class BoringSslContextTest {
+    @TempDir
+    Path directory;
+
+    private Brokers brokers(String... properties) throws IOException {
+        Path file = Files.write(directory.resolve("client.properties"), List.of(properties));
+        BrokerOptions options = new BrokerOptions();
+        new CommandLine(options).parseArgs("--bootstrap", "localhost:1", "--command-config", file.toString());
+        return options.brokers();
+    }
+
+    @Test
+    void appliesOnlyToClientsWithoutACertificate() throws IOException {
+        assumeTrue(OpenSsl.isAvailable());
+
+        assertThat(BoringSslContext.of(brokers("security.protocol=SSL")))
+                .hasValueSatisfying(tls -> assertThat(tls).isInstanceOf(OpenSslContext.class));
+        assertThat(BoringSslContext.of(brokers("security.protocol=SSL", "ssl.endpoint.identification.algorithm=")))
+                .isEmpty();
+        assertThat(BoringSslContext.of(brokers("security.protocol=PLAINTEXT"))).isEmpty();
+    }
+}

@@ -1,0 +1,46 @@
+package io.braid.protocol.page;
+
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import java.util.Objects;
+
+/**
+ * A page boundary among all partitions, ordered by topic name and then by partition.
+ *
+ * @param topic a topic name, which need not exist; empty in {@link #START}
+ */
+public record PartitionCursor(String topic, int partition) implements Comparable<PartitionCursor> {
+    /** The position before all partitions. As the start of a next page, it means that there is none. */
+    public static final PartitionCursor START = new PartitionCursor("", 0);
+
+    public PartitionCursor {
+        Objects.requireNonNull(topic);
+        if (partition < 0) {
+            throw new IllegalArgumentException("partition=" + partition);
+        }
+    }
+
+    public boolean isStart() {
+        return topic.isEmpty();
+    }
+
+    /** Returns the first partition of a topic that a page starting here can contain. */
+    public int firstPartitionOf(String name) {
+        return name.equals(topic) ? partition : 0;
+    }
+
+    @Override
+    public int compareTo(PartitionCursor other) {
+        int names = topic.compareTo(other.topic);
+        return names != 0 ? names : Integer.compare(partition, other.partition);
+    }
+
+    void write(ByteWriter out) {
+        out.writeString(topic);
+        out.writeVarint(partition);
+    }
+
+    static PartitionCursor read(ByteReader in) {
+        return new PartitionCursor(in.readString(), in.readVarint());
+    }
+}

@@ -1,0 +1,122 @@
+package io.braid.simulation.scale;
+
+import io.braid.broker.metadata.WatchHistory;
+import io.braid.client.routing.RoutingTable;
+import io.braid.controller.Command;
+import io.braid.image.ClusterImage;
+import io.braid.quorum.MetadataFeed;
+import io.braid.quorum.message.FetchMetadataResponse;
+import io.braid.quorum.message.RecordBatch;
+import io.braid.quorum.message.VendorResponse.Leader;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Measures the {@link Costs} of the shipped code at a cluster size, using a one-record change and a broker loss as data
+ * points.
+ */
+final class CostMeasurement {
+    private static final int REPETITIONS = 31;
+
+    private final Metadata metadata;
+    private final Change small;
+    private final Change large;
+    private final WatchedTopics subscription;
+
+    CostMeasurement(Metadata metadata, Population population) {
+        this.metadata = metadata;
+        this.subscription = population.kind(0);
+        this.small = applied(allocation(metadata));
+        this.large = applied(fencing(metadata));
+    }
+
+    private Change applied(Command command) {
+        Metadata fork = metadata.fork();
+        fork.apply(command);
+        return fork.takeChanges().get(0);
+    }
+
+    private static Command allocation(Metadata metadata) {
+        return new Command.AllocateProducerIds(
+                0, metadata.image().broker(0).orElseThrow().epoch());
+    }
+
+    private static Command fencing(Metadata metadata) {
+        return new Command.FenceBroker(
+                0, metadata.image().broker(0).orElseThrow().epoch());
+    }
+
+    Costs measure() {
+        int few = small.records().size();
+        int many = large.records().size();
+        ByteBuffer first = WatchedTopics.respond(subscription.firstRequest(), metadata.image(), Optional.empty());
+        ByteBuffer update = brokerLossResponse();
+        RoutingTable table = subscription.tableOf(metadata.image());
+        return new Costs(
+                Costs.STATED.messageNs(),
+                Costs.STATED.raftEntryNs(),
+                Costs.Linear.through(
+                        few,
+                        metadata.cost(small.command(), REPETITIONS).ns(),
+                        many,
+                        metadata.cost(large.command(), REPETITIONS).ns()),
+                feed(),
+                Costs.Linear.through(small.delta().length, encode(small), large.delta().length, encode(large)),
+                Costs.Linear.through(few, apply(small), many, apply(large)),
+                Costs.Linear.through(few, difference(small), many, difference(large)),
+                Costs.Linear.through(
+                        0,
+                        0,
+                        first.remaining(),
+                        Measured.of(REPETITIONS, this::firstResponse).ns()),
+                Costs.Linear.through(
+                        update.remaining(),
+                        Measured.of(REPETITIONS, () -> WatchedTopics.apply(table, update))
+                                .ns(),
+                        first.remaining(),
+                        Measured.of(REPETITIONS, () -> WatchedTopics.apply(RoutingTable.EMPTY, first))
+                                .ns()),
+                Costs.STATED.heartbeatNs());
+    }
+
+    private long feed() {
+        MetadataFeed feed = new MetadataFeed();
+        feed.replace(large.before());
+        feed.add(large.before(), large.after(), large.records());
+        return Measured.of(REPETITIONS, () -> feed.after(large.before().version(), 8 << 20))
+                .ns();
+    }
+
+    private static long encode(Change change) {
+        List<byte[]> batches = List.of(change.delta());
+        return Measured.of(REPETITIONS, () -> WatchedTopics.encode(FetchMetadataResponse.of(batches, Leader.UNKNOWN)))
+                .ns();
+    }
+
+    private static long apply(Change change) {
+        ClusterImage before = change.before();
+        return Measured.of(REPETITIONS, () -> {
+                    RecordBatch batch = RecordBatch.decode(change.delta());
+                    return before.apply(batch.version(), batch.records());
+                })
+                .ns();
+    }
+
+    private static long difference(Change change) {
+        return Measured.of(REPETITIONS, () -> WatchHistory.between(change.before(), change.after()))
+                .ns();
+    }
+
+    private ByteBuffer firstResponse() {
+        return WatchedTopics.respond(subscription.firstRequest(), metadata.image(), Optional.empty());
+    }
+
+    /** Returns the watch response for a broker loss. */
+    private ByteBuffer brokerLossResponse() {
+        return WatchedTopics.respond(
+                subscription.request(large.before().version()),
+                large.after(),
+                Optional.of(WatchHistory.between(large.before(), large.after())));
+    }
+}

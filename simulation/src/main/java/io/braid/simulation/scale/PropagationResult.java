@@ -1,0 +1,54 @@
+package io.braid.simulation.scale;
+
+import java.util.Map;
+
+/** The result of propagating a set of changes with one strategy. */
+final class PropagationResult {
+    private final Propagation world;
+    private final Dissemination way;
+
+    PropagationResult(Propagation world, Dissemination way) {
+        this.world = world;
+        this.way = way;
+    }
+
+    DelaySamples brokerDelays() {
+        return world.brokerDelays();
+    }
+
+    DelaySamples clientDelays() {
+        return world.clientDelays();
+    }
+
+    /**
+     * Returns the result line. Delays are measured from the commit of each change to each broker and each notified
+     * client.
+     */
+    Map<String, Object> figures() {
+        Host leader = world.leader();
+        long brokerBytes = 0;
+        for (Follower follower : world.followers()) {
+            brokerBytes += follower.host().sentBytes();
+        }
+        long busyNs = leader.busyNs(Host.Worker.RAFT)
+                + leader.busyNs(Host.Worker.METADATA)
+                + leader.busyNs(Host.Worker.NETWORK);
+        Map<String, Object> figures = ResultFields.of(
+                "happening", world.wave().scenario().id(),
+                "way", way.name(),
+                "brokersReached", world.followers().size());
+        world.brokerDelays().describe("broker", figures);
+        world.clientDelays().describe("client", figures);
+        figures.put("clientAnswers", world.clientResponses());
+        figures.put("clientBytes", world.clientBytes());
+        figures.put("committingMs", ResultFields.rounded(world.lastCommitNs() / 1e6));
+        figures.put("leaderSentBytes", leader.sentBytes());
+        figures.put("leaderSentMessages", leader.sentMessages());
+        figures.put("leaderCpuMs", ResultFields.rounded(busyNs / 1e6));
+        figures.put("leaderSendsUntilMs", ResultFields.rounded(leader.sendsUntilNs() / 1e6));
+        figures.put("brokersSentBytesToAll", brokerBytes);
+        figures.put("events", world.fabric().events());
+        way.describe(figures);
+        return figures;
+    }
+}

@@ -1,0 +1,130 @@
+package io.braid.simulation.scale;
+
+import io.braid.client.routing.RoutingTable;
+import io.braid.controller.MetadataState;
+import io.braid.controller.SnapshotCodec;
+import io.braid.image.ClusterImage;
+import io.braid.quorum.SnapshotFiles;
+import io.braid.simulation.SeededRandom;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Measures the size of the in-memory image, its snapshot and the clients' routing tables. */
+final class SizeMeasurements {
+    private static final int REPETITIONS = 5;
+
+    private final Metadata metadata;
+    private final ClusterSize size;
+    private final LinkModel links;
+
+    SizeMeasurements(Metadata metadata, ClusterSize size, LinkModel links) {
+        this.metadata = metadata;
+        this.size = size;
+        this.links = links;
+    }
+
+    /** Measures the image's heap size and its snapshot, both as a controller's file and as sent to brokers. */
+    Map<String, Object> image() {
+        List<byte[]> chunks = new ArrayList<>();
+        SnapshotCodec.encode(metadata.image(), chunks::add);
+        long bytes = chunks.stream().mapToLong(chunk -> chunk.length).sum();
+        long heap = Measured.retained(() -> decoded(chunks));
+        Measured writing = Measured.of(REPETITIONS, () -> {
+            long[] written = new long[1];
+            SnapshotCodec.encode(metadata.image(), chunk -> written[0] += chunk.length);
+            return written;
+        });
+        Measured loading = Measured.of(REPETITIONS, () -> decoded(chunks));
+        Measured[] file = file();
+        return ResultFields.of(
+                "imageHeapBytes", heap,
+                "imageHeapBytesPerTopic", heap / size.topics(),
+                "snapshotBytes", bytes,
+                "snapshotEncodeMs", ResultFields.rounded(writing.ns() / 1e6),
+                "snapshotEncodeAllocatedBytes", writing.allocatedBytes(),
+                "snapshotDecodeMs", ResultFields.rounded(loading.ns() / 1e6),
+                "snapshotDecodeAllocatedBytes", loading.allocatedBytes(),
+                "snapshotFileWriteMs", ResultFields.rounded(file[0].ns() / 1e6),
+                "snapshotFileReadMs", ResultFields.rounded(file[1].ns() / 1e6),
+                "snapshotToAllBrokersBytes", bytes * size.brokers(),
+                "snapshotToAllBrokersMs", ResultFields.rounded(links.wireNs(bytes) * size.brokers() / 1e6));
+    }
+
+    private static MetadataState decoded(List<byte[]> chunks) {
+        SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder();
+        chunks.forEach(decoder::accept);
+        return decoder.finish();
+    }
+
+    private Measured[] file() {
+        try {
+            Path file = Files.createTempFile("braid-scale", ".snapshot");
+            try {
+                Measured writing =
+                        Measured.of(REPETITIONS, () -> io(() -> SnapshotFiles.write(metadata.state(), file)));
+                Measured reading = Measured.of(REPETITIONS, () -> io(() -> SnapshotFiles.read(file)));
+                return new Measured[] {writing, reading};
+            } finally {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private interface Io {
+        Object run() throws IOException;
+    }
+
+    private static Object io(Io task) {
+        try {
+            return task.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Measures a client's cost of starting to watch some topics.
+     *
+     * @param description a description of the topics for the result line
+     */
+    Map<String, Object> subscription(String description, WatchedTopics subscription, ClusterImage image) {
+        ByteBuffer response = WatchedTopics.respond(subscription.firstRequest(), image, Optional.empty());
+        Measured responding = Measured.of(
+                REPETITIONS, () -> WatchedTopics.respond(subscription.firstRequest(), image, Optional.empty()));
+        Measured applying = Measured.of(REPETITIONS, () -> WatchedTopics.apply(RoutingTable.EMPTY, response));
+        long heap = Measured.retained(() -> WatchedTopics.apply(RoutingTable.EMPTY, response));
+        long partitions = subscription.topics().stream()
+                .mapToLong(name -> image.topic(name).orElseThrow().partitionCount())
+                .sum();
+        return ResultFields.of(
+                "what", description,
+                "topicsWatched", subscription.topics().size(),
+                "partitionsWatched", partitions,
+                "answerBytes", response.remaining(),
+                "answerUs", ResultFields.rounded(responding.us()),
+                "answerAllocatedBytes", responding.allocatedBytes(),
+                "routeUs", ResultFields.rounded(applying.us()),
+                "clientHeapBytes", heap,
+                "allClientsHeapBytes", heap * size.clients());
+    }
+
+    /** Picks random topics from the initial ones. */
+    WatchedTopics topics(int count, SeededRandom chance) {
+        Set<String> names = new TreeSet<>();
+        while (names.size() < Math.min(count, size.topics())) {
+            names.add(SizedCluster.topic(SizedCluster.FAMILY, chance.below(size.topics())));
+        }
+        return new WatchedTopics(List.copyOf(names));
+    }
+}
