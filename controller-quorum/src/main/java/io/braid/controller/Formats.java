@@ -105,8 +105,4 @@ final class Formats<T> {
             throw new MalformedException(what + " of type " + type + ": " + e.getMessage(), e);
         }
     }
-
-    boolean knows(Class<?> type) {
-        return byClass.containsKey(type);
-    }
 }

@@ -3,7 +3,6 @@ package io.braid.image;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
 
 /**
  * The differences between two images of a cluster. A topic that was deleted and recreated with the same name appears as
@@ -41,11 +40,6 @@ public record ImageChanges(
         after.configs.difference(before.configs, (old, now) -> configs[0] = true);
         return new ImageChanges(
                 created, deleted, changed, changedShards(before, after), changedBrokers(before, after), configs[0]);
-    }
-
-    /** Returns whether the topic with this id was deleted. */
-    public boolean deleted(Uuid id) {
-        return topicsDeleted.stream().anyMatch(t -> t.id().equals(id));
     }
 
     @SuppressWarnings("ReferenceEquality") // shared lists need no comparison

@@ -12,7 +12,6 @@ import io.braid.image.MetadataRecord;
 import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -278,11 +277,6 @@ public final class QuorumNode implements AutoCloseable {
         } catch (IOException e) {
             return CompletableFuture.completedFuture(false);
         }
-    }
-
-    /** Returns the Raft server's bound address. The port is 0 for a sole voter without networking. */
-    public InetSocketAddress raftAddress() {
-        return server.getServerRpc().getInetSocketAddress();
     }
 
     /** Adds a listener, and notifies it of the current image and of this controller's leadership, if any. */

@@ -45,9 +45,4 @@ public record SessionConfig(
                 Duration.ofMillis(50),
                 Duration.ofSeconds(30));
     }
-
-    /** Returns a copy for a broker whose data belongs to the given cluster. */
-    public SessionConfig inCluster(String id) {
-        return new SessionConfig(registration, id, heartbeatInterval, requestTimeout, retryBackoff, commandTimeout);
-    }
 }

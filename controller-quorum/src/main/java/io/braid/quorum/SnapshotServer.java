@@ -7,7 +7,6 @@ import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.VendorResponse.Leader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -72,10 +71,5 @@ final class SnapshotServer {
         }
         return FetchMetadataResponse.snapshot(
                 encoded.version(), from, chunks.subList(from, to), to == chunks.size(), leader);
-    }
-
-    /** Returns the version being served, for tests. */
-    Optional<Long> serving() {
-        return currentVersion < 0 ? Optional.empty() : Optional.of(currentVersion);
     }
 }

@@ -34,10 +34,6 @@ final class CompactionHandover {
         this.log = log;
     }
 
-    Compactor scans() {
-        return scans;
-    }
-
     /** Starts after recovery, or restarts after {@link #stop}. */
     void start() {
         scans.start();

@@ -78,10 +78,6 @@ final class LogEnd {
         return writer;
     }
 
-    int nextOrdinal() {
-        return nextOrdinal;
-    }
-
     int logTag() {
         return logTag;
     }

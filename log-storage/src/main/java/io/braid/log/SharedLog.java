@@ -31,7 +31,6 @@ import io.braid.log.retention.RetentionScan;
 import io.braid.log.segment.FilePins;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
-import io.braid.log.table.Checkpoint;
 import io.braid.log.table.EpochTable;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionTable;
@@ -457,25 +456,12 @@ public final class SharedLog implements AutoCloseable {
         return segments;
     }
 
-    LogTables tables() {
-        return tables;
-    }
-
     IndexSnapshot index() {
         return views.index();
     }
 
     long flushedPosition() {
         return flusher.flushedPosition();
-    }
-
-    long committedLsn() {
-        return applier.commitLsn();
-    }
-
-    /** Returns the position at which recovery would resume after all current entries. */
-    Checkpoint.Position position() {
-        return tail.position(nextLsn());
     }
 
     LogEnd tail() {

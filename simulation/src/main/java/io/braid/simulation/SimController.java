@@ -86,10 +86,6 @@ final class SimController extends SimProcess {
         return applied;
     }
 
-    MetadataState state() {
-        return state;
-    }
-
     ClusterImage image() {
         return state.image();
     }

@@ -108,10 +108,6 @@ final class ControllerRole implements AutoCloseable {
         return controller.node().info();
     }
 
-    QuorumNode node() {
-        return controller.node();
-    }
-
     @Override
     public void close() {
         controller.close();

@@ -149,7 +149,7 @@ public final class BraidFaults {
         try {
             cluster.startEmpty(node);
         } catch (IOException e) {
-            log.stuck("node " + node + " cannot restart without data: " + e.getMessage());
+            log.stuck("node " + node + " failed to restart after its data was deleted: " + e.getMessage());
         }
         if (!awaitInSync()) {
             log.stuck("the cluster did not recover after node " + node + " was wiped");

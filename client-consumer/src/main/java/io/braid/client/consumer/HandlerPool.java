@@ -84,10 +84,6 @@ final class HandlerPool<K, V> {
         this.interceptor = interceptor;
     }
 
-    HandlerOptions options() {
-        return options;
-    }
-
     void start() {
         for (int i = 0; i < options.parallelism(); i++) {
             Thread thread =

@@ -50,10 +50,6 @@ final class BufferChunk {
         return --pins == 0;
     }
 
-    int pins() {
-        return pins;
-    }
-
     /** Returns the shared buffer for writing. Callers must not rely on its position or limit. */
     ByteBuffer writer() {
         return bytes;

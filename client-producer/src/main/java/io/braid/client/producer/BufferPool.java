@@ -29,10 +29,6 @@ final class BufferPool {
         return usedBytes - (long) free.size() * chunkBytes;
     }
 
-    long limitBytes() {
-        return limitBytes;
-    }
-
     /** Returns a chunk of at least the given size, pinned once, or empty if memory is exhausted. */
     Optional<BufferChunk> chunk(int atLeast) {
         if (atLeast <= chunkBytes) {

@@ -19,10 +19,6 @@ public final class BrokerHeartbeatResponse extends VendorResponse {
         this.version = version;
     }
 
-    public boolean fenced() {
-        return fenced;
-    }
-
     public long version() {
         return version;
     }

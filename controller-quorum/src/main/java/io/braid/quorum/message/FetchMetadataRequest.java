@@ -38,10 +38,6 @@ public final class FetchMetadataRequest extends VendorMessage {
         return next;
     }
 
-    public int brokerId() {
-        return brokerId;
-    }
-
     public long afterVersion() {
         return afterVersion;
     }

@@ -107,21 +107,6 @@ public record LogConfig(
                 rewrite);
     }
 
-    public LogConfig withFlush(FlushMode mode) {
-        return new LogConfig(
-                segmentBytesMin,
-                segmentBytesMax,
-                rollMs,
-                mode,
-                flushBytes,
-                flushIntervalMs,
-                checkpointMinBytes,
-                minFreeBytes,
-                producerExpiryMs,
-                producerMaxBytes,
-                rewrite);
-    }
-
     public LogConfig withCheckpointMinBytes(long bytes) {
         return new LogConfig(
                 segmentBytesMin,

@@ -136,10 +136,6 @@ public final class SegmentIndex implements AutoCloseable {
         return new LsnMarks(lsns, positions, size);
     }
 
-    public long fileBytes() {
-        return file.fileBytes();
-    }
-
     Directory directory() {
         return directory;
     }

@@ -183,10 +183,6 @@ public final class RowFile implements AutoCloseable {
         return exception;
     }
 
-    public Path path() {
-        return path;
-    }
-
     public long fileBytes() {
         return fileBytes;
     }

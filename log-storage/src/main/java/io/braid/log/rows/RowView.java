@@ -21,8 +21,4 @@ public final class RowView {
     public short getShort(int row, int field) {
         return (short) RowChunks.SHORT.get(chunks[row >>> RowChunks.SHIFT], (row & RowChunks.MASK) * rowBytes + field);
     }
-
-    public byte getByte(int row, int field) {
-        return chunks[row >>> RowChunks.SHIFT][(row & RowChunks.MASK) * rowBytes + field];
-    }
 }

@@ -127,11 +127,6 @@ public final class SegmentSet implements SegmentIndexes {
         return truncations.get();
     }
 
-    /** Returns the segment that covers an ordinal, or null if it was deleted. */
-    Segment get(int ordinal) {
-        return segments.get(ordinal);
-    }
-
     @Override
     public Optional<SegmentIndex> find(int ordinal) throws IOException {
         return segments.find(ordinal);

@@ -57,10 +57,6 @@ public final class NodeOptions {
         return broker;
     }
 
-    public String heap() {
-        return heap;
-    }
-
     private boolean isKafka() {
         return broker.equals("kafka");
     }

@@ -31,10 +31,6 @@ record PartitionSeriesLines(List<Result> lines) {
                 .toList();
     }
 
-    String caseName() {
-        return lines.get(0).caseName();
-    }
-
     String title() {
         return lines.get(0).title();
     }

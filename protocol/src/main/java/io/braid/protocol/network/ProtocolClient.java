@@ -11,7 +11,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.time.Duration;
@@ -105,11 +104,6 @@ public final class ProtocolClient implements AutoCloseable {
         } else {
             secured.completeExceptionally(done.cause());
         }
-    }
-
-    /** Returns the thread that owns the connection and completes its futures. */
-    public EventExecutor eventLoop() {
-        return connection.eventLoop();
     }
 
     /**

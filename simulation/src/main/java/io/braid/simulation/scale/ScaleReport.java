@@ -189,7 +189,7 @@ final class ScaleReport {
         ResultLines gossip = loss.where("way", GOSSIP);
         plots.draw(
                 "delay",
-                "Propagation delay of a broker loss by broker count",
+                "Time to propagate the loss of a broker, for each cluster size",
                 "brokers",
                 "ms",
                 List.of(
@@ -200,7 +200,7 @@ final class ScaleReport {
                         curve("pull, clients p99", "brokers", pull, "brokers", "clientP99Ms")));
         plots.draw(
                 "sent",
-                "Bytes sent for a broker loss by broker count",
+                "Bytes sent to propagate the loss of a broker, for each cluster size",
                 "brokers",
                 "bytes",
                 List.of(

@@ -110,11 +110,6 @@ public final class ConfigTable {
         return new ConfigTable(kind, all, aliases, unsupportedPrefixes, listenerKeys);
     }
 
-    /** Returns the kind of resource: {@code node}, {@code topic}, {@code rule} or {@code group}. */
-    public String kind() {
-        return kind;
-    }
-
     List<Section> sections() {
         return sections;
     }

@@ -1,7 +1,6 @@
 package io.braid.broker.gateway;
 
 import io.braid.broker.coordinator.CoordinatorTopic;
-import io.braid.broker.handler.GatewayView;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -57,11 +56,6 @@ record ClusterMap(ClusterImage image, int self) {
                 .map(topic -> alive(image.shardOf(topic, CoordinatorTopic.partitionOf(key, topic))
                         .leader()))
                 .orElse(self);
-    }
-
-    /** Returns the id of the single node that clients see; see {@link io.braid.broker.handler.GatewayView}. */
-    int node() {
-        return GatewayView.nodeId(image);
     }
 
     /** Returns all unfenced brokers. */

@@ -106,11 +106,6 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         snapshots.expire(System.nanoTime());
     }
 
-    /** Returns the number of open sessions. May be called from any thread. */
-    public int sessions() {
-        return connections.size();
-    }
-
     @Override
     public void close() {
         snapshots.close();

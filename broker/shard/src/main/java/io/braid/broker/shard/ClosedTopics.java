@@ -129,7 +129,7 @@ final class ClosedTopics {
                 replica.reject(
                         append,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                        "the topic has exceeded its empty retention time and is being deleted");
+                        "the topic is being deleted because it has been empty for longer than its prefix rule allows");
             } else {
                 welcome.add(append);
             }

@@ -407,11 +407,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return open.queueDepth(thread);
     }
 
-    /** Returns the number of queued fsync requests. Any thread. */
-    public int flushQueueDepth() {
-        return open.flushQueueDepth();
-    }
-
     /** Waits until every message submitted so far has run; for tests and shutdown. */
     public void drain() throws InterruptedException {
         open.drain();

@@ -27,10 +27,6 @@ final class WaitingAcks {
         earliestDeadlineMs = Math.min(earliestDeadlineMs, deadlineMs);
     }
 
-    boolean isEmpty() {
-        return waiting.isEmpty();
-    }
-
     void reached(long lsn) {
         while (!waiting.isEmpty() && waiting.peek().lsn() <= lsn) {
             waiting.poll().ack().reached();

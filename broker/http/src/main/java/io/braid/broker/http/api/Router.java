@@ -21,10 +21,6 @@ public final class Router {
      */
     record Match(Route route, Map<String, String> path) {}
 
-    public List<Route> routes() {
-        return routes;
-    }
-
     /** Returns the matching route, or throws a 404 or 405 error. */
     Match find(String method, String path) {
         List<String> segments = List.of(path.split("/", -1));

@@ -50,11 +50,6 @@ final class RecordFilter {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns whether the filter matches every record. */
-    boolean matchesAll() {
-        return key.isEmpty() && value.isEmpty() && headerName.isEmpty();
-    }
-
     boolean matches(Record record) {
         return (key.isEmpty() || matchesKey(record))
                 && (value.isEmpty() || (record.hasValue() && value.get().occursIn(record.value())))

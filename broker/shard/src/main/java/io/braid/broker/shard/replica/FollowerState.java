@@ -21,10 +21,6 @@ final class FollowerState {
         this.leaderEpoch = leaderEpoch;
     }
 
-    int leaderId() {
-        return leaderId;
-    }
-
     int leaderEpoch() {
         return leaderEpoch;
     }
