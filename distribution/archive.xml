@@ -40,7 +40,7 @@
     <fileSet>
       <directory>${braid.root}</directory>
       <outputDirectory>.</outputDirectory>
-      <includes><include>README.md</include><include>LICENSE*</include><include>NOTICE*</include></includes>
+      <includes><include>README.md</include><include>CONTRIBUTING.md</include><include>LICENSE*</include><include>NOTICE*</include></includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
