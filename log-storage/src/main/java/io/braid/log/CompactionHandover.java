@@ -23,7 +23,7 @@ final class CompactionHandover {
     private final ReclaimSignal reclaim;
     private final LogState log;
     /**
-     * The view that waits for its entries to be committed, or null if no scan has been requested since the last one was
+     * The view to scan once its entries are committed, or null if no scan has been requested since the last view was
      * handed out.
      */
     private CompactionView waiting;

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The table rows of a topic before its deletion, flattened into an array so that a truncation can restore them. Owned
+ * A copy of a deleted topic's table rows, flattened into an array, from which a truncation can restore the topic. Owned
  * by the shard thread.
  */
 final class DeletedTopic {
@@ -48,7 +48,6 @@ final class DeletedTopic {
         });
     }
 
-    /** Packs two ints into one long. */
     static long pack(int high, int low) {
         return ((long) high << 32) | Integer.toUnsignedLong(low);
     }

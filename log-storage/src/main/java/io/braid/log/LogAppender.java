@@ -32,7 +32,8 @@ final class LogAppender {
     private final LogViews views;
     private final ReplicatedRun replicated = new ReplicatedRun();
     /**
-     * Whether to assign one LSN per record even if earlier entries did not. Once one entry does, all later entries do.
+     * Whether to assign one LSN per record even if no earlier entry is numbered that way. Once one entry is, all later
+     * entries are too.
      */
     private boolean counts;
 

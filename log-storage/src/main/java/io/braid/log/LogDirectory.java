@@ -120,7 +120,7 @@ public final class LogDirectory implements AutoCloseable {
         try {
             lock = channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            // This process holds the lock, so the directory is in use all the same.
+            // Another channel of this process holds the lock, which also means that the directory is in use.
         }
         if (lock == null) {
             channel.close();
@@ -277,16 +277,13 @@ public final class LogDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Returns the note stored under the name, if any. */
+    /** Returns the string stored under the name by {@link #note(String, String)}, if any. */
     public Optional<String> note(String name) throws IOException {
         Path file = path.resolve(name);
         return Files.exists(file) ? Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1)) : Optional.empty();
     }
 
-    /**
-     * Stores a short ISO 8859-1 string in the directory on behalf of the caller. The write is atomic and is durable
-     * when this method returns.
-     */
+    /** Atomically and durably stores a short ISO 8859-1 string in a file with the given name. */
     public void note(String name, String text) throws IOException {
         DurableFiles.writeAtomically(path.resolve(name), text);
     }
@@ -301,10 +298,7 @@ public final class LogDirectory implements AutoCloseable {
         return state.failed();
     }
 
-    /**
-     * Checks the free disk space, which takes a few microseconds. Call this about once per second from a background
-     * thread.
-     */
+    /** Checks the free disk space in a few microseconds. Call about once per second on a background thread. */
     public void pollSpace() {
         state.pollSpace();
     }

@@ -48,10 +48,10 @@ final class LogEnd {
     /** Set by the retention scan. */
     private volatile RollCap rollCap = new RollCap(-1, Long.MAX_VALUE);
 
-    /** The shortest retention time of any data in a segment. */
+    /** The shortest retention time of any data in a segment, which limits the segment's roll age. */
     private record RollCap(int ordinal, long ms) {}
 
-    /** A segment whose file is ready. */
+    /** The next segment, whose file has been created but is not in use yet. */
     record NextSegment(Path queue, int ordinal, long bytes, long allocatedBytes) {}
 
     LogEnd(LogContext context, GroupFlusher flusher, SegmentPreallocator preallocator) {
@@ -97,7 +97,7 @@ final class LogEnd {
         return nextOrdinal;
     }
 
-    /** Returns the position at which recovery would resume after all entries below {@code nextLsn}. */
+    /** Returns the position at which recovery from a checkpoint taken at {@code nextLsn} would resume. */
     Checkpoint.Position position(long nextLsn) {
         return active == null
                 ? new Checkpoint.Position(nextLsn, firstUnsealed(), nextOrdinal, 0)
@@ -220,7 +220,7 @@ final class LogEnd {
         active = null;
     }
 
-    /** Releases Chronicle's files until the next segment starts. */
+    /** Rolls the active segment and releases Chronicle's files until the next segment starts. */
     void retire() {
         if (writer != null) {
             writer.close();

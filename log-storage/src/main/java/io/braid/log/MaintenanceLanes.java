@@ -38,10 +38,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Schedules a log's background work in lanes, each with at most one task in flight: preallocating the next file,
- * flushing, merging, housekeeping (sealing in order, checkpoints, deletion), and the short task of preparing pages
- * ahead of the writer. The shard thread polls for due tasks and collects their results. Tasks run on background threads
- * and use only immutable or thread-safe state.
+ * Schedules a log's background work. Each kind of task has a <em>lane</em>, which runs one task at a time. The kinds
+ * are: preallocating the next file, flushing, merging, housekeeping (sealing segments in order, writing checkpoints,
+ * deleting segments), and preparing pages ahead of the writer, which is a short task. The shard thread polls for due
+ * tasks and collects their results. Tasks run on background threads and use only immutable or thread-safe state.
  */
 final class MaintenanceLanes {
     /** A checkpoint is written when the log has grown by this multiple of the checkpoint size. */
@@ -49,7 +49,7 @@ final class MaintenanceLanes {
 
     private static final int CHECKPOINTS_KEPT = 2;
 
-    /** A checkpoint is also written when it allows this multiple of its size to be freed. */
+    /** A checkpoint is also written when it would free this multiple of its own size in disk space. */
     private static final int SPACE_RATIO = 2;
 
     private final int shard;
@@ -81,8 +81,8 @@ final class MaintenanceLanes {
 
     // Shard thread only.
     /**
-     * The flusher's count of appended bytes at the newest checkpoint. After recovery it is negative by the bytes
-     * replayed since that checkpoint.
+     * The flusher's count of appended bytes at the newest checkpoint. After recovery it starts negative, so that the
+     * replayed bytes count toward the next checkpoint.
      */
     private long checkpointedBytes;
 
@@ -91,8 +91,8 @@ final class MaintenanceLanes {
     private long reclaimSeen = -1;
 
     /**
-     * A search that waits until neither the entries that made the data dead nor the checkpoint needed to recover
-     * without it can be truncated.
+     * A postponed search for dead segments. It runs once no truncation can remove the entries that made the data dead,
+     * or the checkpoint that recovery needs after the segments are deleted.
      */
     private DeadSegments pendingSearch;
 
@@ -357,7 +357,7 @@ final class MaintenanceLanes {
         checkpointWritten = true;
     }
 
-    /** Deletes all checkpoints except the newest ones and one at or below the commit LSN. */
+    /** Deletes old checkpoints, keeping the newest {@code keep} and all back to the newest committed one. */
     private void prune(long commitLsn, int keep) throws IOException {
         if (pins.isPinned()) {
             return;

@@ -214,8 +214,8 @@ public final class SharedLog implements AutoCloseable {
 
     /**
      * Makes subsequent appends assign one LSN to each offset of a batch. All brokers in the cluster must support this
-     * format. Replicated entries keep the leader's numbering, and a log that contains such entries continues to write
-     * them.
+     * format. Replicated entries keep the leader's numbering. Once a log contains an entry in this format, it uses the
+     * format for all appends.
      */
     public void countRecords() {
         appender.countRecords();
@@ -226,7 +226,7 @@ public final class SharedLog implements AutoCloseable {
         return views.partition(partitionRow);
     }
 
-    /** Returns a partition's idempotent producers for readers on any thread. Cheap regardless of their number. */
+    /** Returns a snapshot of a partition's idempotent producers for any thread. Does not copy them. */
     public PartitionProducers producersOf(int partitionRow) {
         return views.producers(partitionRow);
     }
@@ -269,8 +269,8 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
-     * Expires a few rows per call to keep each call short. Replayed producers carry their record timestamps, so nothing
-     * expires until the log has been open for the expiration time.
+     * Removes idle producers, checking only a few rows to keep each call short. Producers restored by replay carry
+     * their record timestamps, so nothing expires until the log has been open for the expiration time.
      */
     private void expireProducers(long nowMs) {
         tables.now(nowMs);
@@ -389,7 +389,7 @@ public final class SharedLog implements AutoCloseable {
         }
     }
 
-    /** Undoes entries of the active segment. Its file is truncated when it is sealed, or by recovery after a crash. */
+    /** Undoes entries of the active segment. The file is truncated later, by sealing or by crash recovery. */
     private void cutActive(long lsn, LogEnd.NextSegment next, EntryBatch entry, long nowMs) throws IOException {
         Segment cut = tail.active();
         segments.onTruncated();

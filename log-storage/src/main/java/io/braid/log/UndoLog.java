@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records the table changes made by entries above the commit LSN, so that a truncation can revert only those. A ring
- * buffer holds one fixed-size record per entry. When it is full, the oldest records are dropped, and a truncation that
- * needs them replays the log instead. Owned by the shard thread.
+ * Records the table changes made by uncommitted entries, so that a truncation can revert them without replaying the
+ * log. A ring buffer holds one fixed-size record per entry. When it is full, the oldest records are dropped, and a
+ * truncation that needs them replays the log instead. Owned by the shard thread.
  */
 final class UndoLog {
     /** The maximum number of entries that can be undone; their records take 7 MB. */
@@ -18,7 +18,7 @@ final class UndoLog {
 
     private static final int INITIAL_ENTRIES = 16;
 
-    /** An empty ring is shrunk only if it is larger than this. */
+    /** An empty ring is shrunk only if its capacity exceeds this number of entries. */
     private static final int KEPT_ENTRIES = 1024;
 
     private static final int NONE = -1;

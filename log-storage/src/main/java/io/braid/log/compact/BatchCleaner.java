@@ -114,7 +114,7 @@ final class BatchCleaner {
         private final BitSet indexes = new BitSet();
         private long firstTimestamp;
         private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
-        /** Whether they include a tombstone or a marker, which needs a delete horizon. */
+        /** Whether the survivors include a tombstone or a marker, which needs a delete horizon. */
         private boolean expire;
 
         void add(int index, long timestamp, boolean expires) {

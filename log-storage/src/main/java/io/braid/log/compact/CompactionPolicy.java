@@ -8,11 +8,12 @@ public interface CompactionPolicy {
     /** Returns a topic's settings, or empty if the topic is unknown or not compacted. */
     Optional<TopicCompaction> of(Uuid topic);
 
-    /** Returns a value that differs between two policies unless their settings are equal. */
+    /** Returns a version number. Two policies with the same version have the same settings. */
     long version();
 
     /**
-     * Returns whether passes may remove abort markers. Every replica that might copy the log's files must support this.
+     * Returns whether passes may remove abort markers. This requires that every replica that might copy the log's files
+     * supports logs without them.
      */
     default boolean removesAbortMarkers() {
         return true;

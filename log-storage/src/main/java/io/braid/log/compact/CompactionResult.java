@@ -38,7 +38,8 @@ public record CompactionResult(
 
     /**
      * The changes for the shard thread to apply: the log they belong to, the size changes of the partitions, and the
-     * ordinal of the active segment if it should be sealed (otherwise -1). The new segments already belong to the log.
+     * ordinal of the active segment if it should be sealed (otherwise -1). The new segments are not listed, because
+     * they already belong to the log.
      */
     public static final class Install {
         /** Identifies the log; used only for comparison. */

@@ -14,9 +14,7 @@ public record DirtyPart(long cleanBytes, long dirtyBytes, long oldestDirtyMs) {
         return bytes == 0 ? 0 : (double) dirtyBytes / bytes;
     }
 
-    /**
-     * Returns the time at which the maximum lag makes the partition due, or {@code Long.MAX_VALUE} if it never does.
-     */
+    /** Returns when {@code max.compaction.lag.ms} forces a compaction, or {@code Long.MAX_VALUE} if never. */
     public long dueMs(TopicCompaction settings) {
         long lag = settings.maxLagMs();
         return dirtyBytes == 0 || lag > Long.MAX_VALUE - Math.max(0, oldestDirtyMs)

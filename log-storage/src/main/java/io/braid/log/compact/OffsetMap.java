@@ -22,7 +22,7 @@ public final class OffsetMap {
 
     private static final int LONGS = ENTRY_BYTES / Long.BYTES;
     private static final int MIN_SLOTS = 1 << 10;
-    /** {@link #clear} reuses a table up to this size. */
+    /** {@link #clear} reuses a table with at most this many slots. */
     private static final int KEPT_SLOTS = MIN_SLOTS << 4;
 
     private static final int MAX_SLOTS = Integer.MAX_VALUE / LONGS - 1;

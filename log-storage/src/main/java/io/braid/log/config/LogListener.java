@@ -28,7 +28,7 @@ public interface LogListener {
     /** Called after an fsync of {@code bytes} newly written bytes. */
     default void onFlushed(int shard, long bytes, long nanos) {}
 
-    /** Called when a segment has rolled because of its size or age, before its index is written in the background. */
+    /** Called when a segment has rolled because of its size or age. Its index file is not written yet. */
     default void onSealed(int shard, long firstLsn, long endLsn, long bytes) {}
 
     /** Called after a segment without live data has been deleted. */

@@ -8,7 +8,7 @@ package io.braid.log.config;
  * @param minDeadRatio the minimum fraction of a segment's file that a rewrite must free
  * @param maxDeadAgeMs the age of dead bytes at which a segment is rewritten regardless of the ratio
  * @param sortAfterMs the age at which a segment with interleaved partitions is sorted
- * @param mergeSegments the number of adjacent segments that are merged if they fit into one segment
+ * @param mergeSegments the number of adjacent segments that triggers a merge if they fit into one segment
  * @param intervalMs the minimum time between two scans of a log for segments to rewrite
  */
 public record RewriteConfig(

@@ -42,7 +42,7 @@ public final class LogSnapshot implements AutoCloseable {
 
     private final SegmentManifest named;
     private final List<Segment> segments = new ArrayList<>();
-    /** The run of each compacted segment. */
+    /** The number of the compaction run that each compacted segment belongs to. */
     private final Map<Segment, Integer> runs = new HashMap<>();
 
     /** The length of each segment in bytes. */
@@ -169,7 +169,7 @@ public final class LogSnapshot implements AutoCloseable {
         addSealed(name, segment, length, found);
     }
 
-    /** Adds the file as is, and its index if that is a separate file. */
+    /** Adds a sealed segment's file without copying it, and its index if that is a separate file. */
     private void addSealed(Path name, Segment segment, long length, List<SnapshotFile> found) throws IOException {
         Source source = (target, position) -> segment.file().reader().read(target, position);
         long whole = LogFiles.isSorted(name) ? segment.file().reader().size() : length;

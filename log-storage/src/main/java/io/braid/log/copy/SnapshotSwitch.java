@@ -65,8 +65,8 @@ public record SnapshotSwitch(Path shards, int shard) {
     }
 
     /**
-     * Deletes the log and any copy in progress. After a crash, the log is either intact or deleted when the directory
-     * is opened.
+     * Deletes the log and any copy in progress. A crash leaves the log intact, or else the deletion is completed when
+     * the directory is next opened.
      */
     public void drop(FileStep step) throws IOException {
         delete(copy(), step);

@@ -17,7 +17,6 @@ import java.util.zip.CRC32C;
  * is considered intact. Stateless.
  */
 public final class CheckedProperties {
-    /** The key of the checksum property. */
     public static final String CRC = "crc";
 
     private CheckedProperties() {}

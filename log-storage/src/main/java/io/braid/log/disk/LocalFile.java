@@ -21,7 +21,7 @@ public final class LocalFile implements RangeReader {
         return new LocalFile(FileChannel.open(file, StandardOpenOption.READ));
     }
 
-    /** Opens the file of an active segment, whose writer shares the channel. */
+    /** Opens an active segment's file for reading and writing. The segment's writer uses the same channel. */
     public static LocalFile openWritable(Path file) throws IOException {
         return new LocalFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }

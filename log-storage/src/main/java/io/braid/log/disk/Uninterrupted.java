@@ -8,7 +8,8 @@ import java.util.concurrent.FutureTask;
  * Runs file operations for a thread that may be interrupted, such as the one that starts and stops a node.
  *
  * <p>Interrupting a thread that uses a {@code FileChannel} closes the channel for all threads, which looks like a disk
- * failure. The work therefore runs on a separate thread. The caller waits for it and receives the interrupt afterwards.
+ * failure. The work therefore runs on a separate thread. The caller waits for it, and its interrupt status is restored
+ * afterward.
  */
 public final class Uninterrupted {
 

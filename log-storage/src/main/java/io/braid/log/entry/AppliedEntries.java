@@ -13,14 +13,12 @@ public interface AppliedEntries {
         public void onTopicDeleted(long lsn, long topicIdMsb, long topicIdLsb) {}
     };
 
-    /**
-     * Called after a batch has advanced the partition's log end offset from {@code startOffset} to {@code endOffset}.
-     */
+    /** Called after a batch has advanced the log end offset from {@code startOffset} to {@code endOffset}. */
     void onBatch(long lsn, int row, long startOffset, long endOffset, int bytes);
 
     /** Called before a partition's log start offset is advanced. */
     void onLogStart(long lsn, long topicIdMsb, long topicIdLsb, int partition, long logStart);
 
-    /** Called before a topic's rows are removed. */
+    /** Called before a topic's partitions are removed from the log's tables. */
     void onTopicDeleted(long lsn, long topicIdMsb, long topicIdLsb);
 }

@@ -75,10 +75,7 @@ public final class EntryBatch {
         batches++;
     }
 
-    /**
-     * Adds an entry that advances a partition's log start offset. It has no effect if the log start offset is already
-     * higher.
-     */
+    /** Adds an entry that advances a partition's log start offset, unless that offset is already higher. */
     public void addLogStart(long idMsb, long idLsb, int partition, int leaderEpoch, long newLogStart) {
         int i = add(EntryType.LOG_START, leaderEpoch, NO_PAYLOAD);
         idMsbs[i] = idMsb;
@@ -87,7 +84,7 @@ public final class EntryBatch {
         offsets[i] = newLogStart;
     }
 
-    /** Adds a topic deletion, which removes the rows of its partitions and makes its batches dead. */
+    /** Adds a topic deletion, which removes the topic from the tables and makes its batches dead. */
     public void addTopicDeleted(long idMsb, long idLsb, int leaderEpoch) {
         int i = add(EntryType.TOPIC_DELETED, leaderEpoch, NO_PAYLOAD);
         idMsbs[i] = idMsb;
@@ -99,7 +96,7 @@ public final class EntryBatch {
         add(EntryType.EPOCH_START, leaderEpoch, NO_PAYLOAD);
     }
 
-    /** Adds a truncation to the entry's own LSN. */
+    /** Adds a truncation entry, which invalidates the existing entries from its own LSN on. */
     public void addTruncation(int leaderEpoch) {
         add(EntryType.TRUNCATION, leaderEpoch, NO_PAYLOAD);
     }
@@ -163,7 +160,7 @@ public final class EntryBatch {
         }
     }
 
-    /** Returns the LSN of entry {@code i} after the append. The value survives {@link #clear} until the next append. */
+    /** Returns the LSN assigned to entry {@code i}. Valid until the next append, even after {@link #clear}. */
     public long lsn(int i) {
         return lsns[i];
     }

@@ -29,7 +29,8 @@ public final class EntryHeader {
     public static final int SIZE = 64;
 
     /**
-     * The size of the entry header plus the batch header, without tagged fields. These bytes determine the next LSN.
+     * The combined size of an entry header without tagged fields and a batch header. Reading this many bytes is enough
+     * to compute the next LSN.
      */
     public static final int HEADERS_SIZE = SIZE + BatchHeader.SIZE;
 
@@ -55,7 +56,7 @@ public final class EntryHeader {
 
     private EntryHeader() {}
 
-    /** Returns the size in a document of an entry without tagged fields, including padding. */
+    /** Returns the padded size of an entry with this payload length and no tagged fields. */
     public static int entryBytes(int payloadLength) {
         return align(SIZE + payloadLength);
     }

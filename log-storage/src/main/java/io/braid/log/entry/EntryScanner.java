@@ -35,9 +35,7 @@ public final class EntryScanner {
     private static final int NOT_COMPLETE = 0x8000_0000;
     private static final int LENGTH = 0x3fff_ffff;
 
-    /**
-     * A search stops after this many consecutive zero bytes, because the rest of the file is unused preallocated space.
-     */
+    /** A search stops after this many consecutive zero bytes, which indicate unused preallocated space. */
     private static final long ZEROS_LIMIT = 1 << 20;
 
     private static final int END_MARK = 0xc000_0000;
@@ -63,7 +61,7 @@ public final class EntryScanner {
     private long documentStart = UNKNOWN;
 
     private long frameOfEntry = UNKNOWN;
-    /** Set after a search, when frame boundaries are unknown and an entry may follow directly. */
+    /** Set after {@link #search}: frame boundaries are unknown, so an entry may follow without a frame header. */
     private boolean unframed;
 
     private boolean atEndMark;
@@ -262,14 +260,14 @@ public final class EntryScanner {
     }
 
     /**
-     * Returns the end of the current entry's document, or the end of the entry if the document is unknown after a
-     * search.
+     * Returns the end of the current entry's document. If the entry was found by {@link #search} and its document is
+     * unknown, returns the end of the entry.
      */
     public long documentEnd() {
         return documentEnd == UNKNOWN ? endPosition : documentEnd;
     }
 
-    /** Returns the position of the document's frame if the current entry is known to be its first, otherwise -1. */
+    /** Returns the frame position of the document that starts with the current entry, or -1 if none is known. */
     public long frameOfEntry() {
         return frameOfEntry;
     }

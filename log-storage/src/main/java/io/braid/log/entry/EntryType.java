@@ -15,8 +15,8 @@ public final class EntryType {
     public static final byte TOPIC_DELETED = 4;
 
     /**
-     * Invalidates the entries of earlier files from this entry's LSN on. It is always first in its file, and the next
-     * entry reuses its LSN.
+     * Invalidates the entries in earlier files that have this entry's LSN or a higher one. A truncation entry is always
+     * the first in its file, and the next entry reuses its LSN.
      */
     public static final byte TRUNCATION = 5;
 

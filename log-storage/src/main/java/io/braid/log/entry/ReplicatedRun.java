@@ -7,9 +7,10 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Validated entries from another replica that are about to be appended verbatim. The entries of each source document
- * form one contiguous piece. The pieces are written as one document, or as several if they are large, because Chronicle
- * does not support documents larger than the chunk that it maps at a time. Reusable; owned by the shard thread.
+ * Validated entries from another replica that are about to be appended verbatim. A <em>piece</em> is a contiguous range
+ * of entries from one Chronicle document of the source log. The pieces are written as one document, or as several if
+ * they are large, because Chronicle does not support documents larger than the chunk that it maps at a time. Reusable;
+ * owned by the shard thread.
  */
 public final class ReplicatedRun {
     /** The size beyond which no further entry is added to a document. */

@@ -116,10 +116,7 @@ public final class RunWalk {
         return position < documentEnd && position + EntryHeader.SIZE <= size;
     }
 
-    /**
-     * Returns the buffer size needed to include the next, incomplete entry. This is an estimate if its header is
-     * missing.
-     */
+    /** Returns the buffer size needed for the next, incomplete entry, or an estimate if its header is missing. */
     public long bytesNeeded() {
         return hasNextHeader()
                 ? EntryHeader.align((long) position

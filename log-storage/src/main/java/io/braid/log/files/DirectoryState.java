@@ -41,7 +41,6 @@ public final class DirectoryState {
         return path;
     }
 
-    /** Returns the current settings. */
     public LogConfig config() {
         return config;
     }
@@ -70,10 +69,7 @@ public final class DirectoryState {
         return failed;
     }
 
-    /**
-     * Checks the free disk space, which takes a few microseconds. Call this about once per second from a background
-     * thread.
-     */
+    /** Checks the free disk space in a few microseconds. Call about once per second on a background thread. */
     public void pollSpace() {
         try {
             if (!Files.exists(path.resolve(PROPERTIES_FILE))) {
@@ -114,8 +110,8 @@ public final class DirectoryState {
     }
 
     /**
-     * Releases the reserved space for appends and rewrites that free more space. Returns false if it was already
-     * released.
+     * Releases the reserved space so that an append or rewrite that frees more space can proceed. Returns false if it
+     * was already released.
      */
     public synchronized boolean releaseReserve() throws IOException {
         reserved = false;

@@ -12,7 +12,6 @@ import io.braid.log.config.LogListener;
  * @param directory the enclosing log directory
  */
 public record LogContext(int shard, LogFiles files, LogListener events, DirectoryState directory) {
-    /** Returns the current settings. */
     public LogConfig config() {
         return directory.config();
     }

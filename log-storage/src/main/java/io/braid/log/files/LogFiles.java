@@ -35,7 +35,10 @@ public final class LogFiles implements SegmentStore {
     private static final String QUEUE_PREFIX = "queue-";
     private static final String VERSION = "version";
     private static final String FIRST_VERSION = "1";
-    /** The version of a log with sorted segments that release 83ae5b0 cannot read and would delete as leftovers. */
+    /**
+     * The format version of a log with sorted segments. It makes release 83ae5b0 reject the log instead of deleting
+     * those segments as leftovers.
+     */
     private static final String SORTED_VERSION = "2";
 
     /** The suffix of files that are deleted on restart. */
@@ -62,7 +65,7 @@ public final class LogFiles implements SegmentStore {
         this.store = store;
     }
 
-    /** Opens sealed segments and their indexes through the store. Other files, such as Chronicle's, are always local. */
+    /** Opens sealed segments and their indexes through the store, and all other files locally. */
     @Override
     public RangeReader open(Path file) throws IOException {
         String name = file.getFileName().toString();
@@ -199,7 +202,7 @@ public final class LogFiles implements SegmentStore {
         return found;
     }
 
-    /** Returns the segments of which only the index exists, in log order, with the paths of the missing files. */
+    /** Returns the segments whose data file is missing although their index file exists, in log order. */
     public List<Sealed> lostSegments() throws IOException {
         List<Sealed> found = new ArrayList<>();
         for (Path path : DurableFiles.list(directory)) {

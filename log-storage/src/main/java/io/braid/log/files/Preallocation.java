@@ -17,7 +17,10 @@ import net.openhft.posix.PosixAPI;
 public final class Preallocation {
     private static final int O_RDWR = 2;
 
-    /** The prefix that is written, so that the first mapped pages are cached and page faults trigger no read-around. */
+    /**
+     * The number of leading bytes to write, so that the first mapped pages are already cached and page faults trigger
+     * no read-around.
+     */
     private static final int HEAD_BYTES = 64 << 10;
 
     private Preallocation() {}

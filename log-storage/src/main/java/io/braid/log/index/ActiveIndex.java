@@ -6,12 +6,13 @@ import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
 /**
- * The in-memory index of a segment that has no index file yet: one row per batch, appended in log order. Each segment
- * gets a new instance; the previous one stays readable through its views until its index file is written.
+ * The in-memory index of a segment that has no index file yet. It has one <em>row</em>, a fixed-size record, per batch,
+ * in log order. Each segment gets a new instance; the previous one stays readable through its views until its index
+ * file is written.
  *
- * <p>A partition's rows are chained from newest to oldest. Each row has a jump pointer (Myers 1983, "An applicative
- * random-access stack"), so searches take logarithmic time even though rows are only added at the head. The oldest row
- * links to the partition's previous segment. Owned by the shard thread.
+ * <p>A partition's rows are chained from newest to oldest. Each row also has a <em>jump pointer</em> that skips several
+ * rows of the chain (Myers 1983, "An applicative random-access stack"), so searches take logarithmic time even though
+ * rows are only added at the head. The oldest row links to the partition's previous segment. Owned by the shard thread.
  */
 public final class ActiveIndex {
     /** The number of rows at which the segment should be rolled. */
@@ -126,7 +127,7 @@ public final class ActiveIndex {
         rows.setLong(row, ActiveRow.RUNNING_MAX_TIMESTAMP, maxTimestamp);
     }
 
-    /** The oldest row jumps to itself. */
+    /** Follows a row's jump pointer. Returns the row itself if it is the partition's oldest. */
     private int jump(int row) {
         return rows.getInt(row, ActiveRow.PREVIOUS) < 0 ? row : rows.getInt(row, ActiveRow.JUMP);
     }
@@ -136,7 +137,7 @@ public final class ActiveIndex {
         marker.add(lsn, framePosition);
     }
 
-    /** Returns the marks recorded so far. */
+    /** Returns the LSN-to-position marks recorded so far. */
     public LsnMarks marks() {
         return marker.marks();
     }

@@ -3,8 +3,9 @@ package io.braid.log.index;
 import io.braid.log.rows.RowView;
 
 /**
- * A view of the first rows of an {@link ActiveIndex}. Row numbers increase along a partition's chain from oldest to
- * newest; a {@code head} parameter is the partition's newest row to consider. Immutable and thread-safe; never blocks.
+ * An immutable view of the rows that an {@link ActiveIndex} had when the view was taken. Row numbers increase along a
+ * partition's chain from oldest to newest; a {@code head} parameter is the partition's newest row to consider.
+ * Thread-safe; never blocks.
  */
 public final class ActiveIndexView {
     /** A predicate that is false for a partition's older rows and true for its newer rows. */
@@ -44,7 +45,10 @@ public final class ActiveIndexView {
         return Math.max(NONE, rows.getInt(row, ActiveRow.PREVIOUS));
     }
 
-    /** Returns an earlier row of the partition. The oldest row jumps to itself. */
+    /**
+     * Follows a row's jump pointer, which skips ahead to an older row of the same partition. Returns the row itself if
+     * it is the partition's oldest.
+     */
     int jump(int row) {
         return rows.getInt(row, ActiveRow.PREVIOUS) < 0 ? row : rows.getInt(row, ActiveRow.JUMP);
     }
@@ -54,9 +58,7 @@ public final class ActiveIndexView {
         return rows.getInt(oldestRow, ActiveRow.JUMP);
     }
 
-    /**
-     * Returns the partition's newest row in its previous segment. Valid only while that segment is indexed in memory.
-     */
+    /** Returns the partition's newest row in its previous segment, if that segment is still indexed in memory. */
     int previousSegmentRow(int oldestRow) {
         return ActiveRow.decodeSegmentRow(rows.getInt(oldestRow, ActiveRow.PREVIOUS));
     }

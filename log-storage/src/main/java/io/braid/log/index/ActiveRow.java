@@ -4,7 +4,7 @@ package io.braid.log.index;
 final class ActiveRow {
     /** The partition's previous row. Negative in the oldest row; see {@link #encodeSegmentRow}. */
     static final int PREVIOUS = 0;
-    /** An earlier row. The oldest row stores the partition's previous segment here instead, or -1. */
+    /** The jump pointer: an older row of the partition. The oldest row holds the previous segment instead, or -1. */
     static final int JUMP = 4;
     /** The jump skips 2^rank - 1 rows. The oldest row has rank 0. */
     static final int RANK = 8;
@@ -15,7 +15,7 @@ final class ActiveRow {
     static final int SIZE = 25;
     static final int LEADER_EPOCH = 29;
     static final int MAX_TIMESTAMP = 33;
-    /** Covers this row and the partition's earlier rows in this segment. */
+    /** The highest timestamp of this row and the partition's earlier rows in this segment. */
     static final int RUNNING_MAX_TIMESTAMP = 41;
 
     static final int BYTES = 49;

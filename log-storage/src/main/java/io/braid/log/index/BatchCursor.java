@@ -41,7 +41,7 @@ public final class BatchCursor {
         return this;
     }
 
-    /** Verifies after every step that the compacted segments are unchanged. */
+    /** Makes this cursor verify after every step that the compacted segments are unchanged. */
     BatchCursor verifiedBy(CompactedSegments segments) {
         verifier = segments;
         return this;

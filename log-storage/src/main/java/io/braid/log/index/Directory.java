@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The sorted partition directory of an index file. Above it are levels of fences, each holding the first key of every
- * page of the level below, up to a level with a single page. A lookup reads one page per level. Immutable and
- * thread-safe; blocks.
+ * The partition directory of an index file: one entry per partition, sorted by key. It is searched like a B-tree whose
+ * inner keys are called <em>fences</em>. Each fence level holds the first key of every page of the level below, and the
+ * top level has a single page. A lookup reads one page per level. Immutable and thread-safe; blocks.
  */
 final class Directory {
     private static final int NONE = -1;
@@ -129,7 +129,7 @@ final class Directory {
         return entry;
     }
 
-    /** Searches require that links point backward and that the batch rows exist. */
+    /** Checks what searches rely on: links point to older segments, and the entry's batch rows exist. */
     private void check(DirectoryEntry entry, int row) throws IOException {
         if (entry.previousSegment() >= firstSegment
                 || entry.jumpSegment() > entry.previousSegment()

@@ -4,9 +4,7 @@ import io.braid.log.rows.RowCursor;
 import java.io.IOException;
 import java.util.Optional;
 
-/**
- * Looks up ascending keys in one directory, reading and verifying each page about once. Owned by one thread; blocks.
- */
+/** Looks up ascending keys in one directory, reading each page about once. Owned by one thread; blocks. */
 final class DirectorySearch {
     private final Directory directory;
     private final RowCursor fences = new RowCursor();

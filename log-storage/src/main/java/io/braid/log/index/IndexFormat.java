@@ -53,7 +53,7 @@ final class IndexFormat {
     static final int BATCH_LEADER_EPOCH = 20;
     static final int BATCH_MAX_TIMESTAMP = 24;
     static final int BATCH_RUNNING_MAX_TIMESTAMP = 32;
-    /** The minimum row size. In a sorted segment, the LSN follows. */
+    /** The minimum size of a batch row. In a sorted segment, each row also ends with the batch's LSN. */
     static final int BATCH_BYTES = 40;
 
     static final int BATCH_LSN = 40;

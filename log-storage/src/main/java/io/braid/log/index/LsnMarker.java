@@ -23,7 +23,6 @@ final class LsnMarker {
         marks = null;
     }
 
-    /** Returns the marks collected so far. */
     LsnMarks marks() {
         if (marks == null) {
             marks = new LsnMarks(lsns, positions, size);

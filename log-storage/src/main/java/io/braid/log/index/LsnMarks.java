@@ -1,8 +1,8 @@
 package io.braid.log.index;
 
 /**
- * A sparse index from LSN to position in a segment, with one mark about every {@link #SPACING_BYTES}, in log order. Any
- * LSN is a short scan from the nearest mark. Immutable and thread-safe.
+ * A sparse index of a segment. Each <em>mark</em> maps an LSN to a file position, and marks are about
+ * {@link #SPACING_BYTES} apart, so a short scan from the nearest mark finds any LSN. Immutable and thread-safe.
  */
 public final class LsnMarks {
     /** The minimum distance between two marks. */
@@ -25,7 +25,7 @@ public final class LsnMarks {
         return size;
     }
 
-    /** Returns the LSN of the first entry after mark {@code i}. */
+    /** Returns the LSN of the first entry in the document at mark {@code i}. */
     public long lsn(int i) {
         return lsns[i];
     }

@@ -178,7 +178,7 @@ final class MemoryPart implements SegmentPart {
             return row;
         }
 
-        /** Returns the lowest row above {@link #below} that one link from this row reaches, or -1. */
+        /** Returns the oldest row above {@link #below} that is one link away from this row, or -1. */
         private int lower(int row) {
             int jump = view.jump(row);
             if (jump < row && jump > below) {

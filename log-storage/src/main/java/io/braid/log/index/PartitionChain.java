@@ -74,7 +74,7 @@ final class PartitionChain {
         return directory;
     }
 
-    /** Returns the batch row cursor shared by the parts of this chain. */
+    /** Returns the cursor over batch rows that all segments of this chain share. */
     RowCursor batches() {
         if (batches == null) {
             batches = new RowCursor();
@@ -82,7 +82,7 @@ final class PartitionChain {
         return batches;
     }
 
-    /** Returns the parts, starting at the oldest one that passes the test. */
+    /** Returns the partition's parts, one per segment, starting at the oldest one that passes the test. */
     PartsForward oldestWhere(PartTest test) throws IOException {
         PartsForward parts = new PartsForward();
         SegmentPart part = newest().orElse(null);

@@ -25,7 +25,6 @@ public class PartitionIndex {
         this.newestRow = newestRow;
     }
 
-    /** Copies another index. */
     PartitionIndex(PartitionIndex other) {
         this(other.segments, other.key, other.newestSegment, other.newestRow);
     }
@@ -108,8 +107,8 @@ public class PartitionIndex {
      */
     public Optional<BatchLocation> firstWithTimestamp(long timestamp, long fromOffset, long endOffset)
             throws IOException {
-        // The first candidate matches unless a batch before fromOffset or in a deleted segment reached the timestamp.
-        // In that case, scan the following segments by their own maximum.
+        // The first candidate matches unless its running maximum comes from a batch before fromOffset or in a deleted
+        // segment. In that case, check each following segment's own maximum timestamp.
         PartitionChain.PartsForward parts =
                 chain().oldestWhere(part -> part.lastOffset() >= fromOffset && reaches(part, timestamp));
         Optional<SegmentPart> part = parts.next();
@@ -126,8 +125,8 @@ public class PartitionIndex {
     }
 
     /**
-     * Returns whether the timestamp may be in this or an earlier segment. In-memory segments, which are the newest,
-     * have no running maximum and always qualify.
+     * Returns whether this or an earlier segment may hold a timestamp of at least {@code timestamp}. In-memory
+     * segments, which are the newest, have no running maximum and always qualify.
      */
     private static boolean reaches(SegmentPart part, long timestamp) {
         return !(part instanceof SealedPart sealed) || sealed.runningMaxTimestamp() >= timestamp;
@@ -142,7 +141,7 @@ public class PartitionIndex {
             if (part.get() instanceof SealedPart sealed
                     && sealed.lastOffset() < endOffset
                     && sealed.runningMaxTimestamp() != refuted) {
-                // Some batch up to this segment has the running maximum, but it may be before fromOffset.
+                // A batch in this or an earlier segment has the running maximum, but it may be before fromOffset.
                 long greatest = sealed.runningMaxTimestamp();
                 if (best.isPresent() && greatest < best.get().maxTimestamp()) {
                     return best;
@@ -159,7 +158,7 @@ public class PartitionIndex {
         return best;
     }
 
-    /** Returns the batch with the higher timestamp, or the older one on a tie. */
+    /** Returns the batch with the higher timestamp, or the older batch on a tie. */
     static Optional<BatchLocation> greater(Optional<BatchLocation> older, Optional<BatchLocation> newer) {
         boolean takeOlder = newer.isEmpty()
                 || (older.isPresent()
@@ -249,10 +248,7 @@ public class PartitionIndex {
         return start;
     }
 
-    /**
-     * Returns the base offset of the oldest batch in the given or a newer segment, or {@code Long.MAX_VALUE} if there
-     * is none.
-     */
+    /** Returns the base offset of the oldest batch in this segment or a newer one, or {@code Long.MAX_VALUE}. */
     public long firstOffsetFromSegment(int segment) throws IOException {
         return chain().oldestWhere(part -> part.segment() >= segment)
                 .next()

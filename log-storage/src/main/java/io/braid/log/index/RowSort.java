@@ -4,7 +4,6 @@ import java.util.Arrays;
 
 /** A stable merge sort of row numbers that avoids boxing. */
 final class RowSort {
-    /** Compares two rows. */
     interface Order {
         int compare(int row, int other);
     }

@@ -12,12 +12,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The index file of a sealed segment, read through the page cache. It uses one file descriptor and no heap per
- * partition. Thread-safe; blocks. Lookups after {@link #close} fail with
+ * The index file of a sealed segment, read through the page cache. It holds one file descriptor, and its heap use does
+ * not grow with the number of partitions. Thread-safe; blocks. Lookups after {@link #close} fail with
  * {@link java.nio.channels.ClosedChannelException}.
  */
 public final class SegmentIndex implements AutoCloseable {
-    /** Visits directory entries. */
     public interface Visitor {
         /** Returns false to stop. */
         boolean visit(DirectoryEntry entry) throws IOException;
@@ -159,7 +158,6 @@ public final class SegmentIndex implements AutoCloseable {
         }
     }
 
-    /** Visits batches. */
     public interface BatchVisitor {
         /**
          * Visits one batch.
@@ -258,7 +256,7 @@ public final class SegmentIndex implements AutoCloseable {
         return oldestWhere(cursor, entry, test, argument, entry.firstRow() + entry.batches() / 2);
     }
 
-    /** Runs a galloping search from the guessed row, so that a good guess costs one or two pages. */
+    /** Runs an exponential search from the guessed row, so that a good guess reads only one or two pages. */
     private int oldestWhere(RowCursor cursor, DirectoryEntry entry, BatchTest test, long argument, int guess)
             throws IOException {
         int end = entry.firstRow() + entry.batches();

@@ -20,7 +20,7 @@ public final class SegmentIndexBuilder {
     private final PartitionTable partitions = new PartitionTable();
     private final ActiveIndex index;
     private final PreviousSegment previous;
-    /** The LSN of each batch by row; empty until one is supplied. */
+    /** The LSN of each batch, by row. Empty unless batches are added with their LSNs. */
     private long[] lsns = new long[0];
 
     /**

@@ -3,12 +3,9 @@ package io.braid.log.index;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Finds the index file of a sealed segment. Must be safe for the threads that use the lookups. */
+/** Finds the index file of a sealed segment. Must be safe for every thread that performs lookups. */
 public interface SegmentIndexes {
-    /**
-     * Returns the open index of the segment or of the rewritten segment that replaced it, or empty if the segment was
-     * deleted.
-     */
+    /** Returns the open index of the segment or of its rewritten replacement, or empty if it was deleted. */
     Optional<SegmentIndex> find(int segment) throws IOException;
 
     /**
@@ -20,7 +17,7 @@ public interface SegmentIndexes {
         return -1;
     }
 
-    /** Returns the matching snapshot of compacted segments. */
+    /** Returns the compacted segments as of the same moment as these indexes. */
     default CompactedSegments compacted() {
         return CompactedSegments.NONE;
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * must be queried in ascending order. Owned by one thread; blocks.
  */
 final class SegmentLinks {
-    /** The maximum number of cached directory searches, each holding two pages. */
+    /** The maximum number of cached directory searches. Each one buffers two pages. */
     private static final int MAX_SEARCHES = 64;
 
     /**

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The end offset of each partition in each run of compacted segments, derived from the files alone. A run's batches are
- * live only from the end offset of newer runs on. Read-only after construction; used by one thread.
+ * The end offset of each partition in each run of compacted segments, derived from the files alone. A partition's
+ * batches in a run are live only at or above its end offsets in newer runs. Read-only after construction; used by one
+ * thread.
  */
 final class CompactedEnds {
-    /** One table per run, whose next offsets are the partitions' end offsets. */
+    /** One table per run. Its {@code nextOffset} field holds each partition's end offset in that run. */
     private final Map<Integer, PartitionTable> runs = new HashMap<>();
 
     /** Reads the segments; blocks. */
@@ -49,7 +50,7 @@ final class CompactedEnds {
         return endAfter(-1, idMsb, idLsb, partition);
     }
 
-    /** Returns whether a batch in a run has not been superseded by a newer run. */
+    /** Returns whether a batch in a run is still current, meaning that no newer run has superseded it. */
     boolean isCurrent(int run, long idMsb, long idLsb, int partition, long lastOffset) {
         return lastOffset >= endAfter(run, idMsb, idLsb, partition);
     }

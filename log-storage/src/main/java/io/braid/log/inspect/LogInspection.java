@@ -18,8 +18,8 @@ import java.util.OptionalInt;
 
 /**
  * Inspects the files of a shard's log without opening the log or changing anything. Reads every file, verifies every
- * checksum, and checks that the files are consistent with each other. If the log is in use, its end may be in the
- * middle of a change. Used once, by one thread; blocks.
+ * checksum, and checks that the files are consistent with each other. If the log is in use, the newest files may change
+ * during the inspection. Used once, by one thread; blocks.
  */
 public final class LogInspection {
     private final LogFiles files;

@@ -34,17 +34,11 @@ final class SegmentInspection {
     private final LogStarts starts;
     private final CompactedEnds compacted;
     private final Optional<Checkpoint> checkpoint;
-    /** The first segment that may not have an index file yet. */
+    /** Segments from this ordinal on may lack an index file: a killed process may not have written it yet. */
     private final int unindexedFrom;
 
     private long nextLsn = -1;
 
-    /**
-     * @param starts the log start offsets
-     * @param compacted the end offsets of the partitions in compacted segments
-     * @param unindexedFrom the first ordinal that needs no index file, because a killed process may not have
-     *     written it yet
-     */
     SegmentInspection(
             SegmentStore store,
             LogVisitor visitor,
@@ -82,9 +76,7 @@ final class SegmentInspection {
         visitor.onSegment(tally.segment(segment, bytes));
     }
 
-    /**
-     * Reports a segment of which only the index exists, unless it held no live data and was therefore being deleted.
-     */
+    /** Reports a missing segment file, unless its index shows that it was dead and therefore being deleted. */
     void inspectLost(LogFiles.Sealed lost) throws IOException {
         try (SegmentIndex index = SegmentIndex.open(store, LogFiles.index(lost.path()), () -> {})) {
             if (!holdsLive(index)) {

@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Iterates over all batches of adjacent segments. Any segments that were between them have been deleted. Owned by one
- * thread; blocks.
+ * Iterates over all batches of adjacent segments. Segments count as adjacent if all segments between them have been
+ * deleted. Owned by one thread; blocks.
  */
 final class AdjacentSegments implements MergeInput {
     private final List<MergeSource> sources;
     private final SourceBatch current = new SourceBatch();
     private final List<SegmentWalk> walks = new ArrayList<>();
-    /** The current entry of each walk, or null at its end. */
+    /** The current directory entry of each walk, or null once that walk has ended. */
     private final List<DirectoryEntry> heads = new ArrayList<>();
-    /** The sources that hold the current partition. */
+    /** The indexes of the sources that hold the current partition. */
     private final List<Integer> holders = new ArrayList<>();
 
     private DirectoryEntry first;

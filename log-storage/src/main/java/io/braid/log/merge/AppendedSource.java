@@ -15,8 +15,8 @@ import java.util.List;
 
 /**
  * A merge input that is still in append order. One sequential scan verifies every entry, loads the file into the page
- * cache, and collects the LSNs and the non-batch entries. The owner holds a reference to the file. Used by one thread
- * at a time; blocks.
+ * cache, and collects the LSNs and the non-batch entries. The caller must keep the file retained. Used by one thread at
+ * a time; blocks.
  */
 final class AppendedSource implements MergeSource {
     private final Segment segment;

@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes the compacted segments of one pass. Each segment takes effect as soon as it is complete, even if its last
- * partition continues in the next one. A large partition is therefore compacted piece by piece and needs extra space
- * for only one piece. Used by one thread; blocks.
+ * Writes a <em>run</em>: the compacted segments that one compaction pass produces. Each segment takes effect as soon as
+ * it is complete, even if its last partition continues in the next one. A large partition is therefore compacted piece
+ * by piece and needs extra space for only one piece. Used by one thread; blocks.
  */
 final class CompactedRun implements MergeOutput, AutoCloseable {
     private final LogFiles files;
@@ -48,7 +48,7 @@ final class CompactedRun implements MergeOutput, AutoCloseable {
     }
 
     /**
-     * Creates a run without a file.
+     * Creates an empty run.
      *
      * @param maxFileBytes the size at which a new file starts
      * @param nowMs the wall-clock time

@@ -20,19 +20,20 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Scans a log for partitions that {@link MergePlanner} considers due for compaction, and for the live data in runs of
- * compacted segments that the same pass should replace. Used by one thread at a time; blocks.
+ * Scans a log for the partitions that a compaction pass should write: those that {@link MergePlanner} considers due,
+ * and those with live data in older runs of compacted segments that the pass should replace. Used by one thread at a
+ * time; blocks.
  */
 final class CompactionCandidateScan {
-    /** The number of scans between two full scans of all partitions. */
+    /** One in this many scans is a full scan, which examines all partitions. */
     private static final int FULL_EVERY = 40;
 
     // State carried over from earlier scans.
     private int examinedBelow;
     private long policyVersion;
     /**
-     * Whether any partition is compacted. If none is, only new partitions or changed settings trigger a scan, because
-     * scanning very many partitions is slow.
+     * Whether any partition belongs to a compacted topic. If none does, the partitions are examined only in a full scan
+     * or after new ones were added, because examining very many partitions is slow.
      */
     private boolean compacts;
 
@@ -218,7 +219,7 @@ final class CompactionCandidateScan {
         }
     }
 
-    /** The live partitions of a run that have no job yet. */
+    /** The size of a run, and copy jobs for its live partitions that have no job yet. */
     private static final class RunContents {
         private final List<PartitionJob> live = new ArrayList<>();
         private long liveBytes;

@@ -155,7 +155,7 @@ public final class Compactor {
     /** One pass over the partitions that are due. */
     private final class Pass implements AutoCloseable {
         private final CompactionView view;
-        /** The segments at the start of the pass, unaffected by its own output. */
+        /** The log's segments at the start of the pass, without the segments that the pass writes. */
         private final SegmentList segments;
 
         private final IndexSnapshot index;
@@ -171,9 +171,9 @@ public final class Compactor {
 
         private PartitionJob job;
         private PartitionIndex batches;
-        /** The size of the run before the current partition. */
+        /** The bytes that the run had written when the current partition started. */
         private long before;
-        /** The current partition's size change that has already been recorded. */
+        /** The part of the current partition's size change that has already been recorded. */
         private long shrunk;
 
         private int partitions;

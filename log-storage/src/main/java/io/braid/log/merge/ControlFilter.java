@@ -16,8 +16,8 @@ final class ControlFilter {
     private final CRC32C crc = new CRC32C();
 
     /**
-     * @param oldest whether this is the log's oldest segment, so that no earlier data remains for its entries to
-     *     delete
+     * @param oldest whether the input is the log's oldest segment, in which case its topic deletion entries have no
+     *     earlier data left to delete
      */
     ControlFilter(PartitionTableSnapshot partitions, boolean oldest) {
         this.partitions = partitions;

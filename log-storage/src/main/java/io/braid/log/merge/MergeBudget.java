@@ -5,8 +5,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Limits the disk load of merging in a log directory, in bytes per second and in concurrent logs. Each log runs one
- * merge at a time: either a compaction pass or a merge of adjacent segments. Thread-safe.
+ * Limits the disk load of merging in a log directory: the bytes read per second, and the number of logs that merge
+ * concurrently. Each log runs one merge at a time: either a compaction pass or a merge of adjacent segments.
+ * Thread-safe.
  */
 public final class MergeBudget {
     private static final long BURST_MS = 1000;
@@ -68,7 +69,7 @@ public final class MergeBudget {
         compacting.remove(shard);
     }
 
-    /** Acquires up to {@code wanted} bytes of read budget. Returns 0 until enough has accumulated for a useful step. */
+    /** Acquires up to {@code wanted} bytes of read budget. Returns 0 while too little has accumulated. */
     synchronized long take(long wanted, long nowMs) {
         fill(nowMs);
         long piece = Math.min(wanted, bytesPerSecond);

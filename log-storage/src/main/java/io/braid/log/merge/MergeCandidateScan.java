@@ -45,9 +45,10 @@ final class MergeCandidateScan {
     /**
      * Must be called on the shard thread.
      *
-     * @param lsn the LSN of the partition table snapshot
+     * @param lsn the log's next LSN when the partition table snapshot was taken
      * @param committedBelow no follower needs to fetch entries below this LSN
-     * @param checkpointLsn the LSN at which partition offsets can be recovered without earlier segments
+     * @param checkpointLsn the LSN of the oldest checkpoint; recovery needs no earlier segment to restore the
+     *     partitions' offsets
      * @param active the active segment's index
      */
     MergeCandidateScan(

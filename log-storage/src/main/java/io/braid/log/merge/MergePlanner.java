@@ -7,10 +7,11 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * Decides what to merge. {@link #plan} selects adjacent segments in this order of priority: the most space freed per
- * byte copied, data that has been dead for a long time, many small segments that fit into one, and old segments with
- * interleaved partitions. For compacted topics, {@link #isDue} selects the partitions and {@link #shouldAbsorb} the runs of
- * compacted segments to copy with them. Pure: uses no files and no clock.
+ * Decides what to merge. {@link #plan} selects adjacent segments in this order of priority: segments that free the most
+ * space per byte copied, segments with data that has been dead for a long time, many small segments that fit into one,
+ * and old segments with interleaved partitions. For compacted topics, {@link #isDue} selects the partitions, and
+ * {@link #shouldAbsorb} selects the older runs of compacted segments whose live data the same pass copies. Pure: uses
+ * no files and no clock.
  */
 final class MergePlanner {
     /** A segment is small if it is at most the maximum size divided by this value. */
@@ -183,8 +184,8 @@ final class MergePlanner {
     }
 
     /**
-     * Finds the oldest run of small segments in which none makes up more than half of the total, and makes it as long
-     * as possible.
+     * Finds the oldest sequence of adjacent small segments in which none makes up more than half of the total size. The
+     * sequence is made as long as possible.
      */
     private Optional<Plan> merge(List<Candidate> candidates, long spaceBytes) {
         for (int from = 0; from < candidates.size(); from++) {
@@ -212,7 +213,7 @@ final class MergePlanner {
         return one.eligible() && one.keptBytes() <= limits.maxBytes() / SMALL_SHARE;
     }
 
-    /** Returns whether a partition is due for compaction because of its dirty ratio or the age of its dirty data. */
+    /** Returns whether a partition's dirty ratio or the age of its dirty data makes it due for compaction. */
     static boolean isDue(DirtyPart part, TopicCompaction topic, long nowMs) {
         return part.dirtyBytes() > 0 && (part.dirtyRatio() > topic.minDirtyRatio() || nowMs >= part.dueMs(topic));
     }
@@ -223,7 +224,8 @@ final class MergePlanner {
      *
      * @param bytes the size of the run
      * @param liveBytes the live bytes in the run
-     * @param smallest whether this run and all newer runs are no larger than the pass's output without them
+     * @param smallest whether neither this run nor any newer run has more live bytes than the pass would write
+     *     without that run
      */
     static boolean shouldAbsorb(long bytes, long liveBytes, boolean smallest) {
         return smallest || (liveBytes > 0 && liveBytes < bytes / 2);

@@ -27,9 +27,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Merges adjacent sealed segments of a log, one merge at a time: scans for candidates, copies them in steps within the
- * directory's budget, updates the manifest, switches to the new segment and deletes the old files. Scanning and copying
- * run in a dedicated maintenance lane. The manifest update and the deletion run as housekeeping, so that no segment is
- * sealed or deleted concurrently. {@link Compactor} merges the partitions of compacted topics.
+ * directory's budget, updates the manifest, switches to the new segment and deletes the old files. Scan and copy tasks
+ * run one at a time in the merge lane (see {@code MaintenanceLanes}). The manifest update and the deletion run in the
+ * housekeeping lane, so that no segment is sealed or deleted concurrently. {@link Compactor} merges the partitions of
+ * compacted topics.
  *
  * <p>Owned by the shard thread. Tasks run on background threads and queue their results for the shard thread.
  */
@@ -58,7 +59,7 @@ public final class Merger {
     private final ReclaimSignal reclaim;
     private final LiveManifest manifest;
     private final MergeableLog log;
-    /** The usage of each segment at the last scan. Accessed only in the lane. */
+    /** The usage of each segment at the last scan. Accessed only by tasks that hold the {@link #lane} lock. */
     private final Map<Segment, SegmentUsage> usage = new HashMap<>();
 
     private final Object lane = new Object();
@@ -68,9 +69,9 @@ public final class Merger {
 
     // Shard thread only.
     private long horizonLsn;
-    /** When the horizon reaches this LSN, a scan may find more than the last one did. */
+    /** When {@link #horizonLsn} reaches this LSN, a scan may find more candidates than the last one did. */
     private long waitsForLsn = Long.MAX_VALUE;
-    /** Whether a scan may find more than the last one did, regardless of {@link #reclaim}. */
+    /** Whether a scan may find more candidates than the last one did, even if {@link #reclaim} is unchanged. */
     private boolean changed;
 
     private long reclaimSeen;
@@ -114,8 +115,8 @@ public final class Merger {
     }
 
     /**
-     * Cancels the running task, waits for it, and deletes unfinished output. A merge that is already in the manifest is
-     * kept for installation.
+     * Cancels the running task, waits for it, and deletes unfinished output. A merged segment that the manifest already
+     * lists is kept, so that it can still be installed.
      */
     public void stop() throws IOException {
         stopped = true;
@@ -249,7 +250,7 @@ public final class Merger {
         onFound(scan, found, nowMs, started);
     }
 
-    /** Scans again with the reserved space, which may be used by a merge that frees more space. */
+    /** Scans again, counting the reserved disk space as available, because a merge frees more than it uses. */
     private Optional<MergeCandidateScan.Result> scanWithReserve(
             MergeCandidateScan scan, MergePlanner planner, long nowMs, long space) throws IOException {
         MergeCandidateScan.Result found =
@@ -390,7 +391,7 @@ public final class Merger {
         context.events().onRewritten(context.shard(), done.inputs().size(), before, created.endPosition());
     }
 
-    /** Closes the replaced segments at a clean shutdown, and deletes their files unless a snapshot has pinned them. */
+    /** Closes the replaced segments at a clean shutdown, and deletes their files unless they are pinned. */
     public void finish(boolean unpinned) throws IOException {
         if (unpinned && !replaced.isEmpty()) {
             remove(replaced);

@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
 final class PartitionSource implements BatchSource, AutoCloseable {
     private static final int WINDOW_BYTES = 256 << 10;
 
-    /** Larger batches are not copied. */
+    /** Batches above this size are read in place instead of being copied into a buffer. */
     private static final int LARGE_BYTES = 4 << 20;
 
     /** Batches at most this far apart are read together. */
@@ -59,9 +59,7 @@ final class PartitionSource implements BatchSource, AutoCloseable {
         }
     }
 
-    /**
-     * Returns a merge input of the batches that end at or after {@code fromOffset} and start before {@code endOffset}.
-     */
+    /** Returns the batches that end at or after {@code fromOffset} and start before {@code endOffset}. */
     MergeInput batches(long fromOffset, long endOffset) throws IOException {
         return new Batches(index.from(fromOffset), endOffset);
     }

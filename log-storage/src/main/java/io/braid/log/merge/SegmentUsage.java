@@ -10,8 +10,8 @@ import io.braid.log.table.PartitionTableSnapshot;
 import java.io.IOException;
 
 /**
- * Tracks how much of a sealed segment is live and whether its partitions are scattered. Used by one background thread
- * at a time.
+ * Tracks how much of a sealed segment is live and whether it is <em>scattered</em>, meaning that many of its bytes
+ * belong to partitions that are stored in several short pieces. Used by one background thread at a time.
  */
 final class SegmentUsage {
     /** The approximate fixed size of a sorted file's header and trailer. */
@@ -20,7 +20,7 @@ final class SegmentUsage {
     private static final int PARTITION_OVERHEAD = 72;
     private static final int BATCH_OVERHEAD = 12;
 
-    /** Runs of this size are long enough that sorting would not speed up reading them. */
+    /** Contiguous batches of this total size are read efficiently enough without sorting. */
     private static final long LONG_RUN_BYTES = 64 << 10;
 
     /** Sorting copies the entire segment, which pays off once 1/n of its bytes are scattered. */
@@ -98,10 +98,7 @@ final class SegmentUsage {
         return deadSinceMs;
     }
 
-    /**
-     * Returns whether sorting would allow longer sequential reads of the partitions. The first call reads the entire
-     * index.
-     */
+    /** Returns whether sorting would allow longer sequential reads. The first call reads the entire index. */
     boolean isScattered(Segment segment) throws IOException {
         if (scattered == null) {
             scattered = !segment.isSorted() && isScattered(segment.index());
@@ -110,8 +107,8 @@ final class SegmentUsage {
     }
 
     /**
-     * Returns whether enough bytes belong to partitions that are split into several short runs, regardless of how many
-     * other partitions are contiguous.
+     * Returns whether enough bytes belong to partitions that are split into several short pieces, regardless of how
+     * many other partitions are contiguous.
      */
     private static boolean isScattered(SegmentIndex index) throws IOException {
         SegmentWalk walk = new SegmentWalk(index);

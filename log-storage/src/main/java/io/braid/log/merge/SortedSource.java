@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A merge input that is already sorted. The owner holds a reference to the file. Used by one thread at a time; blocks.
+ * A merge input that is already sorted. The caller must keep the file retained. Used by one thread at a time; blocks.
  */
 final class SortedSource implements MergeSource {
     private final Segment segment;

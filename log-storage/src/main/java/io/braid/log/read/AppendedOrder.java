@@ -21,14 +21,14 @@ final class AppendedOrder {
     private final RunWalk walk = new RunWalk();
     private final CRC32C crc = new CRC32C();
 
-    /** Runs ahead of the main walk to find the upcoming topics. */
+    /** Runs ahead of {@link #walk} to announce the topics of the upcoming batches. */
     private final RunWalk ahead = new RunWalk();
 
     private final ExpectedBatches expected = new ExpectedBatches();
     /** The position of {@link #ahead} in the chunk. */
     private int seenTo;
 
-    /** Reused for successive chunks; null between reads. */
+    /** The read buffer, reused for successive chunks of the file; null between calls of {@code read}. */
     private ByteBuffer buffer;
 
     /** The segment of the current position, or null before the first read. */
@@ -37,7 +37,7 @@ final class AppendedOrder {
     private long lsn;
     /** The position of the next entry, or of a frame that precedes it. */
     private long position;
-    /** The end of the document that contains the current position, or 0 if a frame comes next. */
+    /** The end of the document that contains the current position, or 0 if a frame header comes next. */
     private long documentEnd;
 
     /**
@@ -108,9 +108,10 @@ final class AppendedOrder {
     }
 
     /**
-     * Offers the batches in a chunk that starts at the current position, and advances past the consumed entries.
+     * Offers the pass the batches in a chunk that starts at the current position, and advances past the consumed
+     * entries.
      *
-     * @return the number of bytes needed at the new position, or 0 if any number will do
+     * @return the minimum size of the next chunk in bytes, or 0 if any size will do
      */
     private long take(ByteBuffer chunk, long endLsn, OrderedPass pass) throws IOException {
         long start = position - (documentEnd == 0 ? 0 : RunWalk.FRAME_BYTES);
@@ -157,8 +158,8 @@ final class AppendedOrder {
     }
 
     /**
-     * Handles an entry that extends past the chunk. Skips it if it is not wanted, regardless of its size; otherwise
-     * returns its size.
+     * Handles an entry that extends past the chunk. Skips an unwanted batch without reading it and returns 0; otherwise
+     * returns the number of bytes needed to read the entry.
      */
     private long skipIfUnwanted(ByteBuffer chunk, long start, OrderedPass pass) throws IOException {
         int header = walk.position();
@@ -172,7 +173,7 @@ final class AppendedOrder {
         return 0;
     }
 
-    /** Verifies a header, which determines the position of the next entry. */
+    /** Verifies a header's CRC, because the header determines the position of the next entry. */
     private void check(ByteBuffer chunk, int header) throws IOException {
         if (!EntryHeader.verifyCrc(chunk, header, crc)) {
             throw corruption("the entry after " + lsn + " has a CRC mismatch");

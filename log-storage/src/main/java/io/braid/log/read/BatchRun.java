@@ -21,16 +21,16 @@ import java.util.zip.CRC32C;
 /**
  * The batches of one partition in one segment that a fetch returns.
  *
- * <p>Batches in the page cache come from the file's mapping. Large batches and contiguous runs (in rewritten segments)
- * are sent as file ranges, medium batches as slices of the mapping, and small batches are copied into one buffer
- * (decision 0002). Batches that may be cold are read and verified, with one read for nearby batches. Owned by one
- * thread.
+ * <p>Batches in the page cache come from the file's mapping. Large batches and long sequences of contiguous batches (in
+ * rewritten segments) are sent as file ranges, medium batches are sent as slices of the mapping, and small batches are
+ * copied into one buffer (decision 0002). Batches that may not be in the page cache are read and verified, with one
+ * read for nearby batches. Owned by one thread.
  */
 public final class BatchRun {
     /** Batches of at least this size are sent with sendfile (decision 0002). */
     private static final int SEND_FROM_BYTES = 64 << 10;
 
-    /** Batches below this size are copied into a shared buffer; larger ones become separate parts. */
+    /** Batches below this size are copied into a shared buffer; each larger one is a separate response part. */
     private static final int COPY_BELOW_BYTES = 4 << 10;
 
     /** The maximum range covered by one page cache residency check. */
@@ -151,7 +151,7 @@ public final class BatchRun {
         return Math.toIntExact(end - start);
     }
 
-    /** Checks residency a few MiB at a time, and checks individual batches only if such a range is not fully cached. */
+    /** Checks the page cache a few MiB at a time, and batch by batch only where a range is not fully cached. */
     private boolean isResident(SegmentFile file) throws IOException {
         for (int i = 0; i < count; ) {
             long start = positions[i];
@@ -236,10 +236,7 @@ public final class BatchRun {
         return new FetchedRecords.FileRange(file, positions[from], length);
     }
 
-    /**
-     * Copies the small batches starting at {@code i} into one part, and returns the index of the first batch not
-     * copied.
-     */
+    /** Copies the small batches from {@code i} on into one part, and returns the index of the next batch. */
     private int copy(
             SegmentFile file,
             ByteBuffer mapped,
@@ -290,7 +287,7 @@ public final class BatchRun {
         }
     }
 
-    /** Prefetches all separate ranges together, so that the disk reads them in parallel instead of one at a time. */
+    /** Prefetches all ranges together, so that the disk reads them in parallel instead of one at a time. */
     private void readAhead(SegmentFile file) throws IOException {
         FileMapping mapping = file.mapping();
         for (int i = 0; i < count; ) {
@@ -323,7 +320,7 @@ public final class BatchRun {
         return end;
     }
 
-    /** Reads batch {@code i} and the nearby small batches after it, and returns the index of the first batch not read. */
+    /** Reads batch {@code i} and the nearby small batches after it, and returns the index of the next batch. */
     private int gather(
             SegmentFile file, int i, boolean mayBeCold, ByteBufAllocator alloc, List<FetchedRecords.Part> parts)
             throws IOException {

@@ -18,8 +18,9 @@ import java.util.PriorityQueue;
 /**
  * Merges the batches of compacted segments into the order of the log, for one call of {@link LogOrderReader#read}.
  *
- * <p>Compaction moves a partition's batches to separate segments, where they keep their LSNs. The originals may or may not still exist. This sink receives
- * the batches of the ordinary segments, drops the originals, and inserts each batch from the run that is current for its offset. Used by one thread; blocks.
+ * <p>Compaction moves a partition's batches to separate segments, where they keep their LSNs. The originals may or may
+ * not still exist. This sink receives the batches of the ordinary segments, drops those that have been compacted, and
+ * inserts their compacted versions. If several runs hold a batch, it uses the newest. Used by one thread; blocks.
  */
 final class CompactedOrder implements LogOrderReader.Sink {
     /** The run value for offsets that are still in the ordinary segments. */
@@ -128,7 +129,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
         return segment.file();
     }
 
-    /** Returns the run that holds the current version of an offset, or {@link #NO_RUN} if that offset has not been compacted. */
+    /** Returns the run that holds the current version of an offset, or {@link #NO_RUN} if it is uncompacted. */
     private int currentRun(PartitionKey key, long offset) throws IOException {
         List<Run> runs = places.get(key);
         if (runs == null) {
@@ -144,7 +145,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
         return NO_RUN;
     }
 
-    /** A position in one compacted segment. It adds itself to the queue again as long as the segment has more batches. */
+    /** A position in one compacted segment. It rejoins the queue as long as the segment has more batches. */
     private final class Cursor {
         final CompactedSet.Member member;
         /** The LSN of the next batch, or a lower bound for it while there is no window. */
@@ -163,8 +164,8 @@ final class CompactedOrder implements LogOrderReader.Sink {
             Segment segment = member.segment();
             SegmentFile file = retain(segment);
             try {
-                // The segment's end LSN only follows the first record of its last batch, and a read may start inside
-                // that batch.
+                // The segment's end LSN is only one past the first record of its last batch, but a read may start
+                // later in that batch.
                 window = windows.at(view, segment, Math.min(lsn, segment.endLsn() - 1));
             } finally {
                 file.release();

@@ -22,9 +22,10 @@ import java.util.List;
  * Reads a log's entries by LSN for one follower. It remembers its position, so sequential reads need no seek. Used by
  * one thread at a time, with the views of one log.
  *
- * <p>A run is one file range, from the current position to the segment's end in the view or to the last mark within
- * {@code maxBytes}, so the entries usually need not be parsed. A large run is sent with sendfile and a medium run as a
- * slice of the file's mapping. A small or possibly cold run is read into a buffer.
+ * <p>Each read returns a run ({@link EntryRun}): one file range, from the current position to the segment's end in the
+ * view or to the last LSN mark within {@code maxBytes}. The entries therefore usually need not be parsed. A large run
+ * is sent with sendfile and a medium run as a slice of the file's mapping. A run that is small or may not be in the
+ * page cache is read into a buffer.
  */
 public final class EntryReader {
     /** Runs of at least this size are sent with sendfile (decision 0002). */
@@ -33,7 +34,7 @@ public final class EntryReader {
     /** Local runs above this size are never read into a buffer, even if they are cold. */
     private static final int MAX_BUFFERED_BYTES = 4 << 20;
 
-    /** Runs below this size are copied, which is cheaper than a separate part (decision 0002). */
+    /** Runs below this size are copied, which is cheaper than a separate response part (decision 0002). */
     private static final int COPY_BELOW_BYTES = 4 << 10;
 
     private static final int SEEK_WINDOW_BYTES = 32 << 10;
@@ -50,7 +51,7 @@ public final class EntryReader {
     private long lsn;
     /** The position of the entry with {@link #lsn}, or of the frame that precedes it. */
     private long position;
-    /** The end of the document that contains the current position, or 0 if a frame comes next. */
+    /** The end of the document that contains the current position, or 0 if a frame header comes next. */
     private long documentEnd;
 
     /**

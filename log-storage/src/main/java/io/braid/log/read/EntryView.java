@@ -84,10 +84,7 @@ public final class EntryView implements OrderedLog {
         compacted.verify();
     }
 
-    /**
-     * Returns whether the entries starting at {@code lsn} were written recently and are almost certainly in the page
-     * cache.
-     */
+    /** Returns whether the entries from {@code lsn} on are recent and almost certainly in the page cache. */
     public boolean hot(long lsn) {
         return lsn >= hotLsn;
     }
@@ -119,7 +116,7 @@ public final class EntryView implements OrderedLog {
         return reader.find(this, timestampMs, endOffset, topics);
     }
 
-    /** Returns the span that contains an offset, or the first span if the offset is below it; empty at the end of the log. */
+    /** Returns the span that contains an offset, the first span for a lower offset, or empty at the log's end. */
     @Override
     public Optional<SegmentSpan> spanFrom(long offset) {
         long lsn = Math.max(offsets.lsn(offset), firstLsn());

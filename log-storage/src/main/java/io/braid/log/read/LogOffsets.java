@@ -3,12 +3,12 @@ package io.braid.log.read;
 import io.braid.log.table.LogTables;
 
 /**
- * Maps LSNs to log-wide offsets, which number the records of all partitions in append order. These are the offsets that
- * a view of a shard exposes. They increase, are consecutive within a batch, and do not change when segments are
- * rewritten.
+ * Maps LSNs to log-wide offsets, which number the records of all partitions in append order. Consumers of a view topic
+ * see these offsets. They increase, are consecutive within a batch, and do not change when segments are rewritten.
  *
- * <p>Current entries use one LSN per record, so offsets and LSNs advance together. Older entries use one LSN regardless
- * of their contents; each is given {@value #ROOM} offsets, and a batch with more records has no offsets. Immutable.
+ * <p>Entries in the current format use one LSN per record, so offsets and LSNs advance together. Entries in the older
+ * format use one LSN regardless of their contents; each is given {@value #ROOM} offsets, and a batch with more records
+ * gets none. Immutable.
  *
  * @param countedFrom see {@link LogTables#countedFrom}
  */

@@ -22,8 +22,8 @@ public final class LogOrderReader {
         boolean contains(long idMsb, long idLsb);
 
         /**
-         * Announces the next batches to be tested, so that their topics can be looked up together. Some of them may
-         * never be tested.
+         * Announces the upcoming batches, so that their topics can be looked up together. The reader may stop before it
+         * calls {@link #contains} for all of them.
          */
         default void expect(ExpectedBatches next) {}
     }

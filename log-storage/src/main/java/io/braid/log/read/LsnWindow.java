@@ -8,11 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The batches of a sorted segment within one range of LSNs, in LSN order. Immutable and thread-safe. */
+/**
+ * A <em>window</em>: the locations of a sorted segment's batches within one range of LSNs, in LSN order. Immutable and
+ * thread-safe.
+ */
 final class LsnWindow {
     private static final int FIRST_BATCHES = 256;
 
-    /** The heap bytes per batch and per partition. */
+    /** The heap bytes per batch. {@link #OWNER_BYTES} is the same figure per partition. */
     private static final int BATCH_BYTES = 24;
 
     private static final int OWNER_BYTES = 20;
@@ -29,7 +32,7 @@ final class LsnWindow {
     private final int[] positions;
     private final int[] sizes;
     private final int[] owners;
-    /** The low 32 bits, which suffice to detect corruption. */
+    /** The low 32 bits of each batch's base offset, which suffice to detect corruption. */
     private final int[] baseOffsets;
 
     // The partitions that own the batches.
@@ -120,13 +123,13 @@ final class LsnWindow {
         return low;
     }
 
-    // Accessors for batch i in LSN order.
+    // In the following accessors, i is the batch's index in LSN order.
 
     long lsn(int i) {
         return fromLsn + lsns[i];
     }
 
-    /** Checks the bytes that were read for the batch against the index and their CRC. */
+    /** Checks the bytes that were read for a batch against its index row and its CRC. */
     boolean matches(int i, ByteBuffer bytes, int at) {
         return sizes[i] >= BatchHeader.SIZE
                 && BatchHeader.sizeInBytes(bytes, at) == sizes[i]
@@ -164,7 +167,7 @@ final class LsnWindow {
         private final long fromLsn;
         private final long endLsn;
 
-        /** Packs the LSN relative to {@link #fromLsn} with the batch's index in the other arrays. */
+        /** For each batch, the LSN relative to {@link #fromLsn} (high half) and its array index (low half). */
         private long[] order = new long[FIRST_BATCHES];
 
         private int[] records = new int[FIRST_BATCHES];

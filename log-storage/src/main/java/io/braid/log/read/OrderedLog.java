@@ -14,7 +14,7 @@ public interface OrderedLog {
     /** Returns the lowest LSN from which no entry is missing. */
     long startLsn();
 
-    /** Returns the span that contains an offset, or the first span if the offset is below it; empty at the end of the log. */
+    /** Returns the span that contains an offset, the first span for a lower offset, or empty at the log's end. */
     Optional<SegmentSpan> spanFrom(long offset);
 
     /** Returns the span that contains the offset before this one; empty at the start of the log. */

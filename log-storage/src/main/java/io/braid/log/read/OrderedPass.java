@@ -43,7 +43,7 @@ final class OrderedPass {
         return topics.contains(idMsb, idLsb);
     }
 
-    /** Announces the batches that will be tested and offered next. */
+    /** Announces the upcoming batches; see {@link LogOrderReader.Topics#expect}. */
     void expect(ExpectedBatches next) {
         topics.expect(next);
     }

@@ -101,8 +101,9 @@ public final class PartitionView implements ReadableRecords {
     }
 
     /**
-     * Like {@link #lookup}, for results that are combined with the aborted transactions of this view's moment. Fails if compaction
-     * has since passed one of their markers: without the marker, a consumer would skip the producer's committed batches.
+     * Like {@link #lookup}, for results that the caller combines with the aborted transactions listed when this view
+     * was taken. Fails if compaction may have removed one of their markers since: without the marker, a consumer would
+     * skip the producer's committed batches.
      */
     private <T> T lookupWithSameAborts(Lookup<T> lookup) throws IOException {
         return lookup(view -> {
@@ -176,8 +177,8 @@ public final class PartitionView implements ReadableRecords {
     }
 
     /**
-     * Returns whether a gap in the offsets can only mean that the log start offset has advanced. The reader needs a new
-     * view to learn the new offset.
+     * Returns whether a gap in the offsets must have been caused by an advance of the log start offset. The reader then
+     * needs a new view to learn that offset.
      */
     private boolean mayHaveLostItsStart() {
         return set.compacted().isEmpty() && segments.all().stream().anyMatch(Segment::isDropped);

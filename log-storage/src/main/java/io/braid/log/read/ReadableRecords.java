@@ -16,10 +16,7 @@ public interface ReadableRecords {
     /** Returns the offset that the next record will get. */
     long nextOffset();
 
-    /**
-     * Returns whether the records starting at an offset are almost certainly in memory, so that reading them does not
-     * block.
-     */
+    /** Returns whether the records from an offset on are almost certainly in memory, so reads do not block. */
     boolean hot(long offset);
 
     /**

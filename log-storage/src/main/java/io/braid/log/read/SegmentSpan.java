@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The range of {@link LogOffsets} that one segment covers, or the range between two segments. Compacted segments may hold further batches of either kind of
- * range. Immutable; any thread.
+ * The range of {@link LogOffsets} that one segment covers, or the gap between two segments. In both cases, compacted
+ * segments may hold further batches of the range. Immutable; any thread.
  */
 public final class SegmentSpan {
     /** Receives the partitions of a segment. */
@@ -57,7 +57,7 @@ public final class SegmentSpan {
                 : (long) ((double) extent.endPosition() * (end - from) / (endOffset() - fromOffset()));
     }
 
-    /** Whether {@link #forEachPartition} is available; it is not until the segment is sealed. */
+    /** Returns whether {@link #forEachPartition} is available, which requires that the segment is sealed. */
     public boolean isIndexed() {
         return extent == null || extent.segment().isSealed();
     }

@@ -8,10 +8,7 @@ import java.nio.ByteBuffer;
 
 /** Reads sorted segments in append order, using {@link SortedWindows}, for a {@link LogOrderReader}. */
 final class SortedOrder {
-    /**
-     * If a window needs more than 1/n of a file's pages, the entire file is prefetched instead of being read batch by
-     * batch.
-     */
+    /** If a window needs more than 1/n of a file's pages, the entire file is prefetched. */
     private static final int WORTH_LOADING = 8;
 
     private static final int PAGE_BYTES = 4096;
@@ -78,10 +75,7 @@ final class SortedOrder {
         return next < window.count() ? lsn : Math.max(lsn, window.endLsn());
     }
 
-    /**
-     * Prefetches the file if the window needs much of it, because the window's batches are scattered throughout the
-     * file.
-     */
+    /** Prefetches the entire file if the window needs much of it, since its batches are scattered all over. */
     private void loadFile() throws IOException {
         long size = segment.endPosition();
         FileMapping mapping = segment.file().mapping();

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Caches the append order of the batches in sorted segments, one window at a time. Building a window requires a pass
- * over the segment's entire index, so a window covers many responses and is kept for later readers. The cache has a
- * size limit, and windows are dropped earlier under memory pressure. Thread-safe; blocks.
+ * Caches the append order of the batches in sorted segments, as one {@link LsnWindow} per range of LSNs. Building a
+ * window requires a pass over the segment's entire index, so a window covers many responses and is kept for later
+ * readers. The cache has a size limit, and windows are dropped earlier under memory pressure. Thread-safe; blocks.
  */
 public final class SortedWindows {
     /** The cache may use 1/n of the heap. */
     private static final int SHARE = 16;
 
-    /** The number of logs that can be read alternately without rebuilding a window. */
+    /** The number of maximum-size windows that fit in the cache, and thus of logs that can be read in turn. */
     private static final int READERS = 16;
 
     private static final int MIN_BATCHES = 1 << 12;

@@ -132,7 +132,7 @@ final class EntryReplay {
         }
     }
 
-    /** Describes, from a sealed segment's index, the batches in a corrupt range that ends at the scanner's entry. */
+    /** Describes the batches in a corrupt range that ends at the scanner's entry, if the segment has an index. */
     private static String held(Segment segment, long from, EntryScanner scanner) throws IOException {
         return segment.isSealed()
                 ? "; the range held " + HeldBatches.describe(segment.index(), from, scanner.entryPosition())

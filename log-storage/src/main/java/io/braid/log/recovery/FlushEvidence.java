@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Determines how far a log is known to have been flushed, from the flush mark and the entry headers in unsealed files.
- * The files are read lazily, because only an anomaly requires them. Used by one thread.
+ * The files are read lazily, because they matter only if recovery finds an entry missing. Used by one thread.
  */
 final class FlushEvidence {
     private final LogFiles files;

@@ -76,7 +76,7 @@ public final class IndexRepair {
         void found(long position, String reason);
     }
 
-    /** Writes a separate index file for a sorted segment. It takes precedence over any embedded index. */
+    /** Writes a separate index file for a sorted segment. That file takes precedence over an embedded index. */
     static void sorted(
             SegmentStore store,
             Path file,

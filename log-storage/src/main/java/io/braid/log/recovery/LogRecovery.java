@@ -150,7 +150,7 @@ public final class LogRecovery {
         return new Recovered(tables, segments, nextLsn, nextOrdinal, replay.bytes(), manifest, report.lost());
     }
 
-    /** The checkpoint and the replayed entries may list aborted transactions whose markers compaction has removed since. */
+    /** Forgets compacted aborts, which the checkpoint or the replay may list although their markers are gone. */
     private void forgetCompactedAborts() throws IOException {
         PartitionTable partitions = tables.partitions;
         for (int row : tables.transactions.partitionsWithAborts()) {
@@ -328,10 +328,7 @@ public final class LogRecovery {
         files.removeQueues();
     }
 
-    /**
-     * Returns whether the file after {@code last} starts with a truncation to the current LSN, so that the log
-     * continues there.
-     */
+    /** Returns whether the log continues in the file after {@code last}, with a truncation to the current LSN. */
     private boolean isTruncatedHere(List<LogFiles.Unsealed> unsealed, LogFiles.Unsealed last) throws IOException {
         int next = unsealed.indexOf(last) + 1;
         return next < unsealed.size()

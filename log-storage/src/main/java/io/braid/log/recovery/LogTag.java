@@ -15,8 +15,8 @@ import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
 /**
- * Determines a log's tag from its properties file, or else from its first valid entry; every entry carries the tag
- * under its CRC. Stateless; blocks.
+ * Determines a log's <em>tag</em>, the random number that distinguishes its entries from client data. The tag is read
+ * from the properties file, or else from the first valid entry; every entry's CRC covers it. Stateless; blocks.
  */
 public final class LogTag {
     /** The size of the file prefix that is searched for a tag. */

@@ -56,7 +56,7 @@ final class SealedSegments {
         return (position, reason) -> report.corruption(named.firstLsn(), named.endLsn(), file, position, reason);
     }
 
-    /** Returns the opened segments that lost batches and have no index to identify them. */
+    /** Returns the opened segments that lost batches and have no index that shows which ones. */
     Set<SegmentManifest.Lost> incomplete() {
         return incomplete;
     }
@@ -91,8 +91,8 @@ final class SealedSegments {
     }
 
     /**
-     * Returns the segments of which only the index exists. Segments that a sorted segment has replaced are omitted, and
-     * their indexes are deleted.
+     * Returns the segments whose data file is missing although their index file exists. Segments that a sorted segment
+     * has replaced are omitted, and their indexes are deleted.
      */
     List<LogFiles.Sealed> missing(SegmentManifest manifest) throws IOException {
         List<LogFiles.Sealed> found = new ArrayList<>();

@@ -109,10 +109,10 @@ public final class SortedReplay {
     }
 
     /**
-     * Applies the compacted batches that are beyond the tables' state. Their source segments may have been deleted,
+     * Applies the compacted batches that the tables do not reflect yet. Their source segments may have been deleted,
      * along with the log end offsets and producer state recorded there.
      *
-     * @param knownOnly whether to skip partitions without a row, whose topic was deleted
+     * @param knownOnly whether to skip partitions that are not in the table, because their topic was deleted
      */
     static void replayCompacted(SegmentStore store, CompactedSet set, LogTables tables, boolean knownOnly, int logTag)
             throws IOException {

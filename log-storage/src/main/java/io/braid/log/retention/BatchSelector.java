@@ -26,7 +26,7 @@ public interface BatchSelector {
 
         int partition();
 
-        /** Returns the batch's index row, including its position and size in the source. */
+        /** Returns the batch's location and index fields in the source segment. */
         BatchLocation at();
 
         /** Returns the LSN of the batch's entry, which may require reading the entry header. */

@@ -21,8 +21,8 @@ public final class DeadSegments {
     /**
      * Creates a search.
      *
-     * @param lsn the LSN of the partition table snapshot; only segments below it are considered, once it is
-     *     committed
+     * @param lsn the log's next LSN when the partition table snapshot was taken. Only segments below it are
+     *     considered, and it must be committed before the search runs
      */
     public DeadSegments(SegmentList segments, PartitionTableSnapshot partitions, long lsn) {
         this.segments = segments;

@@ -9,22 +9,25 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Caches for each partition the timestamp that must expire before its log start offset can advance. Until then a scan skips
- * the partition, whose lookup takes several reads of index files. 8 bytes per partition, by its row in the table. Used by one
- * scan at a time.
+ * Caches, for each partition, the timestamp that must expire before its log start offset can advance. Until then, a
+ * retention scan skips the partition and saves several reads of index files. Uses 8 bytes per row of the partition
+ * table. Used by one scan at a time.
  */
 public final class OldestRecords {
     private static final long MIX = 0x9e3779b97f4a7c15L;
     private static final long MAX_SECONDS = (1L << 32) - 1;
 
-    /** The number of index entries per partition beyond which individual lookups are cheaper than the survey. */
+    /** {@code survey} stops after this many index entries per partition, when single lookups become cheaper. */
     private static final int SURVEYED_ENTRIES = 16;
-    /** Marks the timestamp of a partition's first batch, which holds the log start offset under any segment settings. */
+    /**
+     * Stands in for the segment settings in the hash of a timestamp that is valid under all settings. This is true of a
+     * partition's first batch: until it expires, {@code retention.ms} cannot advance the log start offset.
+     */
     private static final long ANY_SETTINGS = -1;
 
     /**
-     * The high half holds the time in seconds, rounded down, and the low half a hash that identifies the owner. 0 means
-     * unknown.
+     * One cache entry per row of the partition table, or 0 if unknown. The high half holds the time in seconds, rounded
+     * down, and the low half holds the result of {@link #hash}.
      */
     private long[] rows = new long[0];
 
@@ -91,7 +94,10 @@ public final class OldestRecords {
         return retention.segmentMs() * MIX + retention.segmentBytes();
     }
 
-    /** Detects stale entries: rows are reused, log start offsets advance, and settings change. */
+    /**
+     * Hashes the inputs of a cached timestamp. A mismatch shows that the cache entry is stale: the table row now
+     * belongs to another partition, the log start offset has advanced, or the settings have changed.
+     */
     private static int hash(PartitionTableSnapshot partitions, int row, long logStartOffset, long settings) {
         long hash = partitions.topicIdMsb(row) * 31 + partitions.topicIdLsb(row);
         hash = hash * 31 + partitions.partition(row);

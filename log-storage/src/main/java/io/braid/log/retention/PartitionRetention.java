@@ -95,7 +95,7 @@ public final class PartitionRetention implements RetentionScan {
         }
     }
 
-    /** Evaluates the rows and clears the group. */
+    /** Applies retention to the group's partitions and clears the group. */
     private void advance(RowGroup some, long nowMs, List<LogStartAdvance> advances) {
         some.policy.of(some.topics, some.count, some.found);
         for (int i = 0; i < some.count; i++) {

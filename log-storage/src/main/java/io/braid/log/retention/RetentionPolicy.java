@@ -21,7 +21,7 @@ public interface RetentionPolicy {
         }
     }
 
-    /** Returns the time against which ages are measured, given the time of the shard's thread. */
+    /** Returns the time against which record ages are measured, given the shard thread's wall-clock time. */
     default long referenceTimeMs(long nowMs) {
         return nowMs;
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * Immutable. Lookups may block on the disk.
  */
 final class RetentionRule {
-    /** To end at a segment boundary of the shard, a partition may keep up to 1/4 of {@code retention.bytes} more. */
+    /** A partition may exceed {@code retention.bytes} by up to 1/n so that its log starts at a segment boundary. */
     private static final int ALIGNMENT_SHARE = 4;
 
     private final PartitionIndex batches;
@@ -69,7 +69,8 @@ final class RetentionRule {
         if (start == startOffset) {
             return start;
         }
-        // A segment of the shard that dies all at once is unlinked, whereas one that dies gradually may be rewritten.
+        // A shard segment whose data dies all at once is simply deleted, whereas one that dies gradually may be
+        // rewritten.
         long aligned = afterWholeSegments(startOffset, batches.bytesBetween(startOffset, start));
         long slack = Math.min(retention.segmentBytes(), retention.bytes() / ALIGNMENT_SHARE);
         return aligned < start && batches.bytesBetween(aligned, start) <= slack ? aligned : start;

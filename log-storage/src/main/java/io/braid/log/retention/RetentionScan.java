@@ -16,7 +16,7 @@ public interface RetentionScan {
 
     /**
      * Ensures that the active segment rolls in time for its shortest-lived data to be deleted. {@link #run} does this
-     * too; this method is for replicas that do not decide log start offsets.
+     * too; this method is for replicas that do not compute log start offsets.
      */
     void capRoll(RetentionPolicy policy);
 }

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Computes a page's checksum over the file's stamp, the page number and the page's bytes, so that a page from another
- * file or position fails the check.
+ * Computes a page's checksum over the file's stamp (a number that identifies the file), the page number and the page's
+ * bytes, so that a page from another file or position fails the check.
  */
 final class PageCrc {
     private final CRC32C crc = new CRC32C();

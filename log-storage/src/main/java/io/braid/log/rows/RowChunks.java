@@ -6,8 +6,9 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A growable array of fixed-size rows, stored in byte arrays of {@value #CHUNK_ROWS} rows. Fields are addressed by byte
- * offset and need no alignment, so rows have no padding. New rows are zeroed.
+ * A growable array of <em>rows</em>: fixed-size records that are identified by number and stored in byte arrays of
+ * {@value #CHUNK_ROWS} rows. Fields are addressed by byte offset and need no alignment, so rows have no padding. New
+ * rows are zeroed.
  *
  * <p>Other threads can read through a {@link #view}, for rows that are never written again, or through a
  * {@link #snapshot}, which shares the chunks with copy-on-write. Owned by one thread.
@@ -121,10 +122,7 @@ public final class RowChunks {
         return new RowView(chunks.clone(), rowBytes);
     }
 
-    /**
-     * Returns the heap size of the arrays, assuming compressed references. Excludes chunks that only snapshots still
-     * hold.
-     */
+    /** Returns the heap size, assuming compressed references. Excludes chunks that only snapshots hold. */
     public long heapBytes() {
         long bytes = align(ARRAY_HEADER_BYTES + 4L * chunks.length) + align(ARRAY_HEADER_BYTES + shared.length);
         for (byte[] chunk : chunks) {

@@ -135,7 +135,7 @@ public final class RowFile implements AutoCloseable {
         return pages;
     }
 
-    /** Returns the section of a type, if any, after checking that its rows have at least {@code minRowBytes} bytes. */
+    /** Returns the section of a type, if any, and checks that its rows have at least {@code minRowBytes}. */
     public Optional<Section> section(int type, int minRowBytes) throws IOException {
         Section section = sections.get(type);
         if (section != null && section.rowBytes() < minRowBytes) {

@@ -1,6 +1,6 @@
 package io.braid.log.rows;
 
-/** A view of rows of a {@link RowChunks} that no longer change. Immutable and thread-safe. */
+/** A view of those rows of a {@link RowChunks} that no longer change. Immutable and thread-safe. */
 public final class RowView {
     private final byte[][] chunks;
     private final int rowBytes;

@@ -13,7 +13,7 @@ public final class CheckedBatches {
     static final int MIN_BYTES = 4096;
 
     private static final int SHIFT = 12;
-    /** The number of bits per piece, covering 32 MiB of a file. */
+    /** The number of bits in each lazily allocated piece, which covers 32 MiB of a file. */
     private static final int PIECE_BITS = 8192;
 
     private volatile AtomicIntegerArray[] pieces = new AtomicIntegerArray[4];

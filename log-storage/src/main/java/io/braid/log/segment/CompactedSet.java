@@ -14,15 +14,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A snapshot of a log's compacted segments. Each segment belongs to a <em>run</em>: the output of one pass, sorted by
- * partition and offset, and complete up to its end. If several runs hold a partition, the newest is valid up to its
- * last offset, then the next newest that extends further, and finally the batches appended after all of them. This
- * holds for any state that a crash during a pass or deletion can leave. Immutable and thread-safe.
+ * A snapshot of a log's compacted segments. Each segment belongs to a <em>run</em>: the output of one compaction pass,
+ * sorted by partition and offset. A run holds all surviving batches of a partition up to the last offset that it has
+ * for that partition. If several runs hold a partition, reads use the newest run up to its last offset, then the next
+ * newest run that extends further, and finally the batches appended after all of them. This rule gives the right result
+ * even after a crash during a pass or a deletion. Immutable and thread-safe.
  */
 public final class CompactedSet implements CompactedSegments {
     /** Supplies the log's current set; empty if this set never becomes stale. */
     private final Optional<Supplier<CompactedSet>> current;
-    /** Sorted by ordinal. */
+    /** The compacted segments, sorted by ordinal. */
     private final List<Member> members;
 
     /**
@@ -56,7 +57,7 @@ public final class CompactedSet implements CompactedSegments {
         return new CompactedSet(Optional.empty(), members);
     }
 
-    /** Returns a copy for which {@link #verify} always succeeds, for a reader that changes the set itself. */
+    /** Returns a copy that never fails {@link #verify}, for a compaction pass, which changes the set itself. */
     CompactedSet unverified() {
         return of(members);
     }
@@ -124,7 +125,7 @@ public final class CompactedSet implements CompactedSegments {
         return places;
     }
 
-    /** Returns a partition's entry in a segment. A dropped segment, which is always dead, has none. */
+    /** Returns a partition's directory entry in a segment, or empty if the segment was dropped as dead. */
     private static Optional<DirectoryEntry> entry(Member member, PartitionKey key) throws IOException {
         try {
             return member.segment().index().find(key.idMsb(), key.idLsb(), key.partition());
@@ -145,7 +146,7 @@ public final class CompactedSet implements CompactedSegments {
         return places.isEmpty() ? 0 : places.get(places.size() - 1).endOffset();
     }
 
-    /** Returns whether any part of a member's directory entry has not been superseded by newer runs. Blocks. */
+    /** Returns whether some of the entry's batches are still current, not superseded by a newer run. Blocks. */
     public boolean isCurrent(Member member, DirectoryEntry entry) throws IOException {
         long from = 0;
         for (Run place : runs(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition())) {
@@ -192,7 +193,7 @@ public final class CompactedSet implements CompactedSegments {
         }
     }
 
-    /** {@inheritDoc} A deleted segment linked only to dead data. */
+    /** {@inheritDoc} A deleted segment ends the chain, because all segments that it linked to were dead too. */
     @Override
     public Optional<SegmentIndex> find(int ordinal) throws IOException {
         Segment segment = get(ordinal);

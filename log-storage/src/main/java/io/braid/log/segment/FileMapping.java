@@ -56,9 +56,7 @@ public final class FileMapping {
         }
     }
 
-    /**
-     * Returns whether all pages of a range are in the page cache. Costs one mincore call and never causes a page fault.
-     */
+    /** Returns whether all pages of a range are cached. Costs one mincore call and causes no page fault. */
     boolean resident(long position, int length) {
         return bytes.slice((int) position, length).isLoaded();
     }

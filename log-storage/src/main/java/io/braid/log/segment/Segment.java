@@ -41,13 +41,13 @@ public final class Segment {
     /** The in-memory index of an unsealed segment. */
     private ActiveIndex rows;
 
-    /** A partition that was live at the last check. */
+    /** The directory entry that was live at the last {@link #holdsLive} check, or null. */
     private DirectoryEntry liveWitness;
 
-    /** Set by the shard thread. */
+    /** Whether the segment is an input of a running merge. Set by the shard thread. */
     private volatile boolean merging;
 
-    /** Set by the shard thread. */
+    /** Whether a merge found the segment corrupt. Set by the shard thread. */
     private volatile boolean corrupt;
 
     /** The CRC32C of a sealed segment's file, or {@link #NO_CRC} until it is first needed. */
@@ -214,10 +214,7 @@ public final class Segment {
         return info != null && info.rewrite() > 0;
     }
 
-    /**
-     * Returns whether the segment was written by compaction. Such a segment covers partitions instead of a range of the
-     * log.
-     */
+    /** Returns whether compaction wrote the segment, which then covers a range of partitions instead of LSNs. */
     public boolean isCompacted() {
         return ordinal >= SegmentManifest.FIRST_COMPACTED;
     }
@@ -320,10 +317,7 @@ public final class Segment {
         close();
     }
 
-    /**
-     * Returns whether the segment was deleted because it had no live data. It is removed from the segment list slightly
-     * later.
-     */
+    /** Returns whether the segment was deleted as dead. It may still be in the segment list for a moment. */
     boolean isDeleted() {
         return deleted;
     }

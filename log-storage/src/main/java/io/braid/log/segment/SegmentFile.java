@@ -127,7 +127,7 @@ public final class SegmentFile implements FileSource {
         return isUsable(current) ? current : reopen();
     }
 
-    /** Interrupting a reading thread closes a local file, which must then be reopened. */
+    /** Returns whether the reader is open. Interrupting a reading thread closes a local file's channel. */
     private static boolean isUsable(RangeReader reader) {
         return reader instanceof LocalFile local ? local.channel().isOpen() : reader != null;
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A snapshot of a log's segments in order. Following links requires a snapshot, because a merge reassigns ordinals to
- * another segment. Immutable and thread-safe.
+ * A snapshot of a log's segments in order. Lookups need a snapshot to follow the links between segments, because a
+ * merged segment takes over the ordinals of its inputs. Immutable and thread-safe.
  */
 public final class SegmentList implements SegmentIndexes {
     private final List<Segment> segments;
@@ -30,10 +30,7 @@ public final class SegmentList implements SegmentIndexes {
         return compacted;
     }
 
-    /**
-     * Returns a copy whose lookups do not fail when the compacted segments change, for a reader that changes them
-     * itself.
-     */
+    /** Returns a copy that tolerates changes to the compacted segments, for the pass that makes them. */
     public SegmentList unverified() {
         return new SegmentList(segments, compacted.unverified(), lost);
     }
@@ -63,10 +60,7 @@ public final class SegmentList implements SegmentIndexes {
         return null;
     }
 
-    /**
-     * Returns the highest ordinal covered by a sorted segment, or -1 if there is none. All segments up to it are
-     * sealed.
-     */
+    /** Returns the highest ordinal covered by a sorted segment, or -1. All segments up to it are sealed. */
     public int lastSorted() {
         for (int i = segments.size() - 1; i >= 0; i--) {
             if (segments.get(i).isSorted()) {

@@ -24,7 +24,7 @@ public final class SegmentSet implements SegmentIndexes {
         return segments.all();
     }
 
-    /** Returns all segments, followed by the compacted segments. */
+    /** Returns the segments in log order, followed by the compacted segments. */
     public List<Segment> withCompacted() {
         List<Segment> both = new ArrayList<>(all());
         compacted().members().forEach(member -> both.add(member.segment()));

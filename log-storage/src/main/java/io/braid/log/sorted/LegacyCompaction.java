@@ -37,7 +37,7 @@ public final class LegacyCompaction {
         return NAME.matcher(file.getFileName().toString()).matches();
     }
 
-    /** Adds the segments that exist or are listed to a manifest. */
+    /** Adds the legacy segments to a manifest: those that exist and those that the text file lists. */
     public static SegmentManifest addTo(SegmentManifest manifest, LogFiles files) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path path : DurableFiles.list(files.directory())) {

@@ -58,8 +58,8 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
     private static final String LOST = "lost=";
 
     /**
-     * An inclusive range of segments that have lost batches. A chain that links into this range may continue in older
-     * segments.
+     * An inclusive range of segments that have lost batches. If a partition's link points into this range, the
+     * partition may still have batches in older segments.
      */
     public record Lost(int first, int last) {
         public boolean covers(int ordinal) {
@@ -192,7 +192,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
         return new SegmentManifest(next, goneLsn, left, lost);
     }
 
-    /** Returns a copy that allows all segments up to an LSN, including the newest, to be missing. */
+    /** Returns a copy that records that the segments up to an LSN, including the newest, were deleted. */
     public SegmentManifest gone(long lsn) {
         return new SegmentManifest(next, Math.max(goneLsn, lsn), segments, lost);
     }

@@ -93,7 +93,7 @@ public final class SortedFile implements AutoCloseable {
         return header.map(SortedFormat.Header::run).orElse(0);
     }
 
-    /** Falls back to the file name if the header is corrupt. */
+    /** Returns the format version from the header, or infers it from the file name if the header is corrupt. */
     private short version() {
         return header.map(SortedFormat.Header::version)
                 .orElse(LogFiles.isSorted(path) ? SortedFormat.VERSION : SortedFormat.FIRST_VERSION);
@@ -237,9 +237,7 @@ public final class SortedFile implements AutoCloseable {
         return lsns;
     }
 
-    /**
-     * Returns the section at a position after verifying its table and bounds, or null if it is invalid or unsupported.
-     */
+    /** Returns the section at a position, verifying its table and bounds, or null if invalid or unsupported. */
     private SortedFormat.Section head(long at) throws IOException {
         if (at + SortedFormat.HEADER_BYTES > size) {
             return null;

@@ -143,7 +143,10 @@ final class SortedFormat {
         return header(header, tag, 0) == null ? OptionalInt.empty() : OptionalInt.of(tag);
     }
 
-    /** Decodes a file header, using {@code endPosition}. Returns null if it is corrupt or belongs to another log. */
+    /**
+     * Decodes a file header, or returns null if it is corrupt or belongs to another log. The header stores no end
+     * position, so the caller supplies {@code endPosition}.
+     */
     static Header header(ByteBuffer header, int logTag, long endPosition) {
         int at = header.position();
         short version = header.getShort(at + 8);

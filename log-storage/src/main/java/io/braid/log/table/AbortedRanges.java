@@ -25,7 +25,6 @@ public final class AbortedRanges {
         this.to = to;
     }
 
-    /** Receives aborted transactions. */
     @FunctionalInterface
     public interface Visitor {
         /** Visits a transaction, identified by its producer and the offset of its first batch. */
@@ -53,7 +52,7 @@ public final class AbortedRanges {
         return fields[from + i * WIDTH + LAST_OFFSET];
     }
 
-    /** Returns the offset at or after which all transactions that end later start. */
+    /** Returns the last stable offset just after this abort: no transaction that ends later starts below it. */
     public long stableOffset(int i) {
         return fields[from + i * WIDTH + STABLE_OFFSET];
     }

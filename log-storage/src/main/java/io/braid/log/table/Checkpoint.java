@@ -12,9 +12,10 @@ public final class Checkpoint {
      * The log position of a checkpoint.
      *
      * @param lsn the tables reflect the entries below this LSN, and recovery replays from it
-     * @param firstUnindexedSegment the checkpoint stores each partition's newest segment below this ordinal.
-     *     Recovery must load the later segments, from the index file's directory if there is one and otherwise by
-     *     scanning them into an ActiveIndex. Apart from that, only entries at or above {@code lsn} change the tables
+     * @param firstUnindexedSegment the first segment that had no index file when the checkpoint was taken. The
+     *     checkpoint stores each partition's newest segment below this ordinal. Recovery finds the partitions of later
+     *     segments in their index files, or else by scanning the segments into an ActiveIndex. Apart from that, only
+     *     entries at or above {@code lsn} change the tables
      * @param segment a hint: the segment that holds {@code lsn}
      * @param position a hint: the position of that entry in the segment
      */

@@ -43,7 +43,7 @@ final class CheckpointFormat {
     static final int PRODUCER_EPOCH = 32;
     static final int PRODUCER_BYTES = 40;
 
-    /** The index of the partition's row in its section. */
+    /** In a transaction's row: the index of its partition in the partitions section. */
     static final int PARTITION_INDEX = 0;
 
     static final int OPEN_EPOCH = 4;

@@ -88,7 +88,7 @@ final class CheckpointReader {
         }
     }
 
-    /** Row numbers in a new table equal those in the file. */
+    /** Reads the transactions. The new partition table has the same row numbers as the file. */
     private void readTransactions() throws IOException {
         Optional<Section> open = file.section(CheckpointFormat.OPEN_TRANSACTIONS, CheckpointFormat.OPEN_BYTES);
         for (int i = 0; i < open.map(Section::rows).orElse(0L); i++) {

@@ -21,7 +21,7 @@ final class LinearHash {
 
     private final Rows rows;
     private final int load;
-    /** Stores the row number plus one, so that zeroed buckets are empty. */
+    /** The first row of each bucket, stored as the row number plus one so that a zeroed bucket is empty. */
     private final RowChunks heads = new RowChunks(Integer.BYTES);
 
     private int buckets = 1;

@@ -16,7 +16,7 @@ public final class LogTables {
     public final TransactionTable transactions;
     public final EpochTable epochs;
     private long countedFrom = NEVER;
-    /** Whether an entry without one LSN per record has been seen. */
+    /** Whether an entry in the older format, with one LSN per batch, has been seen. */
     private boolean sawUncounted;
 
     private long nowMs;

@@ -6,9 +6,9 @@ import org.agrona.collections.Int2IntHashMap;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * The open transactions, with one row per producer and partition. Rows can be found by both keys, by partition (oldest
- * first), and by producer. An ended transaction may stay in its partition's list until its marker is committed. Owned
- * by the shard thread.
+ * The open transactions, with one row per producer and partition. Rows can be found by producer and partition together,
+ * by partition (oldest first), and by producer. An ended transaction may stay in its partition's list until its marker
+ * is committed. Owned by the shard thread.
  */
 final class OpenTransactions {
     static final int NONE = -1;
@@ -32,7 +32,7 @@ final class OpenTransactions {
 
     private static final int BYTES = 58;
 
-    /** An empty table is reallocated only if it is larger than this. */
+    /** An empty table is reallocated only if it has more rows than this. */
     private static final int KEPT_ROWS = 1024;
 
     private RowChunks rows = new RowChunks(BYTES);

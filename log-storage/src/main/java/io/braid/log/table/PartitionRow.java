@@ -4,7 +4,7 @@ package io.braid.log.table;
 final class PartitionRow {
     static final int ID_MSB = 0;
     static final int ID_LSB = 8;
-    /** -1 in a free row. */
+    /** The partition index, or -1 in a free row. */
     static final int PARTITION = 16;
 
     static final int LOG_START = 20;
@@ -16,9 +16,9 @@ final class PartitionRow {
     static final int PRODUCERS = 52;
     /** The next row in the bucket, or the next free row if this row is free. */
     static final int HASH_NEXT = 56;
-    /** The topic's next row. */
+    /** The next row of the same topic. */
     static final int TOPIC_NEXT = 60;
-    /** Set in a topic's first row: the first row of the next topic in the bucket. */
+    /** Used only in a topic's first row: the first row of the next topic in the same hash bucket. */
     static final int TOPIC_HASH_NEXT = 64;
 
     static final int BYTES = 68;

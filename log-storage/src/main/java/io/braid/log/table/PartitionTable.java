@@ -17,7 +17,8 @@ import io.braid.log.rows.RowChunks;
 import java.util.function.IntConsumer;
 
 /**
- * The partitions of a shard that have data or a log start offset, with one row and no object per partition.
+ * The partitions of a shard that have data or a log start offset. To avoid an object per partition, each is stored as a
+ * fixed-size <em>row</em>, and callers identify a partition by its row number.
  *
  * <p>{@link #newestSegment} is the ordinal of the active or sealed segment that holds the partition's newest batch, or
  * -1. {@link #newestActiveRow} is that batch's row in the segment's ActiveIndex and is valid only while that index is
@@ -111,7 +112,6 @@ public final class PartitionTable {
         return row;
     }
 
-    /** Returns the number of partitions. */
     public int size() {
         return size;
     }

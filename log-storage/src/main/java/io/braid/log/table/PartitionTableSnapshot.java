@@ -19,12 +19,11 @@ public final class PartitionTableSnapshot {
         this.limit = limit;
     }
 
-    /** Returns the number of partitions. */
     public int size() {
         return size;
     }
 
-    /** Returns the number of partitions ever added, which changes only if there is a new one. */
+    /** Returns the number of partitions ever added. Comparing two values reveals new partitions. */
     public long added() {
         return added;
     }

@@ -26,8 +26,8 @@ import java.util.function.IntConsumer;
 public final class ProducerTable {
     private static final int NONE = -1;
     /**
-     * Bounds on the work of one insertion above the limit: rows evicted and, per eviction, partitions visited and
-     * sampled.
+     * This and the next constants bound the eviction work of one insertion into a full table: the rows evicted, the
+     * partitions visited and sampled per eviction, and the tree paths followed per sample.
      */
     private static final int EVICTIONS = 2;
 
@@ -43,7 +43,7 @@ public final class ProducerTable {
     private int size;
     private int limit;
     private int firstFree = NONE;
-    /** The partition row at which the search for idle producers resumes. */
+    /** The clock hand: the partition row at which the search for idle producers resumes. */
     private int hand;
 
     /**
@@ -274,7 +274,7 @@ public final class ProducerTable {
         return rows.getLong(row, LAST_OFFSET);
     }
 
-    /** Returns the last offset delta of the newest batch, whose base offset is {@code lastOffset - lastOffsetDelta}. */
+    /** Returns the newest batch's last offset delta. Its base offset is {@code lastOffset - lastOffsetDelta}. */
     public int lastOffsetDelta(int row) {
         return rows.getInt(row, LAST_OFFSET_DELTA);
     }
@@ -327,9 +327,9 @@ public final class ProducerTable {
     }
 
     /**
-     * Shrinks the table toward its limit with bounded work. Evicts the oldest row of a sample from the partition just
-     * written and from the partitions that the clock hand passes. If the hand finds no producers, they are few compared
-     * with the partitions.
+     * Shrinks the table toward its limit with bounded work. Samples producers of the partition just written and of the
+     * partitions that {@link #hand} passes, and evicts the one that has been idle longest. If the hand finds no
+     * producers, there are few of them compared with the number of partitions.
      */
     private void evict(int partitionRow, int justPut) {
         for (int round = 0; round < EVICTIONS && size > maxRows; round++) {
@@ -354,10 +354,7 @@ public final class ProducerTable {
         }
     }
 
-    /**
-     * Returns the oldest producer on a few paths through the partition's tree, or -1 if there is none besides
-     * {@code except}.
-     */
+    /** Returns the longest-idle producer other than {@code except} on a few paths of a partition's tree, or -1. */
     private int sample(int partitionRow, int except) {
         int oldest = NONE;
         for (int path = 0; path < EVICTION_PATHS; path++) {

@@ -33,7 +33,7 @@ public final class TransactionTable {
     private final TreeMap<Long, Integer> ended = new TreeMap<>();
 
     private final Int2ObjectHashMap<AbortedRanges> aborted = new Int2ObjectHashMap<>();
-    /** The partitions whose log start offset has advanced, and the LSN of the newest such entry. */
+    /** The partitions with an uncommitted log start entry; {@link #movedLsn} is the newest such entry's LSN. */
     private final IntHashSet moved = new IntHashSet();
 
     private long movedLsn = SETTLED;
@@ -52,8 +52,6 @@ public final class TransactionTable {
             this.aborted = aborted;
         }
     }
-
-    // ---- applying entries
 
     /**
      * Applies a batch. Non-transactional batches have no effect.
@@ -100,7 +98,7 @@ public final class TransactionTable {
         return otherwise;
     }
 
-    /** Handles a new log start offset. The aborted transactions before it are dropped once the entry is committed. */
+    /** Handles a new log start offset. Aborted transactions below it are dropped once the entry is committed. */
     public void onLogStart(PartitionTable partitions, int partitionRow, long lsn) {
         if (!aborted.containsKey(partitionRow)) {
             return;
@@ -114,8 +112,8 @@ public final class TransactionTable {
     }
 
     /**
-     * Forgets the aborted transactions that ended below the offset up to which a partition is compacted. Their records are
-     * removed, and a later pass may remove their markers.
+     * Forgets the aborted transactions that ended below the partition's compacted end offset. Compaction has removed
+     * their records, and a later pass may remove their markers.
      */
     public void onCompacted(int partitionRow, long compactedEnd) {
         replace(partitionRow, aborted(partitionRow).from(compactedEnd));
@@ -228,8 +226,6 @@ public final class TransactionTable {
         }
     }
 
-    // ---- queries for consumers and producers
-
     /** Returns the last stable offset for the given high watermark. */
     public long lastStableOffset(int partitionRow, long highWatermark) {
         for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
@@ -240,7 +236,10 @@ public final class TransactionTable {
         return highWatermark;
     }
 
-    /** Returns whether the partition has an uncommitted marker, so that its last stable offset is about to advance. */
+    /**
+     * Returns whether the partition has a transaction marker that is not yet committed in the log, so that its last
+     * stable offset is about to advance.
+     */
     public boolean isEnding(int partitionRow) {
         for (int row = ended.isEmpty() ? -1 : open.first(partitionRow); row >= 0; row = open.next(row)) {
             if (open.hasEnded(row)) {
@@ -290,7 +289,6 @@ public final class TransactionTable {
         return open.size() - ended.size();
     }
 
-    /** Receives open transactions. */
     @FunctionalInterface
     public interface OpenVisitor {
         void visit(int partitionRow, long producerId, short epoch, long firstOffset);
@@ -340,14 +338,12 @@ public final class TransactionTable {
         return new TransactionSnapshot(all, ranges);
     }
 
-    // ---- checkpoints
-
-    /** Must be called partition by partition, in order of first offset. */
+    /** Restores an open transaction from a checkpoint. Call by partition, in order of first offset. */
     void addOpen(int partitionRow, long producerId, short epoch, long firstOffset) {
         open.add(partitionRow, producerId, epoch, firstOffset);
     }
 
-    /** Must be called partition by partition, in order of last offset. */
+    /** Restores an aborted transaction from a checkpoint. Call by partition, in order of last offset. */
     void addAborted(int partitionRow, long producerId, long firstOffset, long lastOffset, long stableOffset) {
         aborted.put(partitionRow, aborted(partitionRow).with(producerId, firstOffset, lastOffset, stableOffset));
     }

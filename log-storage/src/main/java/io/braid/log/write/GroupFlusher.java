@@ -128,7 +128,7 @@ public final class GroupFlusher implements LogFlusher {
         }
     }
 
-    /** Flushes all appended data, even if its LSN has been flushed before. */
+    /** Flushes all appended data, even if {@link #flushedLsn} already covers it, as after a truncation. */
     public long flushNow() throws IOException {
         synchronized (forcing) {
             if (failure != null) {

@@ -9,13 +9,14 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Writes chunks of zeros ahead of the active segment's end, so that appends find their pages already allocated. Writing
- * a chunk creates a few large folios, whereas appends would create many small ones, each through a page fault or write.
- * This halves the CPU time of an append and moves most of the rest to a background thread (decision 0023).
+ * a chunk creates a few large folios (groups of page cache pages), whereas appends would create many small ones, each
+ * through a page fault or write. This halves the CPU time of an append and moves most of the rest to a background
+ * thread (decision 0023).
  *
- * <p>Zeros must never overwrite entries. The owner writes only below {@link ActiveFile#prepared}, and only the holder of
- * the file's lock writes above it. If the background thread is late, the owner writes the chunk itself. Slowly growing
- * logs are skipped, because the zeros are fsynced with the rest of the file. The owner requests the work, and any
- * thread may run it.
+ * <p>Zeros must never overwrite entries. The owner, the thread that appends, writes only below
+ * {@link ActiveFile#prepared}, and only the holder of the file's lock writes above it. If the background thread is
+ * late, the owner writes the chunk itself. Slowly growing logs are skipped, because the zeros are fsynced with the rest
+ * of the file. The owner requests the work, and any thread may run it.
  */
 public final class PagesAhead {
     /** The size of a large page cache folio, which a single fault maps. */
@@ -44,7 +45,7 @@ public final class PagesAhead {
     private record Request(ActiveFile file, long to) {}
 
     /**
-     * Creates an instance.
+     * Creates an instance without an active file.
      *
      * @param enabled false if every append is fsynced, because an fsync writes entire folios
      */
@@ -70,8 +71,8 @@ public final class PagesAhead {
     }
 
     /**
-     * Called before a document that ends at or before the position is written with one system call, which creates large
-     * folios itself. Owner only.
+     * Called before a document that ends at or before the position is written with one system call. Such a write
+     * creates large folios itself and needs no zeros. Owner only.
      */
     void beforeWrite(long endPosition) {
         if (endPosition + SLACK_BYTES > file.prepared) {
@@ -141,7 +142,7 @@ public final class PagesAhead {
             prepared = Long.MAX_VALUE;
         }
 
-        /** Writes one chunk per lock acquisition, so that the owner waits for at most one. */
+        /** Writes zeros up to a position, locking once per chunk so that the owner waits for at most one chunk. */
         void prepareTo(long to) {
             while (prepared < Math.min(to, bytes)) {
                 prepareChunk(to);
@@ -161,7 +162,7 @@ public final class PagesAhead {
                 }
                 prepared = end;
             } catch (IOException e) {
-                prepared = Long.MAX_VALUE; // the next append reports the error if it fails too
+                prepared = Long.MAX_VALUE; // if the error persists, the next append reports it
             }
         }
     }

@@ -6,8 +6,8 @@ import net.openhft.chronicle.core.time.TimeProvider;
 import net.openhft.chronicle.queue.RollCycle;
 
 /**
- * Rolls Chronicle's files on the log's request: the cycle is the ordinal of the active segment instead of a time. Owned
- * by the shard thread; one instance per queue.
+ * Makes Chronicle roll its files when the log requests it: the cycle number is the ordinal of the active segment
+ * instead of a time. Owned by the shard thread; one instance per queue.
  */
 final class SegmentCycle implements RollCycle {
 

@@ -36,7 +36,7 @@ public final class SegmentWriter implements AutoCloseable {
      */
     private static final boolean STAGE_DIRECT_BUFFERS = Runtime.version().feature() >= 22;
 
-    /** The size that Chronicle maps at a time. It uses only address space. */
+    /** The number of bytes that Chronicle maps at a time. A mapping costs only address space. */
     private static final int BLOCK_BYTES = 4 << 20;
 
     /**
@@ -227,7 +227,7 @@ public final class SegmentWriter implements AutoCloseable {
         }
     }
 
-    /** Chronicle rolls when a document is opened, so opening one and rolling it back leaves only the new file. */
+    /** Creates the new file by opening a document, which makes Chronicle roll, and then discarding it. */
     private void rollNow() {
         DocumentContext document = appender.writingDocument();
         document.rollbackOnClose();
