@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  *     {@code retryBackoffMax}
  * @param retryBackoffMax the maximum delay before a retry
  * @param autoCreateTopics whether missing topics are created on first use, if the cluster also allows it
- * @param watch whether to use the metadata watch if the brokers support it
+ * @param watch whether to use the metadata watch, Braid's long poll for metadata changes, if the brokers support it
  * @param tls the TLS context, or empty for plaintext
  * @param verifyHostname whether a broker's certificate must match its host name
  * @param sasl the SASL login, or empty for none

@@ -202,7 +202,7 @@ public final class ClusterClient implements AutoCloseable {
         return ask(this::anyLink, about, question);
     }
 
-    /** Like {@link #ask}, but sends to a specific broker, and waits for it if it is unreachable or not yet known. */
+    /** Like {@link #ask}, but sends to a specific broker, waiting while it is unreachable or unknown. */
     public <T> CompletableFuture<T> askBroker(
             int brokerId, String about, Function<BrokerLink, CompletableFuture<T>> question) {
         return ask(nowNs -> link(brokerId, nowNs).filter(BrokerLink::ready), about, question);
@@ -322,8 +322,6 @@ public final class ClusterClient implements AutoCloseable {
     public boolean watching() {
         return follower.watching();
     }
-
-    // ---- closing
 
     private boolean execute(Runnable task) {
         if (closed) {

@@ -67,7 +67,7 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
      * Creates an instance that has not yet looked up its coordinator.
      *
      * @param key the group id or transactional id
-     * @param wake called when the state changes, so that the owner requests its link again
+     * @param wake called when the state changes, so that the owner calls {@link #link} again
      * @param fatal called when the coordinator is unreachable because of a non-retriable error
      */
     public Coordinator(
@@ -112,7 +112,7 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
         return Optional.of(created).filter(BrokerLink::ready);
     }
 
-    /** Returns whether the regular connection is ready and, if {@code slowly} is set, also the slow connection. */
+    /** Returns whether {@link #link} is ready and, if {@code slowly} is set, whether {@link #slowLink} is too. */
     public boolean connected(boolean slowly) {
         return link.filter(BrokerLink::ready).isPresent()
                 && (!slowly || slowLink.filter(BrokerLink::ready).isPresent());

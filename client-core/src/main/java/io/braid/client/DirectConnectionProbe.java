@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether a client can bypass its gateway. The gateway lists the brokers' addresses. Each broker must respond at
- * its address with the same cluster id, because the address may refer to another machine on the client's network. The
- * client uses the gateway in the meantime. The check runs once. Owned by the event loop.
+ * Checks whether a client can bypass its gateway and connect to the brokers directly. The gateway lists the brokers'
+ * addresses. Each broker must respond at its address with the same cluster id, because the address may refer to another
+ * machine on the client's network. The client uses the gateway in the meantime. The check runs once. Owned by the event
+ * loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class DirectConnectionProbe implements BrokerLink.Listener {

@@ -4,7 +4,7 @@ import io.braid.client.network.BrokerLink;
 
 /** A strategy for keeping the routing table current over an established connection. Owned by the event loop. */
 interface MetadataDuty {
-    /** Sends the requests that are due. Called on every wakeup. Returns the maximum nanoseconds until the next call. */
+    /** Sends the requests that are due, on every wakeup. Returns the nanoseconds until the next call is due. */
     long poll(BrokerLink link, long nowNs);
 
     /** Takes over from another strategy, so all topics in use must be requested again. */

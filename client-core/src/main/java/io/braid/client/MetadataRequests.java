@@ -46,7 +46,7 @@ final class MetadataRequests {
         return count;
     }
 
-    /** Fails the waiters of topics that are invalid or not authorized. */
+    /** Fails the futures that are waiting for invalid or unauthorized topics. */
     static void failUnusableTopics(RoutingState state, MetadataResponseData response) {
         for (MetadataResponseTopic topic : response.topics()) {
             Errors error = Errors.forCode(topic.errorCode());

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class RefreshDuty implements MetadataDuty {
     private static final Logger log = LoggerFactory.getLogger(RefreshDuty.class);
 
-    /** Results in a response of about 1 MB if the topics have few partitions. */
+    /** Keeps a response to about 1 MB if the topics have few partitions. */
     static final int MAX_TOPICS_PER_REQUEST = 10_000;
 
     private final ClientConfig config;

@@ -36,8 +36,6 @@ final class RoutingState {
         return table;
     }
 
-    // ---- topics in use
-
     Set<String> inUse() {
         return inUse;
     }
@@ -81,8 +79,6 @@ final class RoutingState {
         }
     }
 
-    // ---- the table
-
     void addListener(ClusterClient.Listener listener) {
         listeners.add(listener);
     }
@@ -123,7 +119,7 @@ final class RoutingState {
         }
     }
 
-    /** Fails the waiter of a topic that has a non-retriable error. */
+    /** Fails the future that is waiting for a topic, after a non-retriable error. */
     void fail(String topic, RuntimeException reason) {
         CompletableFuture<TopicRoute> waiter = waiting.remove(topic);
         if (waiter != null) {
@@ -134,7 +130,7 @@ final class RoutingState {
         }
     }
 
-    /** Fails all waiters after an authentication error, which is not retriable. */
+    /** Fails all futures that are waiting for topics after an authentication error, which is not retriable. */
     void onAuthenticationFailed(AuthenticationException reason) {
         authenticationFailure = Optional.of(reason);
         authenticationFailedNs = System.nanoTime();

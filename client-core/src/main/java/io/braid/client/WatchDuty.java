@@ -34,9 +34,8 @@ import org.slf4j.LoggerFactory;
  *               leader changes for the shards that they share with watched topics.
  * </pre>
  *
- * <p>A missing topic is also requested with Metadata on another connection, which may create it. If a response to other
- * traffic shows a metadata version that the watch has not reported, the update is fetched from the broker that showed
- * it.
+ * <p>A missing topic is also requested with Metadata on another connection, which may create it. If any other response
+ * carries a metadata version that the watch has not reported, the update is fetched from the broker that sent it.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class WatchDuty implements MetadataDuty {
@@ -47,7 +46,7 @@ final class WatchDuty implements MetadataDuty {
     private static final long CATCH_UP_PAUSE_NS = 200_000_000;
     private static final int MAX_INTRODUCED_TOPICS = 10_000;
     private static final int MAX_CREATED_TOPICS = 10_000;
-    /** A larger watch is not restarted after each introduction, but after a delay proportional to its size. */
+    /** A watch of more topics is restarted after a delay proportional to its size, not after each introduction. */
     private static final int FEW_TOPICS = 1_000;
 
     private static final long WATCH_PAUSE_NS = 10_000; // per watched topic
@@ -59,7 +58,7 @@ final class WatchDuty implements MetadataDuty {
     private final Runnable wake;
     private final Supplier<Optional<BrokerLink>> any;
     private final Set<String> watched = new LinkedHashSet<>(); // in the table, or known not to exist
-    private final Set<String> others = new LinkedHashSet<>(); // like watched, but only as of their introduction
+    private final Set<String> others = new LinkedHashSet<>(); // in use, but beyond the watch's size limit
     private final Set<String> old = new LinkedHashSet<>(); // unwatched topics that remain to be refreshed
     private final Set<String> introduced = new LinkedHashSet<>(); // in flight
     private boolean introducing;
@@ -278,7 +277,7 @@ final class WatchDuty implements MetadataDuty {
         }
     }
 
-    /** @param response the response already applied to the table, which may include topics that are no longer in use */
+    /** Publishes the table, without the response's topics that are no longer in use. */
     private void publish(RoutingTable table, MetadataWatchResponse response) {
         state.publish(table.without(response.topics().stream()
                 .map(MetadataWatchResponse.Topic::name)
@@ -292,7 +291,7 @@ final class WatchDuty implements MetadataDuty {
         }
     }
 
-    /** Forgets a failed topic if the failure ended its use. */
+    /** Forgets a topic that is no longer in use after a failure. */
     private void dropUnused(String topic) {
         if (!state.inUse().contains(topic)) {
             forget(List.of(topic));

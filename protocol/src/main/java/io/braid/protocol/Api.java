@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * One supported request type: its key, its versions, and factories for its messages. Immutable.
  *
- * <p>Kafka's keys take their header versions from the generated classes. Vendor keys always use the flexible headers
- * (request header 2, response header 1).
+ * <p>Kafka's keys get their header versions from the generated classes. Braid's own keys, called vendor keys, always
+ * use the flexible headers (request header 2, response header 1).
  */
 public final class Api {
     private final short key;

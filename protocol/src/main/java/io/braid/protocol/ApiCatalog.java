@@ -58,7 +58,8 @@ public final class ApiCatalog {
     }
 
     /**
-     * Returns whether this key and version are supported. Produce 0-2 counts as supported, but always returns an error.
+     * Returns whether this key and version are supported. Produce versions 0 to 2 count as supported, although such
+     * requests always get an error response.
      */
     public boolean supports(short apiKey, short version) {
         Optional<Api> api = api(apiKey);
@@ -66,8 +67,8 @@ public final class ApiCatalog {
     }
 
     /**
-     * Returns the name of a key for metrics and logs. Unsupported keys are all {@code UNKNOWN}, which bounds the number
-     * of names.
+     * Returns the name of a key for metrics and logs. All unsupported keys are named {@code UNKNOWN}, which bounds
+     * metric cardinality.
      */
     public String name(short key) {
         Optional<Api> api = api(key);

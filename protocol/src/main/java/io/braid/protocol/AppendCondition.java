@@ -17,12 +17,12 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * is at least 8, and only in versions with tagged fields (9 and later). Stateless.
  */
 public final class AppendCondition {
-    /** Far above the tags that Kafka uses. */
+    /** The field's tag, far above the tags that Kafka uses. */
     public static final int TAG = 10_010;
 
     public static final short FIRST_VERSION = 9;
 
-    /** The partition ends at another offset. Nothing was appended, and the conflicting records are committed. */
+    /** The error for an unmet condition. Nothing was appended, and the conflicting records are committed. */
     public static final Errors CONFLICT = Errors.INVALID_UPDATE_VERSION;
 
     private AppendCondition() {}

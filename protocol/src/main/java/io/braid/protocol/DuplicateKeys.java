@@ -32,8 +32,9 @@ public final class DuplicateKeys {
     private static final long FNV_PRIME = 0x100000001b3L;
 
     /**
-     * The checked arrays, each with the number of leading fields that identify an element. They become hash tables in the request or in its
-     * response, or their handler holds a snapshot of the log for each element.
+     * The arrays to check, each with the number of fields at the start of an element that form its key. An array is
+     * listed if it becomes a hash table in the request or its response, or if its handler holds a snapshot of the log
+     * for each element.
      */
     private static final Map<ApiKeys, Map<String, Integer>> KEYED_ARRAYS = new EnumMap<>(Map.ofEntries(
             Map.entry(ApiKeys.PRODUCE, Map.of("topic_data", 1)),
@@ -96,12 +97,12 @@ public final class DuplicateKeys {
         }
     }
 
-    /** Checks the subscription of a classic consumer, as {@link #checkRequest} does, and returns it wrapped in a buffer. */
+    /** Checks a classic consumer's subscription like {@link #checkRequest}, and returns it wrapped in a buffer. */
     public static ByteBuffer checkedSubscription(byte[] bytes) {
         return checked(ConsumerProtocolSubscription.SCHEMAS, ByteBuffer.wrap(bytes));
     }
 
-    /** Checks the assignment of a classic consumer, as {@link #checkRequest} does, and returns it wrapped in a buffer. */
+    /** Checks a classic consumer's assignment like {@link #checkRequest}, and returns it wrapped in a buffer. */
     public static ByteBuffer checkedAssignment(byte[] bytes) {
         return checked(ConsumerProtocolAssignment.SCHEMAS, ByteBuffer.wrap(bytes));
     }

@@ -10,15 +10,15 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Reads a message from a frame. Records and zero-copy bytes become views of the frame; everything else is copied.
+ * Reads a message from a frame. Records and zero-copy bytes become slices of the frame; everything else is copied.
  *
  * <p>An invalid length causes a RuntimeException before any memory is allocated for it. Data other than records is
  * limited to {@code maxPlainBytes}, because it is many times larger once decoded. Unknown tagged fields are skipped,
- * except for {@link AppendCondition} and {@link ViewQuery}. Owned by one thread; the views are valid as long as the
+ * except for {@link AppendCondition} and {@link ViewQuery}. Owned by one thread; the slices are valid as long as the
  * frame.
  */
 public class FrameReadable implements Readable {
-    private ByteBuffer buffer; // its limit is extended for each view; see readByteBuffer
+    private ByteBuffer buffer; // its limit is extended for each slice; see readByteBuffer
     private int end;
     private final boolean copyBytes;
     private boolean viewed;
@@ -41,7 +41,7 @@ public class FrameReadable implements Readable {
         frame.limit((int) Math.min(end, (long) frame.position() + maxPlainBytes));
     }
 
-    /** Returns whether the decoded message holds views of the frame. */
+    /** Returns whether the decoded message references the frame's memory. */
     public boolean viewed() {
         return viewed;
     }

@@ -11,7 +11,8 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Writes a message as a list of pieces. All fields go into one buffer, which is split wherever records are inserted.
+ * Writes a message as a list of pieces: buffers and file ranges that are sent in order. All fields go into one buffer,
+ * the head, which is split wherever records are inserted.
  *
  * <p>Small records are copied into the buffer, because a separate piece costs more than the copy. Owned by one thread.
  */
@@ -53,10 +54,7 @@ final class FrameWritable implements Writable {
         }
     }
 
-    /**
-     * Completes the last piece and transfers the reference to the head to the pieces. Returns their total size in
-     * bytes.
-     */
+    /** Completes the last piece and passes ownership of the head to the pieces. Returns their total size in bytes. */
     long finish() {
         long written = detachedBytes + (out.position() - origin);
         if (pieces.isEmpty()) {

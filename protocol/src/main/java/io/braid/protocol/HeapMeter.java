@@ -7,7 +7,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 public interface HeapMeter {
     HeapMeter NONE = bytes -> {};
 
-    /** The estimate for an array element, including its row in the response. */
+    /** The estimate for an array element, including the corresponding element of the response. */
     int ELEMENT_BYTES = 48;
 
     /** The estimate for a topic or partition in Produce and Fetch, whose handlers keep more state for each. */
@@ -19,12 +19,12 @@ public interface HeapMeter {
     /** The estimate for a partition of a fetch session, in addition to the name of its topic. */
     int SESSION_PARTITION_BYTES = 256;
 
-    /** Estimates a partition of a fetch session. The name is empty if the client uses topic ids. */
+    /** Estimates the heap usage of one fetch session partition. The topic is empty if the client uses topic ids. */
     static long sessionBytes(String topic) {
         return SESSION_PARTITION_BYTES + (long) topic.length();
     }
 
-    /** Estimates a fetch session with all partitions of the request. */
+    /** Estimates the heap usage of a fetch session with all partitions of the request. */
     static long sessionBytes(FetchRequestData request) {
         long bytes = 0;
         for (FetchRequestData.FetchTopic topic : request.topics()) {

@@ -1,6 +1,9 @@
 package io.braid.protocol;
 
-/** Signals a frame that cannot get a response, so its connection must be closed. The message is the reason to log. */
+/**
+ * Signals a frame to which no response is possible, so its connection must be closed. The exception's message is the
+ * reason to log.
+ */
 public final class InvalidRequestException extends Exception {
     private static final long serialVersionUID = 1L;
 

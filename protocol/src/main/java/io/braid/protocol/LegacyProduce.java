@@ -64,8 +64,8 @@ final class LegacyProduce {
     }
 
     /**
-     * Version 0 has topics with (partition, error, base offset). Version 1 adds the throttle time, and version 2 the
-     * append time.
+     * The error response. Version 0 lists topics with (partition, error, base offset). Version 1 adds the throttle
+     * time, and version 2 the log append time.
      */
     private static final class Response implements ApiMessage {
         private final ProduceRequestData request;

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * not know the tag skip it (KIP-482). Stateless.
  */
 public final class MetadataVersionTag {
-    /** Far above the tags that Kafka uses. */
+    /** The field's tag, far above the tags that Kafka uses. */
     public static final int TAG = 10_000;
 
     private MetadataVersionTag() {}

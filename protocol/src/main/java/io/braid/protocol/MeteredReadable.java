@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * by one thread.
  *
  * <p>Kafka's generated classes read the length of an array, compare it with {@link #remaining}, and allocate the array
- * at that length. They call {@link #remaining} for nothing else, so that call is where an array is charged.
+ * at that length. They call {@link #remaining} for nothing else, so that call charges the array to the meter.
  */
 class MeteredReadable extends FrameReadable implements HeapMeter {
     private final HeapMeter meter;

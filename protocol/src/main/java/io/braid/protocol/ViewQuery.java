@@ -9,23 +9,27 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * Counts records in a partition of a view, where the difference between two offsets includes other topics' records. It is a tagged field of a partition
- * in a ListOffsets request for the latest offset. The same tag in the response holds the number of records that were counted or passed. A broker ignores
- * the field for ordinary topics, as do brokers that do not know it; the response then has no tag.
+ * A query that counts records in a partition of a view, where subtracting two offsets would also count other topics'
+ * records. It is a tagged field of a partition in a ListOffsets request for the latest offset. The same tag in the
+ * response holds the number of records that were counted or skipped. A broker ignores the field for ordinary topics, as
+ * do brokers that do not know it; the response then has no tag.
  *
- * @param offset the starting point; the broker clamps it to the partition's offsets
- * @param records for {@link Kind#SHIFT}, the distance to move; negative values move backwards
+ * @param offset the starting point; the broker clamps it to the partition's offset range
+ * @param records for {@link Kind#SHIFT}, the number of records to skip; negative values move backward
  */
 public record ViewQuery(Kind kind, long offset, long records) {
     public static final int TAG = 10_011;
 
     private static final int REQUEST_BYTES = 1 + 2 * Long.BYTES;
 
-    /** Encoded as 0 and 1 in the first byte of the field. */
+    /** The type of query, encoded as 0 or 1 in the first byte of the field. */
     public enum Kind {
         /** Counts the records from the offset to the end, and returns the end offset. */
         COUNT,
-        /** Returns the offset that is a number of records away. The broker may stop early; continue until the offset no longer changes. */
+        /**
+         * Returns the offset that is the given number of records away. The broker may stop early; repeat the query
+         * until the offset no longer changes.
+         */
         SHIFT
     }
 
@@ -64,7 +68,7 @@ public record ViewQuery(Kind kind, long offset, long records) {
                         TAG, ByteBuffer.allocate(Long.BYTES).putLong(records).array()));
     }
 
-    /** Returns the number of records that the broker counted or passed; empty if it ignored the query. */
+    /** Returns the number of records that the broker counted or skipped; empty if it ignored the query. */
     public static OptionalLong recordsIn(ListOffsetsPartitionResponse response) {
         return field(response, Long.BYTES).stream()
                 .mapToLong(ByteBuffer::getLong)

@@ -4,7 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A queue of tasks that run on an application thread, one at a time. Thread-safe. */
+/** A queue of tasks, such as rebalance callbacks, that run one at a time on an application thread. Thread-safe. */
 final class AppTasks {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ReentrantLock running = new ReentrantLock();

@@ -9,13 +9,13 @@ final class AssignedPartition {
     static final int NO_EPOCH = -1;
     static final long NO_OFFSET = -1;
 
-    /** The group is revoking the partition. */
+    /** Reading is suspended because the group is revoking the partition. */
     static final int HELD_BY_GROUP = 1;
 
-    /** A record failed and will be redelivered after a backoff. */
+    /** Reading is suspended until a failed record is redelivered after its backoff. */
     static final int HELD_BY_RETRY = 2;
 
-    /** The application has not yet been notified of the assignment. */
+    /** Reading is suspended until the application has been notified of the assignment. */
     static final int HELD_UNTIL_NOTIFIED = 4;
 
     /** The progress in determining the partition's position. */
@@ -71,9 +71,9 @@ final class AssignedPartition {
 
     // Fetch session membership.
     FetchSession session; // the session that fetches it, or null
-    FetchSession listedIn; // the session in which the broker currently lists it
+    FetchSession listedIn; // the session that contains it on the broker's side
     int memberIndex;
-    long joinedSerial = Long.MAX_VALUE; // responses to earlier requests do not apply to it
+    long joinedSerial = Long.MAX_VALUE; // serial of the first request that listed it; earlier responses do not apply
 
     AssignedPartition(AssignedTopic topic, int partition) {
         this.topic = topic;

@@ -52,8 +52,6 @@ final class AssignedTopics {
         }
     }
 
-    // ---- topics
-
     Collection<AssignedTopic> topics() {
         return byName.values();
     }
@@ -87,9 +85,7 @@ final class AssignedTopics {
         return byId.size() == byName.size();
     }
 
-    // ---- partitions
-
-    /** Returns the members of the set that are assigned. */
+    /** Returns the partitions in {@code wanted} that are assigned. */
     List<AssignedPartition> find(PartitionSet wanted) {
         List<AssignedPartition> found = new ArrayList<>();
         wanted.forEachRange((key, from, to) -> {
@@ -114,7 +110,7 @@ final class AssignedTopics {
         return partition;
     }
 
-    /** Returns whether this instance is still assigned, as opposed to a later assignment of the same partition. */
+    /** Returns whether this instance is still assigned. A reassigned partition gets a new instance. */
     boolean contains(AssignedPartition partition) {
         AssignedTopic topic = byName.get(partition.topic.name);
         return topic != null && partition.equals(topic.partitions.get(partition.partition));

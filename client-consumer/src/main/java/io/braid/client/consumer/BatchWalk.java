@@ -10,7 +10,7 @@ final class BatchWalk {
     /**
      * The end of the complete batches in a buffer.
      *
-     * @param bytes the total size of the complete batches; any data after them is truncated
+     * @param bytes the total size of the complete batches; only a partial batch can follow them
      * @param nextOffset the offset after the last batch
      * @param leaderEpoch the epoch of the last batch, or -1
      */

@@ -2,7 +2,7 @@ package io.braid.client.consumer;
 
 import java.nio.ByteBuffer;
 
-/** Copies bytes out of buffer views. Stateless. */
+/** Copies bytes out of buffers. Stateless. */
 final class Bytes {
     private Bytes() {}
 

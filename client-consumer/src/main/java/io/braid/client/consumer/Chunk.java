@@ -41,10 +41,7 @@ final class Chunk {
         frame.retain();
     }
 
-    /**
-     * Returns whether the chunk is still valid, that is, the partition has not been repositioned or unassigned since
-     * the fetch.
-     */
+    /** Returns false if the partition has been repositioned or unassigned since the fetch. */
     boolean current() {
         return generation == partition.generation;
     }

@@ -59,7 +59,7 @@ final class Closing {
         return left;
     }
 
-    /** Waits for a future while running the application's tasks. */
+    /** Waits for a future while running the application's tasks. Returns whether it succeeded in time. */
     private boolean reached(CompletableFuture<Void> future, long endNs) throws InterruptedException {
         CompletableFuture<Void> signaled = future.whenComplete((done, failure) -> parts.shared.signal());
         while (!signaled.isDone() && endNs - System.nanoTime() > 0) {

@@ -98,7 +98,7 @@ final class Commits implements FetchLoop.CommittedSource {
      * Returns the positions that have changed since they were last committed or taken, for a transactional producer to
      * commit.
      *
-     * @param as the member that consumed them
+     * @param as the member's identity when it consumed the records
      * @throws TransactionAbortableException if a partition with an uncommitted position was removed, because
      *     another member will read those records again
      */

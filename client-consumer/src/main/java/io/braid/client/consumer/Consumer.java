@@ -105,7 +105,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         assign(PartitionSet.of(partitions));
     }
 
-    /** Like {@link #assign(Collection)}, but takes a set of ranges, which represents entire topics compactly. */
+    /** Like {@link #assign(Collection)}, but takes a set of ranges, which is compact even for entire topics. */
     public void assign(PartitionSet partitions) {
         selection.assign(partitions);
     }
@@ -121,10 +121,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         selection.subscribe(member -> member.subscribe(names));
     }
 
-    /**
-     * Like {@link #subscribe(Collection)}, with a listener that is notified when partitions are assigned, revoked or
-     * lost.
-     */
+    /** Like {@link #subscribe(Collection)}, but notifies a listener of assigned, revoked and lost partitions. */
     public void subscribe(Collection<String> topicNames, RebalanceListener listener) {
         parts.rebalances.listener(listener);
         subscribe(topicNames);
@@ -172,8 +169,8 @@ public final class Consumer<K, V> implements AutoCloseable {
     }
 
     /**
-     * Makes a blocked {@link #poll} return immediately, without an exception. If no poll is blocked, it affects the
-     * next one.
+     * Makes a blocked {@link #poll} return immediately, without an exception. If no poll is blocked, the next poll that
+     * would block returns instead.
      */
     public void wakeup() {
         polling.wakeup();
@@ -329,7 +326,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         waits.await(commitAsync());
     }
 
-    /** Like {@link #commit()}, but commits the given offsets. Each should be the offset of the next record to read. */
+    /** Like {@link #commit()}, but commits the given offsets, each of which should be the next offset to read. */
     public void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         parts.checkMayWait();
         waits.await(commitAsync(offsets));

@@ -13,8 +13,8 @@ import org.apache.kafka.common.IsolationLevel;
  *     {@code fetchMaxWait}
  * @param fetchMaxWait how long a broker may wait for data; must be less than the request timeout
  * @param fetchMaxBytes the maximum size of a fetch response, unless its first batch is larger; at least 1 KB
- * @param partitionMaxBytes the maximum size of one partition's data in a response, with the same exception and
- *     minimum
+ * @param partitionMaxBytes the maximum size of one partition's data in a response, unless the first batch is
+ *     larger; at least 1 KB
  * @param prefetchBytes the memory for fetched but unread records and for in-flight responses. Only a first batch
  *     larger than {@code fetchMaxBytes} can exceed it. Must be at least 64 KB and at least twice {@code fetchMaxBytes}.
  * @param maxPollRecords the maximum number of records that one poll returns

@@ -60,7 +60,6 @@ final class ConsumerMetrics {
                 .register(registry));
     }
 
-    /** Registers the gauges. */
     void gauges(
             Supplier<Number> bufferedBytes,
             Supplier<Number> retainedBytes,

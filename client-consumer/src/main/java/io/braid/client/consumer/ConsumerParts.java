@@ -63,7 +63,10 @@ final class ConsumerParts {
         wakeLoop();
     }
 
-    /** Releases the topics on the event loop, where partitions of the same topics may be reassigned. */
+    /**
+     * Stops tracking topics that are no longer used. This runs on the event loop, so that it cannot race with a new
+     * assignment of the same topics.
+     */
     private void onRemoved(PartitionSet removed) {
         if (!cluster.eventLoop().isShuttingDown()) {
             cluster.eventLoop()
@@ -87,8 +90,6 @@ final class ConsumerParts {
         autoCommit.poll(nowNs);
     }
 
-    // ---- failures
-
     /** Throws the membership failure or the oldest read failure, if there is one. */
     void throwFailure() {
         if (rebalances.failure() != null) {
@@ -106,8 +107,6 @@ final class ConsumerParts {
         return failure == null ? rebalances.takeFailure() : failure;
     }
 
-    // ---- state checks
-
     boolean closed() {
         return closed;
     }
@@ -123,7 +122,7 @@ final class ConsumerParts {
         }
     }
 
-    /** Must be called before blocking on the event loop, which would otherwise deadlock by waiting for itself. */
+    /** Throws if the consumer is closed, or if the caller is the event loop, where blocking would deadlock. */
     void checkMayWait() {
         checkOpen();
         if (cluster.eventLoop().inEventLoop()) {

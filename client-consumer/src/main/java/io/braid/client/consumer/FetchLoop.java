@@ -50,8 +50,8 @@ final class FetchLoop implements ClusterClient.Listener {
     /** Fetches committed offsets. Called on the event loop. */
     interface CommittedSource {
         /**
-         * Completes each partition with {@link LookupResponseHandler#onCommitted} or {@link LookupResponseHandler#onLookupFailed}, and
-         * wakes the loop.
+         * Looks up the partitions' committed offsets, passes each result to {@link LookupResponseHandler#onCommitted}
+         * or {@link LookupResponseHandler#onLookupFailed}, and wakes the loop.
          */
         void fetchCommitted(List<AssignedPartition> partitions);
     }
@@ -170,8 +170,8 @@ final class FetchLoop implements ClusterClient.Listener {
     }
 
     /**
-     * Applies leader hints first, so that partitions move to their new leaders immediately. Returns the total size of
-     * the records.
+     * Counts partition errors and applies their leader hints, so that partitions move to their new leaders immediately.
+     * Returns the total size of the records in bytes.
      */
     private long inspect(FetchResponseData response) {
         long bytes = 0;
@@ -312,7 +312,10 @@ final class FetchLoop implements ClusterClient.Listener {
         renewRouting();
     }
 
-    /** Schedules one pass over the routing table for all changes until then, because a pass visits every partition. */
+    /**
+     * Schedules the application of the current routing table. Calls are coalesced, because applying a table visits
+     * every partition.
+     */
     void renewRouting() {
         routingChanged.set(true);
         wake();

@@ -98,8 +98,6 @@ final class FetchSession {
         return members;
     }
 
-    // ---- membership
-
     void add(AssignedPartition partition) {
         partition.session = this;
         partition.memberIndex = members.size();
@@ -137,8 +135,6 @@ final class FetchSession {
     void touch(AssignedPartition partition) {
         changed.add(partition);
     }
-
-    // ---- requests
 
     /**
      * Builds the next request. The caller adds the remaining settings.
@@ -219,8 +215,6 @@ final class FetchSession {
         }
     }
 
-    // ---- responses
-
     /**
      * Handles a response without a top-level error.
      *
@@ -240,7 +234,6 @@ final class FetchSession {
         }
     }
 
-    /** Handles a top-level error. */
     void onTopLevelError(Errors error) {
         inFlight = false;
         reset(error != Errors.FETCH_SESSION_ID_NOT_FOUND);

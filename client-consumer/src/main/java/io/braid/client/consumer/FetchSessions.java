@@ -28,8 +28,6 @@ final class FetchSessions {
         return byBroker.values();
     }
 
-    // ---- membership
-
     /** Moves a partition to the correct session, or out of its session, after its state has changed. */
     void place(AssignedPartition partition, long nowNs) {
         if (partition.preferred != AssignedPartition.NO_BROKER && nowNs - partition.preferredUntilNs >= 0) {
@@ -63,7 +61,7 @@ final class FetchSessions {
         }
     }
 
-    /** Returns the partitions of an unreachable preferred read replica to their leaders. */
+    /** Moves the partitions of an unreachable preferred read replica back to their leaders. */
     void backToLeaders(FetchSession session, long nowNs) {
         for (AssignedPartition partition : List.copyOf(session.members())) {
             if (partition.preferred != AssignedPartition.NO_BROKER) {
@@ -85,8 +83,6 @@ final class FetchSessions {
                         && !session.inFlight()
                         && !table.brokers().containsKey(session.broker));
     }
-
-    // ---- requests
 
     /** Returns the sessions that may send a request now. */
     List<FetchSession> sendable(long nowNs) {
@@ -123,8 +119,6 @@ final class FetchSessions {
     long named() {
         return named;
     }
-
-    // ---- failed requests and backoff
 
     /**
      * Handles a missing response. Partitions fetched from a follower return to their leaders; the others wait for a

@@ -55,7 +55,7 @@ final class Fetcher {
         return positions;
     }
 
-    /** Returns the handler for the lookups of partitions from {@link Positions#takeUnsettled}. */
+    /** Returns the handler for the results of lookups started with {@link Positions#takeUnsettled}. */
     LookupResponseHandler lookups() {
         return lookups;
     }
@@ -70,7 +70,7 @@ final class Fetcher {
     /**
      * Adds partitions to the assignment.
      *
-     * @param held whether they must not be read until {@link AssignedPartition#HELD_UNTIL_NOTIFIED} is cleared
+     * @param held whether reading is suspended until {@link AssignedPartition#HELD_UNTIL_NOTIFIED} is cleared
      */
     void add(PartitionSet added, boolean held, long nowNs) {
         assigned.extend(added).forEachRange((key, from, to) -> {
@@ -104,7 +104,7 @@ final class Fetcher {
         remove(still.build(), nowNs);
     }
 
-    /** Returns the members of the set that are assigned. */
+    /** Returns the partitions in {@code set} that are assigned. */
     List<AssignedPartition> find(PartitionSet set) {
         return assigned.find(set);
     }
@@ -125,7 +125,7 @@ final class Fetcher {
         return assigned.haveIds();
     }
 
-    /** Sets or clears one reason why a partition must not be read. It is still fetched. */
+    /** Sets or clears one of the {@code HELD_} bits that suspend reading. The partition is still fetched. */
     void hold(AssignedPartition partition, int reason, boolean held, long nowNs) {
         partition.holds = held ? partition.holds | reason : partition.holds & ~reason;
         received.offer(partition, false);
@@ -227,21 +227,21 @@ final class Fetcher {
     // ---- reading
 
     /**
-     * Takes the oldest chunk of the partition that has waited longest, or returns null. The caller must return it with
-     * {@link #finish}.
+     * Takes the oldest chunk of the partition that has waited longest, or returns null. The caller must hand the chunk
+     * back with {@link #finish}.
      */
     Chunk take() {
         return received.take();
     }
 
-    /** Returns a chunk that contains an unreadable batch or record. The result is as for {@link #finish}. */
+    /** Hands back a chunk with an unreadable batch or record. Returns the same result as {@link #finish}. */
     boolean onUnreadable(Chunk chunk, UnreadableRecordException reason, long nowNs) {
         boolean wanted = finish(chunk, reason.offset(), chunk.partition.positionEpoch, true, false, nowNs);
         stop(chunk, reason, nowNs);
         return wanted;
     }
 
-    /** Stops the chunk's partition until the application seeks, unless it has already done so. */
+    /** Stops the chunk's partition until the application seeks. Does nothing if the chunk is obsolete. */
     void stop(Chunk chunk, RuntimeException reason, long nowNs) {
         AssignedPartition partition = chunk.partition;
         if (chunk.current()) {
@@ -251,7 +251,7 @@ final class Fetcher {
     }
 
     /**
-     * Returns a chunk after some of it has been read.
+     * Hands back a chunk after some of it has been read.
      *
      * @param nextOffset the offset after the last record read
      * @param done whether the chunk is exhausted
@@ -268,7 +268,7 @@ final class Fetcher {
         return wanted;
     }
 
-    /** Returns a chunk whose reading failed for an unrelated reason. The remainder is fetched again. */
+    /** Hands back a chunk after a failure that its data did not cause. The unread records are fetched again. */
     void readAgain(Chunk chunk, long nextOffset, long nowNs) {
         AssignedPartition partition = chunk.partition;
         if (finish(chunk, nextOffset, partition.positionEpoch, true, false, nowNs)) {
@@ -279,7 +279,7 @@ final class Fetcher {
 
     // ---- failures
 
-    /** Queues an error for a topic that cannot be used, to be reported once. Returns whether the topic is assigned. */
+    /** Queues an error for an unusable topic, to be reported once. Returns whether the topic is assigned. */
     boolean onUnusableTopic(String name, RuntimeException reason) {
         AssignedTopic topic = assigned.named(name);
         if (topic != null) {

@@ -129,8 +129,6 @@ final class HandlerPool<K, V> {
         }
     }
 
-    // ---- one time slice
-
     @SuppressWarnings("unchecked") // the failed record was created by this pool
     private void runTimeSlice(Chunk chunk) {
         long endNs = System.nanoTime() + TIME_SLICE_NS;

@@ -7,9 +7,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Applies the results of offset lookups. Each method takes the partition and the value of
- * {@link AssignedPartition#lookups} when {@link Positions#takeUnsettled} returned it, and ignores obsolete results.
- * Guarded by the {@link Fetcher}'s lock.
+ * Applies the results of offset lookups. Each method takes the lookup's serial number, which is the value of
+ * {@link AssignedPartition#lookups} when {@link Positions#takeUnsettled} returned the partition, and ignores obsolete
+ * results. Guarded by the {@link Fetcher}'s lock.
  */
 final class LookupResponseHandler {
     private final FetchSettings settings;

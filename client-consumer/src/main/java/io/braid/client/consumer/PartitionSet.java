@@ -91,8 +91,6 @@ public final class PartitionSet {
         return new Builder();
     }
 
-    // ---- queries
-
     public int size() {
         return size;
     }
@@ -149,8 +147,6 @@ public final class PartitionSet {
         });
         return all;
     }
-
-    // ---- set operations
 
     public PartitionSet union(PartitionSet other) {
         return combine(other, Ranges.Rule.UNION);

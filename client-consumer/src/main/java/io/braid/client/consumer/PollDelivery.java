@@ -51,8 +51,8 @@ final class PollDelivery<K, V> {
         parts.alive(startNs);
         while (true) {
             long seen = parts.shared.signals();
-            // Read the identity before the records, so that it cannot come from a rejoin after their partitions were
-            // lost.
+            // Read the identity before the records. Otherwise the member could lose their partitions and rejoin in
+            // between, and the records would be attributed to its new identity.
             polledAs = parts.member.map(GroupMember::identity).orElse(MemberIdentity.NONE);
             parts.rebalances.checkIdle();
             parts.tasks.run();

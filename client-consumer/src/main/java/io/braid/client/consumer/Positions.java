@@ -9,9 +9,9 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 
 /**
- * Tracks the consumed and fetch positions of partitions, and which are unknown or uncommitted. The fetch position is at
- * or ahead of the consumed position. A partition is unsettled while it needs a lookup and none is in flight;
- * {@link LookupResponseHandler} applies the results. Guarded by the {@link Fetcher}'s lock.
+ * Tracks the consumed and fetch positions of partitions, including which positions are unknown or uncommitted. The
+ * fetch position is at or ahead of the consumed position. A partition is unsettled while it needs a lookup and none is
+ * in flight; {@link LookupResponseHandler} applies the results. Guarded by the {@link Fetcher}'s lock.
  */
 final class Positions {
     private final FetchSettings settings;
@@ -93,7 +93,7 @@ final class Positions {
         beginAt(partition, settings.reset(), nowNs);
     }
 
-    /** Restarts the partition as if newly assigned: at its committed offset, or according to the reset policy. */
+    /** Restarts the partition as if newly assigned, from its committed offset or the reset policy. */
     void restart(AssignedPartition partition, long nowNs) {
         leave(partition);
         partition.stage = Stage.NEEDS_COMMITTED;
@@ -206,8 +206,8 @@ final class Positions {
     }
 
     /**
-     * Returns the partitions in this stage that can be looked up now. Each must be completed through
-     * {@link LookupResponseHandler}.
+     * Returns the partitions in this stage that can be looked up now, and marks their lookups as in flight. The caller
+     * must report each result to {@link LookupResponseHandler}.
      */
     List<AssignedPartition> takeUnsettled(Stage stage) {
         List<AssignedPartition> taken = new ArrayList<>();
@@ -231,8 +231,9 @@ final class Positions {
     // ---- commits
 
     /**
-     * Returns the partitions whose position has changed since they were last returned. A null argument selects all
-     * partitions.
+     * Returns the partitions whose position has changed since this method last returned them.
+     *
+     * @param among the partitions to consider, or null for all
      */
     List<AssignedPartition> takeUncommitted(Collection<AssignedPartition> among) {
         List<AssignedPartition> taken = new ArrayList<>();
@@ -259,8 +260,6 @@ final class Positions {
             }
         }
     }
-
-    // ---- lag
 
     /** Returns the partition's lag in records, or -1 if it is unknown. */
     long lag(AssignedPartition partition) {

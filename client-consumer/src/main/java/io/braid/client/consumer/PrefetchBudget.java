@@ -5,7 +5,7 @@ package io.braid.client.consumer;
  * lock.
  */
 final class PrefetchBudget {
-    /** The smallest share for one response, regardless of the number of brokers. */
+    /** The lower bound on a response's share of the budget, regardless of the number of brokers. */
     static final int MIN_RESPONSE_BYTES = 64 << 10;
 
     private static final int PARTITIONS_AHEAD = 8;
@@ -43,7 +43,7 @@ final class PrefetchBudget {
     }
 
     /**
-     * Returns the amount of unread data at which a partition is no longer fetched, so that a slow partition cannot
+     * Returns the number of unread bytes at which a partition is no longer fetched, so that a slow partition cannot
      * starve the others.
      */
     long partitionBytes() {

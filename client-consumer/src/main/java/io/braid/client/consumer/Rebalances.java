@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the group's assignment changes to the fetcher. A revocation first holds the partitions, so that reading
- * stops. Once no thread is reading any of their chunks, an application thread commits their positions and calls the
- * listener. The group is then notified that they are released. The group calls this class on the event loop; any thread
- * may call {@link #checkIdle}.
+ * Applies the group's assignment changes to the fetcher. A revocation first suspends reading from the partitions. Once
+ * no thread is reading any of their chunks, an application thread commits their positions and calls the listener. The
+ * group is then notified that the partitions are released. The group calls this class on the event loop; any thread may
+ * call {@link #checkIdle}.
  */
 final class Rebalances implements GroupMember.Listener {
     private static final Logger log = LoggerFactory.getLogger(Rebalances.class);
@@ -107,7 +107,7 @@ final class Rebalances implements GroupMember.Listener {
         return revocation.done();
     }
 
-    /** Continues the revocations that were waiting for a chunk to be returned. */
+    /** Continues the revocations whose partitions are no longer being read. */
     void checkIdle() {
         List<Revocation> idle = new ArrayList<>();
         synchronized (waiting) {

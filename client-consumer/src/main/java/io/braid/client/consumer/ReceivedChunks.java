@@ -10,8 +10,9 @@ import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
  * Holds the fetched chunks that have not been fully read, in the order in which their partitions will be read, and
- * accounts for their memory. A frame is charged from when it is received or copied until its last chunk is discarded. A
- * chunk being read is charged until it is returned. Guarded by the {@link Fetcher}'s lock.
+ * accounts for their memory. A frame counts against the {@link PrefetchBudget} from when it is received or copied until
+ * its last chunk is discarded. A chunk that is being read counts at least until it is handed back. Guarded by the
+ * {@link Fetcher}'s lock.
  */
 final class ReceivedChunks {
     private final PrefetchBudget budget;
@@ -28,7 +29,7 @@ final class ReceivedChunks {
 
     // ---- memory
 
-    /** Charges a response. The caller must call {@link #release} after adding its chunks. */
+    /** Charges a response to the prefetch budget. The caller must call {@link #release} after adding its chunks. */
     void receive(Frame frame) {
         frame.retain();
         budget.add(frame.bytes());
@@ -84,10 +85,7 @@ final class ReceivedChunks {
         }
     }
 
-    /**
-     * Returns whether a partition may buffer more. After reaching its limit, it must first be read down to half of the
-     * limit.
-     */
+    /** Returns whether a partition may buffer more. Once full, it must drain to half of its limit first. */
     boolean hasRoom(AssignedPartition partition) {
         long limit = budget.partitionBytes();
         return partition.bufferedBytes < (partition.session == null ? Math.max(1, limit / 2) : limit);
@@ -187,8 +185,8 @@ final class ReceivedChunks {
     }
 
     /**
-     * Takes the oldest chunk of the partition that has waited longest, or returns null. The caller must return it with
-     * {@link #giveBack}.
+     * Takes the oldest chunk of the partition that has waited longest, or returns null. The caller must hand the chunk
+     * back with {@link #giveBack}.
      */
     Chunk take() {
         for (AssignedPartition partition = ready.poll(); partition != null; partition = ready.poll()) {
@@ -206,7 +204,7 @@ final class ReceivedChunks {
     }
 
     /**
-     * Returns a chunk that was taken.
+     * Hands back a chunk from {@link #take}.
      *
      * @param kept whether it has unread records
      * @param first whether its partition is read before the others

@@ -20,7 +20,7 @@ final class RecordBodies {
     private static final byte[] NOTHING = {};
     private static final int MAX_VARINT_BYTES = 5;
     private static final int WINDOW_BYTES = 16 << 10;
-    /** The window and the deserializer each hold a copy of a decompressed record. */
+    /** At most a third of the heap, because the window and the deserializer each hold a copy of the record. */
     private static final int MAX_DECOMPRESSED_RECORD_BYTES =
             (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 3);
 

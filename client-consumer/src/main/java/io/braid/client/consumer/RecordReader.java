@@ -20,7 +20,7 @@ import org.xerial.snappy.SnappyError;
  * in the offsets. Owned by the thread that took the chunk.
  */
 final class RecordReader {
-    /** A two-byte header takes about 100 bytes of heap, so this limit corresponds to a fifth of the heap. */
+    /** Keeps a record's headers within a fifth of the heap. A two-byte header needs about 100 bytes once parsed. */
     private static final long MAX_HEADERS = Runtime.getRuntime().maxMemory() / 500;
 
     private final Chunk chunk;

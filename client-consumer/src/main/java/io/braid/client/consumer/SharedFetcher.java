@@ -72,7 +72,12 @@ final class SharedFetcher {
         }
     }
 
-    /** The result of returning a chunk. */
+    /**
+     * The result of handing back a chunk.
+     *
+     * @param wanted whether the records that were read are still valid
+     * @param mayFetch whether a fetch can now be sent, so the caller must wake the fetch loop
+     */
     record Finished(boolean wanted, boolean mayFetch) {}
 
     Chunk take() {

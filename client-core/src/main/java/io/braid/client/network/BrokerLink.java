@@ -27,7 +27,7 @@ public final class BrokerLink {
         /** Called when the link is ready. */
         void onReady(BrokerLink link);
 
-        /** Called when the link is lost or cannot be established. It can reconnect after {@link #retryInNs}. */
+        /** Called when the link is lost or cannot be established. {@link #retryInNs} returns the backoff. */
         void onDown(BrokerLink link, Throwable cause);
     }
 
@@ -37,7 +37,7 @@ public final class BrokerLink {
     private final Listener listener;
     private Optional<Connector.Ready> ready = Optional.empty();
     private boolean connecting;
-    /** True until the first response arrives. A disconnect before then may indicate mismatched security settings. */
+    /** True until the first response arrives. An earlier disconnect may indicate mismatched security settings. */
     private boolean unexplained;
 
     private boolean closed;

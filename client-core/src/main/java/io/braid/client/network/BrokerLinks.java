@@ -60,7 +60,7 @@ public final class BrokerLinks {
         return link;
     }
 
-    /** Closes the links to all other brokers, so that no request waits for a dead broker. */
+    /** Closes the links to brokers that are not in the set, so that no request waits for a dead broker. */
     public void keepOnly(Set<Integer> brokers) {
         List<BrokerLink> removed = links.values().stream()
                 .filter(link -> !brokers.contains(link.node().id()))

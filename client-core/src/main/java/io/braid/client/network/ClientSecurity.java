@@ -65,7 +65,7 @@ public final class ClientSecurity implements AutoCloseable {
     }
 
     /**
-     * Returns a check of whether a listener matches the properties. The check does not authenticate.
+     * Returns a {@link ListenerCheck} for the properties. The check does not authenticate.
      *
      * @throws IllegalArgumentException as for {@link #of}
      */
@@ -138,7 +138,7 @@ public final class ClientSecurity implements AutoCloseable {
         }
     }
 
-    /** Returns null to use the JVM's defaults. */
+    /** Returns a list setting, or null for the JVM's defaults if it is unset or empty. */
     private static List<String> list(Map<String, Object> configs, String name) {
         return configs.get(name) instanceof List<?> list && !list.isEmpty()
                 ? list.stream().map(String::valueOf).toList()

@@ -18,7 +18,10 @@ public final class ClientSoftware {
         return new ApiVersionsRequestData().setClientSoftwareName(NAME).setClientSoftwareVersion(VERSION);
     }
 
-    /** Brokers reject malformed versions, so a repackaged or unfiltered resource must not reach the request. */
+    /**
+     * Reads the version from the build properties. Falls back to "unknown" if the resource is missing or malformed,
+     * because brokers reject malformed versions.
+     */
     private static String readVersion() {
         try (InputStream in = ClientSoftware.class.getResourceAsStream("build.properties")) {
             Properties build = new Properties();

@@ -70,10 +70,7 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
         return new SubjectSaslClient(client);
     }
 
-    /**
-     * Returns the Kerberos principal that owns the tickets, or null. Other mechanisms request a name when they need
-     * one.
-     */
+    /** Returns the Kerberos principal that owns the tickets, or null. Other mechanisms use a name callback. */
     private String ownName() {
         return manager.subject().getPrincipals(KerberosPrincipal.class).stream()
                 .map(KerberosPrincipal::getName)

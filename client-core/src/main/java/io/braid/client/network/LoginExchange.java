@@ -30,8 +30,8 @@ public final class LoginExchange {
     private static final short AUTHENTICATE_VERSION = 1;
 
     /**
-     * Hashing a password can take milliseconds. Tasks run in order, so the first of many authentications does not
-     * finish as late as the last.
+     * The threads that compute SASL messages, because hashing a password can take milliseconds. Tasks run in order, so
+     * that the first of many authentications does not have to wait for the last.
      */
     private static final Executor HASHING = hashing();
 

@@ -25,10 +25,7 @@ public final class ListedTopic extends TopicRoute {
         this.epochs = epochs;
     }
 
-    /**
-     * Returns this topic, but keeps any newer leader epochs from the previous table, because Metadata may come from a
-     * lagging broker.
-     */
+    /** Merges in any newer leader epochs from the previous route, because Metadata may come from a lagging broker. */
     ListedTopic notOlderThan(TopicRoute before) {
         if (!(before instanceof ListedTopic listed) || !before.id().equals(id())) {
             return this;

@@ -49,7 +49,7 @@ public final class PlacedTopic extends TopicRoute {
         }
     }
 
-    /** Returns the shard id: pool id x 65,536 + index in the pool. */
+    /** Returns the id of the partition's shard: pool id * 65,536 + index in the pool. */
     public int shardOf(int partition) {
         int at = rules.length - INTS;
         while (rules[at] > partition) {

@@ -86,7 +86,7 @@ public final class RoutingTable {
         topics.difference(before.topics, action);
     }
 
-    /** Returns true only if all shards have the same leaders in both tables. The topics may still differ. */
+    /** Returns whether both tables share one shard table, and thus all shard leaders. Their topics may differ. */
     public boolean sharesLeadersWith(RoutingTable other) {
         return shards == other.shards;
     }
@@ -106,12 +106,10 @@ public final class RoutingTable {
         return topics().stream().anyMatch(name -> incomplete(topics.get(name)));
     }
 
-    /** Returns whether a topic has a partition without a known leader that only a Metadata request can resolve. */
+    /** Returns whether a partition of the topic has no known leader, and finding it requires a Metadata request. */
     public boolean incomplete(TopicRoute topic) {
         return topic.incomplete(shards);
     }
-
-    // ---- updates
 
     /**
      * An update from the metadata watch.

@@ -36,7 +36,7 @@ public final class ShardTable {
     /**
      * The leader of one shard.
      *
-     * @param shard pool id x 65,536 + index in the pool
+     * @param shard pool id * 65,536 + index in the pool
      * @param leader broker id, or {@link #NONE}
      */
     public record Entry(int shard, int leader, int leaderEpoch) {}

@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
  * producer's lock.
  *
  * <p><b>Memory.</b> Records are written in their final format into chunks that all partitions of a broker share. A
- * partition with one record uses only that record's bytes plus a header; a partition with many gets progressively
- * longer runs.
+ * partition with one record uses only that record's bytes plus a header; a partition with many reserves progressively
+ * larger regions of a chunk (see {@link Run}).
  *
  * <p><b>Ordering.</b> The batches of a partition get consecutive sequence numbers when they are first sent, and never
  * overtake one another (see {@link PartitionState}). A batch keeps its sequence number across retries, so the broker
@@ -268,8 +268,8 @@ final class Accumulator {
             case RETRY -> retryOrFail(state, batch);
             case NOT_NEXT -> {
                 if (state.lastAcknowledged >= 0 && Sequences.before(batch.sequence, state.lastAcknowledged)) {
-                    // A later batch was acknowledged and sequences have no gaps, so an earlier attempt was appended,
-                    // too long ago for the broker to detect the duplicate.
+                    // A later batch was acknowledged and sequences have no gaps, so an earlier attempt of this batch
+                    // was appended. That was too long ago for the broker to detect the duplicate.
                     complete(batch, RecordMetadata.UNKNOWN_OFFSET, -1, null);
                     pending.release(batch);
                 } else {
@@ -322,7 +322,10 @@ final class Accumulator {
         settle(state, nowNs);
     }
 
-    /** A batch that fails here keeps its sequence numbers, because the broker may have appended it. */
+    /**
+     * Retries a batch, or fails it if no retries remain. A failed batch keeps its sequence numbers, because the broker
+     * may have appended it.
+     */
     private void retryOrFail(PartitionState state, Batch batch) {
         if (batch.attempts <= settings.retries()) {
             state.retry(batch);
@@ -355,7 +358,7 @@ final class Accumulator {
         space.release(batch);
     }
 
-    /** Updates a partition's state after one of its batches has returned. */
+    /** Updates a partition's state after one of its batches has completed or is no longer in flight. */
     private void settle(PartitionState state, long nowNs) {
         if (state.inFlight == 0) {
             Lane sentTo = state.sentTo;
@@ -424,8 +427,8 @@ final class Accumulator {
     // ---- expiration
 
     /**
-     * Fails batches that were not acknowledged in time. An in-flight batch keeps its memory and position until it
-     * returns.
+     * Fails batches that were not acknowledged in time. An in-flight batch keeps its memory and its position in the
+     * partition's order until its request completes.
      */
     void expire(long nowNs) {
         Batch next;
@@ -478,7 +481,8 @@ final class Accumulator {
     // ---- routing
 
     /**
-     * Moves partitions whose leader has changed. Updates to other topics are skipped, because there may be very many.
+     * Moves partitions whose leader has changed to the new leader's lane. Updates to topics that this producer does not
+     * use are skipped, because there may be very many.
      */
     void reroute(RoutingTable newer) {
         boolean[] concerned = {!newer.sharesLeadersWith(table)};
@@ -555,7 +559,7 @@ final class Accumulator {
         topics.values().forEach(topic -> topic.sequences.clear());
     }
 
-    /** Adjusts the number of threads that are waiting for memory. While any are waiting, batches do not linger. */
+    /** Adjusts the number of threads waiting for memory. While any thread waits, batches do not linger. */
     void waiting(int change) {
         waiters += change;
     }

@@ -3,9 +3,9 @@ package io.braid.client.producer;
 import org.apache.kafka.common.errors.ApiException;
 
 /**
- * Indicates that a conditional append ({@link Producer#sendIfEndIs}) failed because the partition does not end at the
- * expected offset, since another writer has appended to it. Nothing was appended, and retrying with the same offset
- * will not succeed.
+ * Indicates that a conditional append ({@link Producer#sendIfEndIs}) failed because another writer has appended to the
+ * partition, which no longer ends at the expected offset. Nothing was appended, and retrying with the same offset will
+ * not succeed.
  */
 public final class AppendConflictException extends ApiException {
     private static final long serialVersionUID = 1L;
@@ -17,10 +17,7 @@ public final class AppendConflictException extends ApiException {
         this.end = end;
     }
 
-    /**
-     * Returns the partition's end offset at the time of the conflict, which is the offset that its next record would
-     * have received.
-     */
+    /** Returns the partition's end offset (the offset of its next record) at the time of the conflict. */
     public long end() {
         return end;
     }

@@ -29,7 +29,7 @@ final class Batch {
     int chargedBytes = HEAP_BYTES;
 
     // send state
-    long requiredEndOffset = UNCONDITIONAL; // the required end offset of the partition
+    long requiredEndOffset = UNCONDITIONAL;
     ProducerIdentity identity = ProducerIdentity.NONE;
     int sequence = -1;
     int attempts;

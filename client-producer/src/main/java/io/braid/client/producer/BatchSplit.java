@@ -42,8 +42,7 @@ final class BatchSplit {
 
     private static Batch part(Batch whole, int from) {
         Batch part = new Batch(whole.id, whole.partition, whole.createdNs, whole.timestamp(from));
-        part.chargedBytes =
-                0; // the charge is released with the original, so usage is briefly undercounted by a few bytes
+        part.chargedBytes = 0; // the charge is released with the original, so usage is briefly a few bytes too low
         part.identity = whole.identity;
         part.attempts = whole.attempts;
         part.lastError = whole.lastError;

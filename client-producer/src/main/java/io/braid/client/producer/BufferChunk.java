@@ -11,7 +11,7 @@ final class BufferChunk {
     private final ByteBuf buffer;
     private final ByteBuffer bytes;
     private int used;
-    private int pins = 1; // one for the allocator, plus one per run
+    private int pins = 1; // reference count: one for the allocator, plus one per run
 
     BufferChunk(ByteBuf buffer) {
         this.buffer = buffer;

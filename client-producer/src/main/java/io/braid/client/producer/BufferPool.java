@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * Manages the producer's memory within a limit: fixed-size chunks, larger chunks for oversized records, and an account
- * of heap overhead. Guarded by the producer's lock.
+ * Manages the producer's memory within a limit. The limit covers fixed-size chunks, larger chunks for oversized
+ * records, and the estimated heap overhead of batches and callbacks. Guarded by the producer's lock.
  */
 final class BufferPool {
     private static final int MAX_FREE_CHUNKS = 16;

@@ -64,13 +64,16 @@ final class ConditionalAppendSupport {
         }
     }
 
-    /** Requests the features again, because a connection only knows those from the time it was opened. */
+    /** Requests the feature levels again, because a connection caches those from the time it was opened. */
     private static CompletableFuture<Boolean> query(BrokerLink link, Duration timeout) {
         return link.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
                 .thenApply(response -> isSupported((ApiVersionsResponseData) response));
     }
 
-    /** Also checks that the broker is Braid, because Kafka has a feature with the same name but different levels. */
+    /**
+     * Returns whether the response shows a Braid cluster at the required feature level. The level alone is not enough,
+     * because Kafka has a feature with the same name but different levels.
+     */
     static boolean isSupported(ApiVersionsResponseData response) {
         Errors.forCode(response.errorCode()).maybeThrow();
         boolean braid = response.apiKeys().stream()

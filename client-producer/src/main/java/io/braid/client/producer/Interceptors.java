@@ -4,10 +4,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Invokes the application's interceptors in order. Their exceptions are logged and ignored. Thread-safe if the
- * interceptors are.
- */
+/** Invokes the interceptors in order, logging and ignoring their exceptions. Thread-safe if they are. */
 final class Interceptors<K, V> {
     private static final Logger log = LoggerFactory.getLogger(Interceptors.class);
 

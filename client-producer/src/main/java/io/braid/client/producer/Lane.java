@@ -4,7 +4,8 @@ import java.util.ArrayDeque;
 
 /**
  * The send state for one broker: the chunk that its records are written to, its open batches, and the partitions that
- * have closed batches. Guarded by the producer's lock.
+ * have closed batches. Each partition with unacknowledged records belongs to the lane of its leader. Guarded by the
+ * producer's lock.
  */
 final class Lane {
     /** Identifies the lane for partitions without a known leader. Nothing is sent from it. */

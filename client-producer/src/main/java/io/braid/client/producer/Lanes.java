@@ -39,7 +39,7 @@ final class Lanes {
         return leaderless != null && leaderless.hasWork();
     }
 
-    /** Removes the lanes of brokers that have left the cluster, unless they have open batches or requests in flight. */
+    /** Removes the lanes of brokers that have left the cluster, unless they have open batches or in-flight requests. */
     void keepOnly(Set<Integer> brokers, RecordSpace space) {
         for (Lane lane : all()) {
             if (lane.broker != Lane.NO_BROKER
@@ -63,7 +63,8 @@ final class Lanes {
                 next = Math.min(next, lane.mutedUntilNs - nowNs);
             } else if (lane.oldestOpen != null) {
                 long dueNs = lane.oldestOpen.createdNs + settings.lingerNs() - nowNs;
-                // An overdue batch is waiting for a response. Younger batches may not be, so check them periodically.
+                // An overdue batch is blocked until a response arrives. Younger batches may not be blocked, so check
+                // them periodically.
                 next = Math.min(next, dueNs > 0 ? dueNs : Math.max(settings.lingerNs(), OVERDUE_CHECK_NS));
             }
         }

@@ -3,9 +3,9 @@ package io.braid.client.producer;
 /**
  * A partition with unacknowledged records. Guarded by the producer's lock.
  *
- * <p>A batch is first open, then queued, then in flight. After a retriable error it waits in the retry list until all
- * in-flight batches have returned. The retries then move to the front of the queue in sequence order, and sending
- * resumes. A batch is therefore never sent ahead of an earlier one.
+ * <p>A batch is first open, then queued, then in flight. After a retriable error it waits in the retry list until the
+ * partition has no more batches in flight. The retries then move to the front of the queue in sequence order, and
+ * sending resumes. A batch is therefore never sent ahead of an earlier one.
  */
 final class PartitionState {
     /** Brokers detect duplicates among a producer's last five batches. */
@@ -20,7 +20,7 @@ final class PartitionState {
     private Batch tail;
     Batch retries; // ordered by sequence, or null
     int inFlight;
-    boolean conditionInFlight; // of the most recently sent batch
+    boolean conditionInFlight; // a conditional batch is in flight
     ProducerIdentity identity = ProducerIdentity.NONE;
     int nextSequence;
     int lastAcknowledged = -1; // the highest acknowledged sequence number of this identity, or -1
@@ -57,9 +57,9 @@ final class PartitionState {
     }
 
     /**
-     * Returns whether sending must wait until the in-flight batches have returned. A broker accepts any first sequence
+     * Returns whether sending must wait for the responses to in-flight batches. A broker accepts any first sequence
      * number from an unknown producer, so the second batch must wait until the first is acknowledged. A batch must also
-     * wait for a preceding conditional batch, whose sequence number it reuses if that batch is rejected.
+     * wait for a preceding conditional batch, because it reuses that batch's sequence number if the condition fails.
      */
     boolean blocked() {
         return retries != null

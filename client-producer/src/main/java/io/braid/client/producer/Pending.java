@@ -3,9 +3,7 @@ package io.braid.client.producer;
 import java.util.Collection;
 import org.agrona.collections.Long2ObjectHashMap;
 
-/**
- * Holds all unacknowledged batches, their partitions, and the lanes in which they wait. Guarded by the producer's lock.
- */
+/** Holds all unacknowledged batches, with their partitions and lanes. Guarded by the producer's lock. */
 final class Pending {
     final Lanes lanes;
     final BatchList batches = new BatchList();

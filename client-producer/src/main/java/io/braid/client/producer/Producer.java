@@ -120,7 +120,7 @@ public final class Producer<K, V> implements AutoCloseable {
         transactions.ifPresent(of -> cluster.eventLoop().execute(() -> of.start(sender)));
     }
 
-    /** Must be called only on a transactional producer. */
+    /** Returns the transaction state. Must be called only on a transactional producer. */
     Transactions transactions() {
         return transactions.orElseThrow();
     }

@@ -67,10 +67,7 @@ public record ProducerConfig(
         }
     }
 
-    /**
-     * Creates settings that retry until {@code deliveryTimeout} and enable idempotence if {@code acks} is
-     * {@link Acks#ALL}.
-     */
+    /** Creates settings that retry until {@code deliveryTimeout} and are idempotent with {@link Acks#ALL}. */
     public ProducerConfig(
             ClientConfig client,
             Acks acks,

@@ -5,7 +5,7 @@ package io.braid.client.producer;
  * exceptions are logged and ignored.
  */
 public interface ProducerInterceptor<K, V> {
-    /** Returns the record to send in place of the given one. Called on the sending thread, before serialization. */
+    /** Returns the record to send instead. Called on the thread that calls {@code send}, before serialization. */
     default ProducerRecord<K, V> onSend(ProducerRecord<K, V> record) {
         return record;
     }

@@ -70,7 +70,6 @@ final class ProducerMetrics {
                 .register(registry));
     }
 
-    /** Registers the gauges. */
     void gauges(String clientId, Supplier<Number> usedBytes, Supplier<Number> partitions) {
         keep(Gauge.builder("braid.producer.buffer.used", usedBytes)
                 .description("Memory used by buffered records")

@@ -3,9 +3,7 @@ package io.braid.client.producer;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
 
-/**
- * Serializes keys and values, and chooses partitions. Thread-safe if the application's serializers and partitioner are.
- */
+/** Serializes records and chooses their partitions. Thread-safe if the serializers and partitioner are. */
 final class RecordEncoder<K, V> {
     private final Serializer<K> keySerializer;
     private final Serializer<V> valueSerializer;
@@ -49,7 +47,9 @@ final class RecordEncoder<K, V> {
         }
     }
 
-    /** Returns the record's explicit partition or the partitioner's choice, which may be {@link Partitioner#STICKY}. */
+    /**
+     * Returns the record's explicit partition, or else the partitioner's choice (possibly {@link Partitioner#STICKY}).
+     */
     int partition(ProducerRecord<K, V> record, TopicState topic, byte[] key) {
         if (record.partition().isPresent()) {
             return record.partition().getAsInt();

@@ -23,10 +23,7 @@ final class RecordSpace {
         return newRun(lane, size, size);
     }
 
-    /**
-     * Returns the batch's last run if the next record fits, and otherwise a new run. Returns null if memory is
-     * exhausted.
-     */
+    /** Returns the batch's last run if the next record fits, or else a new run. Returns null if memory is exhausted. */
     Run next(Lane lane, Batch batch, int size) {
         Run run = batch.last;
         if (run.limit - run.end >= size) {
@@ -70,7 +67,7 @@ final class RecordSpace {
         }
     }
 
-    /** Charges heap bytes. Returns false if memory is exhausted. */
+    /** Charges heap bytes to the buffer pool. Returns false if memory is exhausted. */
     boolean charge(int bytes) {
         return pool.charge(bytes);
     }

@@ -1,8 +1,6 @@
 package io.braid.client.producer;
 
-/**
- * Receives the result of a send. It is called exactly once, normally on the client's event loop, and must not block.
- */
+/** Receives the result of a send. Called exactly once, normally on the client's event loop; must not block. */
 @FunctionalInterface
 public interface SendCallback {
     /**

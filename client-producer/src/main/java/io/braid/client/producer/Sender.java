@@ -58,10 +58,7 @@ final class Sender implements ClusterClient.Listener {
     private boolean identityPaused;
     private boolean closed;
 
-    /**
-     * The batches of one request while they are being compressed. Requests are sent in the order in which they were
-     * drained.
-     */
+    /** The batches of one request during compression. Requests are sent in the order in which they were drained. */
     private static final class PendingCompression {
         final List<Batch> batches;
         boolean done;
@@ -142,8 +139,6 @@ final class Sender implements ClusterClient.Listener {
         }
         return Long.MAX_VALUE;
     }
-
-    // ---- compression
 
     private void compress(Lane lane, List<Batch> batches) {
         PendingCompression one = new PendingCompression(batches);
@@ -357,7 +352,7 @@ final class Sender implements ClusterClient.Listener {
         outcomes.complete(shared.change(change));
     }
 
-    // ---- identity
+    // ---- producer id
 
     private void requestProducerId(long nowNs) {
         if (producerIdRequested) {

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Shares the accumulator between the sending threads and the event loop. A single lock is held while a record is copied
- * or a request is assembled, and threads wait for memory on its condition. Thread-safe.
+ * Shares the accumulator between the application's sending threads and the event loop. A single lock is held while a
+ * record is copied or a request is assembled, and threads wait for memory on the lock's condition. Thread-safe.
  */
 final class SharedAccumulator {
     private static final LongSupplier CLOCK = System::nanoTime;
@@ -121,7 +121,7 @@ final class SharedAccumulator {
         }
     }
 
-    /** Also wakes threads that are waiting for memory, because the producer may have been closed. */
+    /** Starts a flush, and wakes threads that are waiting for memory, in case the producer has been closed. */
     long flush() {
         lock.lock();
         try {
@@ -222,10 +222,7 @@ final class SharedAccumulator {
         }
     }
 
-    /**
-     * Applies a change to the accumulator, wakes threads that are waiting for memory, and returns the completed
-     * batches.
-     */
+    /** Applies a change to the accumulator, wakes threads waiting for memory, and returns the completed batches. */
     List<CompletedBatch> change(Consumer<Accumulator> change) {
         lock.lock();
         try {

@@ -5,9 +5,10 @@ import java.util.List;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Controls what a transactional producer may send. Records are accepted only while a transaction is open. Under the
- * first transaction protocol, batches are sent only after their partition has been added to the transaction. For a
- * non-transactional producer, the gate is always open. Guarded by the producer's lock.
+ * Controls what a transactional producer may send. Records are accepted only while a transaction is open. Below
+ * {@code transaction.version} 2, a partition's batches are sent only after it has been announced, that is, added to the
+ * transaction with AddPartitionsToTxn. For a non-transactional producer, the gate is always open. Guarded by the
+ * producer's lock.
  */
 final class TransactionGate {
     private final LongHashSet announced = new LongHashSet();
@@ -24,9 +25,7 @@ final class TransactionGate {
         }
     }
 
-    /**
-     * Returns whether the partition's batches may be sent. If not, queues the partition to be added to the transaction.
-     */
+    /** Returns whether the partition's batches may be sent. If not, queues the partition to be announced. */
     boolean admits(PartitionState state) {
         if (!announces || announced.contains(state.key())) {
             return true;

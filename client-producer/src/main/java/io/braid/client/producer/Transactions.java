@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the transactions of one producer, one at a time. In the second protocol ({@code transaction.version} 2,
- * KIP-890), writing to a partition adds it to the transaction, and every transaction ends with an epoch bump. In the
+ * Runs the transactions of one producer, one at a time. In the second transaction protocol ({@code transaction.version}
+ * 2, KIP-890), writing to a partition adds it to the transaction, and every transaction ends with an epoch bump. In the
  * first protocol, partitions are added explicitly before they are written, and the producer requests a new epoch after
  * an abort, because it cannot know which sequence numbers the brokers have seen. Owned by the event loop, on which all
  * methods are called and all futures complete.
@@ -109,9 +109,7 @@ final class Transactions implements BatchScope {
 
     // ---- the producer id
 
-    /**
-     * Initializes the transactional id, which fences its previous owner and aborts that producer's open transaction.
-     */
+    /** Initializes the transactional id, which fences its previous owner and aborts that owner's open transaction. */
     void start(Sender by) {
         sender = by;
         initProducerId(ProducerIdentity.NONE).whenComplete((done, failed) -> {
@@ -306,7 +304,7 @@ final class Transactions implements BatchScope {
         sender.change(accumulator -> accumulator.abandonAll(reason, System.nanoTime()));
     }
 
-    // ---- duty cycle
+    // ---- polling
 
     @Override
     public void poll() {
@@ -387,7 +385,8 @@ final class Transactions implements BatchScope {
     }
 
     private void notEnded(End now, RuntimeException cause) {
-        // After a timeout, the second protocol still recognizes the producer and gives it a new epoch when it aborts.
+        // After a transaction timeout, the coordinator still recognizes a producer that uses the second protocol, and
+        // gives it a new epoch when it aborts.
         boolean timedOut = epochs && cause instanceof InvalidTxnStateException;
         boolean abortable = now.commit
                 && (timedOut

@@ -38,7 +38,7 @@ public final class ByteReader {
         return this;
     }
 
-    /** Charges the heap of a message that is nested in these bytes and decoded by other code. */
+    /** Charges the meter for the heap usage of a nested message that other code decodes. */
     public void charge(long heapBytes) {
         meter.charge(heapBytes);
     }

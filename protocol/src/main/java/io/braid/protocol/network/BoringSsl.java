@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides whether BoringSSL, which is faster, can replace the JDK's TLS provider. Stateless. */
+/** Decides whether the faster BoringSSL can replace the JDK's TLS provider. Stateless. */
 public final class BoringSsl {
     /** System properties that restrict the JDK's provider. BoringSSL does not apply them. */
     private static final List<String> JVM_POLICY = List.of(

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Detects problems with a node's certificate that do not prevent its files from being read. Stateless. */
+/** Detects problems with a node's certificate that go unnoticed when its files are loaded. Stateless. */
 public final class CertificateFlaw {
     private CertificateFlaw() {}
 

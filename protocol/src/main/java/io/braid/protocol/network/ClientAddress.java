@@ -1,6 +1,6 @@
 package io.braid.protocol.network;
 
-/** The state shared by the connections from one address. Thread-safe; {@link ConnectionQuota} maintains the count. */
+/** The state shared by the connections from one address. Thread-safe; {@link ConnectionQuota} counts them. */
 final class ClientAddress {
     int connections; // guarded by the quota
 
@@ -11,7 +11,7 @@ final class ClientAddress {
         advancedNs = nowNs;
     }
 
-    /** Returns the {@link System#nanoTime} of the last completed step, or of the first connection if there was none. */
+    /** Returns the {@link System#nanoTime} of the last completed step, or else of the first connection. */
     long advancedNs() {
         return advancedNs;
     }

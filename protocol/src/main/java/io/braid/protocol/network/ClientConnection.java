@@ -71,7 +71,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     enum ResponseMode {
         /** The response is copied to the heap and is independent of its frame. */
         COPIED,
-        /** The response may hold views of its frame, and the caller must release it. */
+        /** The response may reference its frame's memory, and the caller must release it. */
         LEASED,
         /** The server sends no response. An empty one is delivered once the request has been written to the socket. */
         NONE

@@ -26,7 +26,7 @@ public record ConnectOptions(
         Optional<Supplier<SslContext>> tls,
         boolean verifyHostname,
         Optional<LargeFrames> memory) {
-    /** The defaults between nodes: plaintext, with a timeout of 5 s. */
+    /** The defaults for connections between nodes: plaintext, with a timeout of 5 s. */
     public static final ConnectOptions DEFAULT =
             new ConnectOptions("braid", Duration.ofSeconds(5), Optional.empty(), true);
 
@@ -54,7 +54,7 @@ public record ConnectOptions(
         }
     }
 
-    /** Returns a copy with another handshake timeout. It defaults to the connect timeout. */
+    /** Returns a copy with another handshake timeout, which otherwise equals the connect timeout. */
     public ConnectOptions withHandshakeTimeout(Duration timeout) {
         return new ConnectOptions(clientId, connectTimeout, timeout, tls, verifyHostname, memory);
     }

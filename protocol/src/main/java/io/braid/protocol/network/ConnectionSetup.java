@@ -5,7 +5,7 @@ package io.braid.protocol.network;
  *
  * <p>The timeout runs only while the server is waiting for the client. It restarts whenever another connection from the
  * same address makes progress, because a client that opens thousands of connections is busy rather than unresponsive,
- * and would only reopen any that are closed. No step may take longer than {@link #MAX_TIMEOUTS} timeouts.
+ * and would simply reconnect. Even so, no step may last longer than {@link #MAX_TIMEOUTS} times the timeout.
  *
  * <p>Owned by the connection's event loop; {@link #isLate} may be called on any thread.
  */

@@ -3,8 +3,8 @@ package io.braid.protocol.network;
 import io.braid.protocol.Principal;
 
 /**
- * One connection's part of a {@link SharedBudget}. The first bytes are free of charge, so small requests never wait and never touch shared
- * state. Owned by the connection's event loop.
+ * One connection's part of a {@link SharedBudget}. The first {@code freeBytes} are not charged to the budget, so small
+ * requests never wait and never touch shared state. Owned by the connection's event loop.
  */
 final class ConnectionShare {
     private final SharedBudget budget;
@@ -23,7 +23,7 @@ final class ConnectionShare {
         return budget;
     }
 
-    /** Returns the most that this connection can ever hold. */
+    /** Returns the maximum number of bytes that this connection can ever hold. */
     long maxBytes() {
         return Math.max(freeBytes, budget.maxOf(user()));
     }
@@ -42,7 +42,7 @@ final class ConnectionShare {
         return true;
     }
 
-    /** Releases the charge beyond this total. */
+    /** Returns the bytes beyond this total to the budget. */
     void shrinkTo(long totalBytes) {
         long less = charged - Math.max(0, totalBytes - freeBytes);
         if (less > 0) {
@@ -55,12 +55,15 @@ final class ConnectionShare {
         return charged > 0;
     }
 
-    /** Returns whether the connection is charged although its user has little of the budget left. */
+    /** Returns whether the connection holds part of the budget while its user has little of it left. */
     boolean isScarce() {
         return isCharged() && budget.isScarceFor(chargedUser);
     }
 
-    /** A charge stays with the user who incurred it, even if the connection authenticates in the meantime. */
+    /**
+     * Returns the user to charge. A charge stays with the user who incurred it, even if the connection authenticates in
+     * the meantime.
+     */
     private Principal user() {
         if (isCharged()) {
             return chargedUser;

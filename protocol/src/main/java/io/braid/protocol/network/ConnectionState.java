@@ -32,7 +32,7 @@ public final class ConnectionState {
     private List<Runnable> onClose = List.of(); // guarded by lock
 
     /**
-     * Creates the state of a connection that the caller manages. Servers create their own.
+     * Creates the state of a connection that the caller manages instead of a server.
      *
      * @param id unique in this process
      */
@@ -119,8 +119,8 @@ public final class ConnectionState {
     }
 
     /**
-     * Closes the connection after all pending responses have been sent. May be called on any thread, before the last
-     * response.
+     * Closes the connection after all pending responses have been sent. May be called on any thread, but must be called
+     * before the last response is completed.
      */
     public void closeAfterResponses() {
         ending.run();
@@ -135,7 +135,7 @@ public final class ConnectionState {
         return eventLoop;
     }
 
-    /** Returns the value of this class that a handler has stored, such as the client information from ApiVersions. */
+    /** Returns the stored value of the given class, such as the client information from ApiVersions. */
     public <T> Optional<T> get(Class<T> type) {
         return Optional.ofNullable(type.cast(attributes.get(type)));
     }

@@ -15,10 +15,7 @@ final class ForeignProtocol {
 
     private ForeignProtocol() {}
 
-    /**
-     * Describes the protocol that the bytes resemble and the likely fix, or returns empty if they are an ordinary
-     * length.
-     */
+    /** Describes the protocol that the bytes resemble and the likely fix; empty if they look like a frame length. */
     static Optional<String> of(int firstBytes) {
         if (firstBytes >>> Short.SIZE == TLS_HANDSHAKE) {
             return Optional.of(

@@ -11,11 +11,11 @@ import java.util.ArrayDeque;
  * small chunk, and passes on any complete frames directly from it. A larger frame gets a dedicated buffer of exactly
  * its size plus four bytes for the next frame's length, which the socket fills without another copy.
  *
- * <p>A declared length is untrusted, so memory follows what the peer has actually sent. A frame gets its entire buffer
- * immediately if it is at most twice the size of the connection's largest completed frame, clamped between
- * {@link #INITIAL_TRUST_BYTES} and {@link #MAX_TRUST_BYTES}. A larger frame starts at that size and doubles as it
- * fills. If it grows beyond {@link #MAX_TRUST_BYTES}, or the in-flight limit is reached, it waits until there is memory
- * for all of it.
+ * <p>A declared length is untrusted, so memory is allocated in proportion to the data that the peer has actually sent.
+ * The trusted size is twice the size of the connection's largest completed frame, clamped between
+ * {@link #INITIAL_TRUST_BYTES} and {@link #MAX_TRUST_BYTES}. A frame up to that size gets its entire buffer
+ * immediately. The buffer of a larger frame starts at the trusted size and doubles as it fills. If it grows beyond
+ * {@link #MAX_TRUST_BYTES}, or the in-flight limit is reached, the frame waits until there is memory for all of it.
  */
 final class FrameReader {
     static final int INITIAL_TRUST_BYTES = 16 << 10;
@@ -69,7 +69,7 @@ final class FrameReader {
     private ByteBuf chunk; // the chunk being parsed or waiting for the handler, or null
     private ByteBuf frame; // the partially filled buffer of a large frame, or null
     private int frameBytes; // the complete size of that frame
-    private int chargedBytes; // the amount charged for that frame
+    private int chargedBytes; // the bytes charged to the in-flight limit for that frame
     private int length; // the bytes of the next length field received so far, big-endian
     private int lengthBytes; // the number of those bytes
     private boolean waitsForMemory; // the frame cannot grow until memory is reserved
@@ -276,8 +276,8 @@ final class FrameReader {
     }
 
     private void reserveRest() {
-        // Charge a queued frame as large regardless of its size, because the amount determines the pool to which it is
-        // released.
+        // Charge the frame as a large one even if it is smaller, because the amount determines whether the charge is
+        // later released to LargeFrames.
         int charge = Math.max(frame.maxCapacity(), LargeFrames.ABOVE_BYTES + 1);
         waitsForMemory = true;
         boolean reserved = inFlight.large()

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * event loop.
  */
 final class HandshakeGate extends ChannelInboundHandlerAdapter {
-    /** The buffer limit for the ClientHello. Once it is reached, the connection is not read until its turn. */
+    /** The buffer limit for the ClientHello. Once it is reached, reading pauses until the handshake starts. */
     static final int MAX_HELLO_BYTES = 16 << 10;
 
     private final HandshakeQueue line;

@@ -19,7 +19,7 @@ final class HandshakeQueue {
     /** Handshakes may use 1/SHARE of the loop's time. */
     private static final int SHARE = 2;
 
-    /** How far handshakes may exceed their share. Netty's loops do not sleep for less than half of this. */
+    /** How far handshakes may exceed their share of the time. Netty's loops cannot sleep for less than half of this. */
     private static final long AHEAD_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Schedules a task on the event loop after a delay, and never twice in one iteration. */

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * that share it. Thread-safe and non-blocking.
  *
  * <p>At the limit, no connection starts a new frame until a quarter of the limit is free. Partially received frames
- * could then deadlock, so they continue like {@linkplain LargeFrames large frames}: one after another, each with enough
- * memory to complete. Large frames may use three quarters of the limit regardless of other usage; see
+ * could then deadlock, so they are treated like {@linkplain LargeFrames large frames}: they continue one after another,
+ * each with enough memory to complete. Large frames may use three quarters of the limit regardless of other usage; see
  * {@link #maxBytes}.
  */
 public final class InFlightBytes {
@@ -37,7 +37,7 @@ public final class InFlightBytes {
         return capBytes;
     }
 
-    /** Returns the maximum usage for a limit, unless a single frame exceeds three quarters of it. */
+    /** Returns the most bytes that can be in use under a limit, unless one frame exceeds three quarters of it. */
     public static long maxBytes(long capBytes) {
         return capBytes + largeBytes(capBytes);
     }

@@ -6,11 +6,11 @@ import java.util.List;
 
 /**
  * The memory for frames larger than {@link #ABOVE_BYTES}. Each frame reserves its full size before more of it is
- * received, in request order, so frames cannot deadlock. A single frame may exceed the limit if it is the only one.
- * Thread-safe and non-blocking.
+ * received, and reservations are granted first come, first served, so frames cannot deadlock. A single frame may exceed
+ * the limit if it is the only one. Thread-safe and non-blocking.
  */
 public final class LargeFrames {
-    /** Smaller frames grow as their data arrives. */
+    /** The threshold for a large frame. The buffers of smaller frames grow as their data arrives. */
     static final int ABOVE_BYTES = 4 << 20;
 
     private final long capBytes;
@@ -57,7 +57,7 @@ public final class LargeFrames {
         return used;
     }
 
-    /** Returns the usage that counts against a shared limit, capped at this pool's own limit. */
+    /** Returns the bytes that count against the {@link InFlightBytes} limit, capped at this object's own limit. */
     long countedBytes() {
         return Math.min(used, capBytes);
     }

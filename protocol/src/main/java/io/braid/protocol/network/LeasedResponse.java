@@ -16,7 +16,7 @@ public final class LeasedResponse {
         return body;
     }
 
-    /** Releases the frame. Views of it must not be used afterward. */
+    /** Releases the frame. The records and zero-copy bytes of the body must not be used afterward. */
     public void release() {
         frame.release();
     }

@@ -5,11 +5,11 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds back the work of one {@link ServerConnection} that has no memory yet, and resumes it later.
+ * Defers the work of one {@link ServerConnection} for which there is no memory yet, and resumes it later.
  *
- * <p>If one of the {@link ClientBudgets} has no room, receiving a frame, decoding it or encoding a response waits.
- * Budgets do not notify their waiters, so a timer retries. {@link InFlightBytes} does notify them, so waiting for that
- * limit needs no timer. Owned by the connection's event loop.
+ * <p>If one of the {@link ClientBudgets} has no room, the connection must wait to receive a frame, decode it or encode
+ * a response. Budgets do not notify their waiters, so a timer retries. {@link InFlightBytes} does notify them, so
+ * waiting for that limit needs no timer. Owned by the connection's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a retry on a closed connection does nothing
 final class MemoryWaits {
@@ -78,7 +78,9 @@ final class MemoryWaits {
         return false;
     }
 
-    /** Charges a frame before it is received. If there is no room, schedules a retry and returns false. */
+    /**
+     * Charges a frame to the budget before it is received. If there is no room, schedules a retry and returns false.
+     */
     boolean tryReceive(int frameBytes) {
         if (requestMemory.tryReceive(frameBytes)) {
             return true;

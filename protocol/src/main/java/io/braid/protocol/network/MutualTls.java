@@ -74,7 +74,7 @@ public record MutualTls(SslContext server, SslContext client) {
         }
     }
 
-    /** Netty would parse a key file with Bouncy Castle's provider, whose initialization slows down the start of a node. */
+    /** Parses the key without Netty, which would use Bouncy Castle's provider and slow down node startup. */
     private static PrivateKey privateKey(Path file) throws IOException, NoSuchAlgorithmException {
         Matcher block = KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
         if (block.find()) {
@@ -98,7 +98,7 @@ public record MutualTls(SslContext server, SslContext client) {
     }
 
     private static SslProvider provider(File chain) throws IOException, CertificateException {
-        // Only the first certificate, without what precedes it: a byte order mark, comments, or the private key.
+        // Parse only the first certificate, and skip any byte order mark, comments or private key before it.
         String pem = Files.readString(chain.toPath(), StandardCharsets.ISO_8859_1);
         byte[] first = pem.substring(Math.max(0, pem.indexOf("-----BEGIN CERTIFICATE")))
                 .getBytes(StandardCharsets.ISO_8859_1);

@@ -14,8 +14,8 @@ public interface ReplySink {
     default void mute(int ms) {}
 
     /**
-     * Returns whether the connection holds shared request memory of which its user has little left. Must be called on
-     * its event loop.
+     * Returns whether the connection holds shared request memory while its user has little of that memory left. Must be
+     * called on the connection's event loop.
      */
     default boolean isMemoryScarce() {
         return false;

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request and the means to respond to it. It owns the frame's buffer until the request completes.
+ * One request and the methods to respond to it. It owns the frame's buffer until the request completes.
  *
  * <p>Getters may be called on any thread. The handler must call exactly one of {@link #reply}, {@link #replyNothing}
  * and {@link #close}, once, on any thread. A second call throws.
@@ -36,7 +36,7 @@ public final class RequestContext {
     private volatile Object outcome; // null until the request completes
     private volatile Consumer<ApiMessage> onResponse; // null if there is no callback
     private volatile int muteMs;
-    private volatile ResponseGuard guard; // null if the response is not accounted for
+    private volatile ResponseGuard guard; // null if the response's memory is not accounted for
     private int heapBytes; // owned by the event loop
 
     static final Object NO_RESPONSE = new Object();
@@ -68,7 +68,7 @@ public final class RequestContext {
     /**
      * Creates an in-process request with a nominal size.
      *
-     * @param sizeBytes the size to account for
+     * @param sizeBytes the value of {@link #sizeBytes}
      */
     public RequestContext(
             ConnectionState connection,
@@ -217,7 +217,7 @@ public final class RequestContext {
     }
 
     /**
-     * Returns the request, whose class depends on the key. Its records are views of the frame's buffer: they are valid
+     * Returns the request, whose class depends on the key. Its records are slices of the frame's buffer: they are valid
      * until the request completes, and may be modified in place.
      */
     public ApiMessage body() {
@@ -234,14 +234,14 @@ public final class RequestContext {
     }
 
     /**
-     * Pauses the connection's further requests immediately, if the connection is local. This request can still complete
-     * without delay. Must be called on the connection's event loop.
+     * Immediately stops reading requests from the connection, if it is local. This request can still complete without
+     * delay. Must be called on the connection's event loop.
      */
     public void muteNow(int ms) {
         sink.mute(ms);
     }
 
-    /** Pauses the connection's further requests once this response has been sent. Must be called before responding. */
+    /** Stops reading requests from the connection once this response has been sent. Call it before responding. */
     public void muteAfterResponse(int ms) {
         muteMs = ms;
     }
@@ -320,8 +320,9 @@ public final class RequestContext {
     }
 
     /**
-     * Wraps a step of this request that runs later or on another thread. If the step throws an exception or overflows the stack,
-     * the request fails as by {@link #fail}, and the thread continues. The step must not leave shared state half-changed.
+     * Wraps a step of this request that runs later or on another thread. If the step throws an exception or overflows
+     * the stack, the wrapper calls {@link #fail}, and the thread continues. The step must not leave shared state
+     * partially updated.
      */
     public Runnable confined(Runnable step) {
         return () -> {
@@ -333,7 +334,7 @@ public final class RequestContext {
         };
     }
 
-    /** Logs a fault in the handling of this request, and closes the connection unless the request already has a response. */
+    /** Logs a failure to handle this request, and closes the connection unless the request has already completed. */
     public void fail(Throwable fault) {
         LOG.error("event=request_failed api={} version={} {}", apiKey, apiVersion, connection, fault);
         if (!isCompleted()) {

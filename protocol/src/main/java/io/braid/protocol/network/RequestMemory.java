@@ -12,17 +12,20 @@ final class RequestMemory implements HeapMeter {
 
     private final ConnectionShare frames;
     private final ConnectionShare heap;
-    private long frameBytes; // of decoded requests
-    private int incomingFrameBytes; // of the frame that is being received or waits to be decoded
-    private long heapBytes; // of decoded requests
-    private long decodingBytes; // of the request being decoded, or as much as its last attempt needed
+    private long frameBytes; // total frame size of the decoded requests
+    private int incomingFrameBytes; // size of the frame that is being received or waiting to be decoded
+    private long heapBytes; // total heap usage of the decoded requests
+    private long decodingBytes; // heap usage of the request being decoded, or of its last failed attempt
 
     RequestMemory(ClientBudgets budgets, ConnectionState connection) {
         this.frames = new ConnectionShare(budgets.frames(), connection, FREE_FRAME_BYTES);
         this.heap = new ConnectionShare(budgets.requests(), connection, FREE_HEAP_BYTES);
     }
 
-    /** Charges the next frame before it is received. A single frame is charged two thirds of the limit at most, so any size fits. */
+    /**
+     * Charges the next frame before it is received. If the connection has no other frames, the charge is capped at two
+     * thirds of its limit, so that a frame of any size fits.
+     */
     boolean tryReceive(int bytes) {
         long total = frameBytes == 0 ? Math.min(bytes, frames.maxBytes() / 3 * 2) : frameBytes + bytes;
         if (!frames.tryGrowTo(total)) {
@@ -32,10 +35,7 @@ final class RequestMemory implements HeapMeter {
         return true;
     }
 
-    /**
-     * Starts decoding the frame. After a failed attempt, returns false until there is room for all that the attempt
-     * needed.
-     */
+    /** Starts decoding the frame. After a failed attempt, returns false until the memory it needed is free. */
     boolean tryDecode() {
         if (!heap.tryGrowTo(heapBytes + decodingBytes)) {
             return false;
@@ -63,7 +63,7 @@ final class RequestMemory implements HeapMeter {
                 + heap.budget().setting() + "); send smaller requests";
     }
 
-    /** Keeps the charge of the frame that was just decoded. Returns its heap bytes, for {@link #release}. */
+    /** Keeps the decoded request charged until {@link #release}. Returns the heap bytes to pass to that method. */
     int onDecoded() {
         int decoded = (int) decodingBytes;
         decodingBytes = 0;

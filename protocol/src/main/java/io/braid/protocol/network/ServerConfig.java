@@ -10,9 +10,9 @@ import java.util.Objects;
  * @param listener the listener name, which every request carries
  * @param host the address to bind, or empty for all interfaces
  * @param port the port, or 0 to select a free one
- * @param maxFrameBytes the maximum size of a request with records (Kafka's socket.request.max.bytes)
- * @param maxPlainFrameBytes the maximum size of other requests, which take many times their size on the heap once
- *     decoded
+ * @param maxFrameBytes the maximum size of a request, including its records (Kafka's socket.request.max.bytes)
+ * @param maxPlainFrameBytes the maximum size of a request's data other than records, which needs many times its
+ *     size on the heap once decoded
  * @param connections the connection limits, which servers in this process may share; excess connections are closed
  *     immediately
  * @param idleTimeout the time after which a connection without traffic or in-flight requests is closed

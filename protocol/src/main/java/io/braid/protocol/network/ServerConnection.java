@@ -148,7 +148,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         context.fireUserEventTriggered(event);
     }
 
-    /** Counts the connection for its authenticated user, or closes it and returns false. */
+    /** Counts the connection toward its user's limit. If the limit is reached, closes it and returns false. */
     private boolean admitUser() {
         if (config.connections().enterUser(state)) {
             return true;
@@ -277,7 +277,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     }
 
     private FrameLease lease(DecodedRequest request, ByteBuf buffer, int length, int chargedBytes) {
-        if (request.api().respondsOutOfOrder()) { // its handler accounts for it
+        if (request.api().respondsOutOfOrder()) { // the handler accounts for the request's memory
             config.inFlightBytes().release(chargedBytes);
             return request.viewsFrame() ? new FrameLease(buffer.retain(), 0, null) : FrameLease.NONE;
         }
@@ -493,7 +493,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
         request.releaseGuard();
     }
 
-    /** Returns false, and leaves the request untouched, if its response has to wait for memory. */
+    /** Writes a response. Returns false, and leaves the request untouched, if it has to wait for memory. */
     private boolean write(RequestContext request) {
         if (setup.awaits(ConnectionSetup.Step.LOGIN) && state.loggedIn()) {
             setup.await(ConnectionSetup.Step.NOTHING, System.nanoTime());

@@ -7,8 +7,9 @@ import java.util.Map;
 /**
  * Capacity that the users of a node share, such as bytes of memory or fetch sessions. Thread-safe; never blocks.
  *
- * <p>If the budget is limited per user, a user may hold three times what remains free. One user therefore gets three quarters, a second
- * user three quarters of the rest, and some capacity is always left for the next user.
+ * <p>If the budget is limited per user, a user may hold three quarters of the capacity that other users do not hold.
+ * One user therefore gets three quarters, a second user three quarters of the rest, and some capacity is always left
+ * for the next user.
  */
 public final class SharedBudget {
     /** The percentage of the capacity left by other users that one user may hold. */
@@ -17,7 +18,7 @@ public final class SharedBudget {
     /** The corresponding percentage for all unauthenticated connections together. */
     public static final int UNAUTHENTICATED_PERCENT = 10;
 
-    /** Grants everything and counts nothing. */
+    /** A budget that grants every reservation and tracks no usage. */
     public static final SharedBudget UNLIMITED = new SharedBudget("", Long.MAX_VALUE, false);
 
     /** The user of all connections that have not authenticated yet. */
@@ -38,7 +39,7 @@ public final class SharedBudget {
     /**
      * Creates a budget.
      *
-     * @param setting the broker key that sets the capacity, for messages
+     * @param setting the broker configuration key that sets the capacity, for error messages
      * @param perUser false if all clients are the same anonymous user, who then gets the entire capacity
      */
     public SharedBudget(String setting, long capacity, boolean perUser) {
@@ -60,7 +61,7 @@ public final class SharedBudget {
         return capacity == Long.MAX_VALUE;
     }
 
-    /** Returns the most that the user can ever hold. */
+    /** Returns the maximum amount that the user can ever hold. */
     public long maxOf(Principal user) {
         return shareOf(user, capacity);
     }
@@ -73,7 +74,7 @@ public final class SharedBudget {
         return (available * percent + 99) / 100;
     }
 
-    /** Takes the amount, or takes nothing and returns false. */
+    /** Reserves the amount for the user. Returns false, without reserving anything, if it does not fit. */
     public boolean tryTake(Principal user, long amount) {
         if (isUnlimited() || amount == 0) {
             return true;
@@ -90,7 +91,7 @@ public final class SharedBudget {
         }
     }
 
-    /** Releases an amount that the user has taken. */
+    /** Releases an amount that the user has reserved. */
     public void release(Principal user, long amount) {
         if (isUnlimited() || amount == 0) {
             return;
@@ -101,7 +102,7 @@ public final class SharedBudget {
         }
     }
 
-    /** Returns whether the user holds more than half of the current limit for that user. */
+    /** Returns whether the user holds more than half of the amount that it is currently allowed. */
     public synchronized boolean isScarceFor(Principal user) {
         long own = heldBy(user)[0];
         return own > shareOf(user, capacity - (used - own)) / 2;

@@ -11,7 +11,7 @@ import io.netty.channel.ChannelOption;
  * @param receiveBufferBytes SO_RCVBUF; zero or less leaves the size to the operating system
  */
 public record SocketOptions(int backlog, int sendBufferBytes, int receiveBufferBytes) {
-    /** The backlog lets thousands of clients connect while an event loop is busy. */
+    /** The default options, whose backlog lets thousands of clients connect while an event loop is busy. */
     public static final SocketOptions DEFAULT = new SocketOptions(4096, -1, -1);
 
     ServerBootstrap applyTo(ServerBootstrap bootstrap) {

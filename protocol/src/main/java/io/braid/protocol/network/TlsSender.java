@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
 final class TlsSender extends ChannelOutboundHandlerAdapter {
-    /** Eight TLS records. */
+    /** The size of a slice, which equals eight TLS records. */
     static final int SLICE_BYTES = 128 << 10;
 
     /** The number of slices after which the sender yields to the event loop's other connections. */

@@ -28,9 +28,9 @@ final class UnsentResponses {
     }
 
     /**
-     * Reserves room for the next response. A response beyond the limit is charged the limit, so it is sent when no
-     * other connection holds any memory: handlers bound their responses, and a Fetch response must always make
-     * progress.
+     * Reserves room for the next response, and returns whether there was enough. A response larger than the limit is
+     * charged only the limit, so it can be sent once no other connection holds any of the budget. This is acceptable
+     * because handlers bound their responses, and necessary because a Fetch must always make progress.
      */
     boolean hasRoom(ChannelHandlerContext context, long bytes) {
         ChannelOutboundBuffer pending = context.channel().unsafe().outboundBuffer();
@@ -52,7 +52,7 @@ final class UnsentResponses {
         return true;
     }
 
-    /** Arranges the release of the response that was just written. Uncharged responses need no listener. */
+    /** Releases the charge of the response just written, once the socket accepts it. Does nothing if uncharged. */
     void onWritten(ChannelHandlerContext context) {
         if (charged) {
             long end = encodedBytes;
@@ -76,7 +76,7 @@ final class UnsentResponses {
         }
     }
 
-    /** May be called on any thread. */
+    /** Returns whether the connection holds part of the budget. May be called on any thread. */
     boolean isCharged() {
         return charged;
     }

@@ -32,7 +32,7 @@ public final class GroupPartitionsResponse extends PageResponse {
      * @param lag the number of unread records; 0 if it is unknown
      */
     public record Partition(int number, long committed, long end, int member, long lag) {
-        /** Creates a partition whose lag is the difference between its offsets, as in every topic except a view. */
+        /** Creates a partition whose lag is {@code end - committed}, which is true of every topic except a view. */
         public Partition(int number, long committed, long end, int member) {
             this(number, committed, end, member, difference(committed, end));
         }
@@ -113,7 +113,7 @@ public final class GroupPartitionsResponse extends PageResponse {
         next = PartitionCursor.read(in);
     }
 
-    /** Writes the lag of every partition if any lag differs from the difference between the offsets. */
+    /** Writes the lag of every partition, but only if some lag is not {@code end - committed}. */
     @Override
     protected void encodeExtension(ByteWriter out) {
         List<Partition> all =

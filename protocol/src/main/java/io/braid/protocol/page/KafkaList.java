@@ -26,7 +26,7 @@ record KafkaList(ApiKeys api, short version) {
 
     ApiMessage read(ByteReader in, ApiMessage empty) {
         byte[] bytes = in.readBytes();
-        in.charge((long) bytes.length * HeapMeter.ELEMENT_BYTES); // each byte can be an element
+        in.charge((long) bytes.length * HeapMeter.ELEMENT_BYTES); // worst case: every byte is an array element
         try {
             empty.read(new ByteBufferAccessor(ByteBuffer.wrap(bytes)), version);
             return empty;

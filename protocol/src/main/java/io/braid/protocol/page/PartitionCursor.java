@@ -10,7 +10,7 @@ import java.util.Objects;
  * @param topic a topic name, which need not exist; empty in {@link #START}
  */
 public record PartitionCursor(String topic, int partition) implements Comparable<PartitionCursor> {
-    /** The position before all partitions. As the start of a next page, it means that there is none. */
+    /** The position before all partitions. As the cursor for the next page, it means that there are no more pages. */
     public static final PartitionCursor START = new PartitionCursor("", 0);
 
     public PartitionCursor {

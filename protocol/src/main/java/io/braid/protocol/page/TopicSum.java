@@ -6,7 +6,7 @@ import io.braid.protocol.message.ByteWriter;
 /**
  * The totals of the topics that share a prefix.
  *
- * @param prefix the common prefix, or the full name of a topic that forms its own group
+ * @param prefix the common prefix, or the full name of a topic that is not grouped with others
  * @param records the number of records from log start offset to log end offset
  * @param bytes the size of their batches
  * @param written the number of records ever written
@@ -16,7 +16,7 @@ public record TopicSum(String prefix, long topics, long partitions, long records
         return new TopicSum(prefix, 0, 0, 0, 0, 0);
     }
 
-    /** Returns the sum of both totals, with this prefix. */
+    /** Returns the sum of both totals, with this instance's prefix. */
     public TopicSum plus(TopicSum other) {
         return new TopicSum(
                 prefix,

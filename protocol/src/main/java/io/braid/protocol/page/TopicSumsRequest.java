@@ -5,8 +5,8 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
 /**
- * Requests the totals of topics that share a prefix. Each broker knows the stored data only of the partitions that it
- * leads, so a client requests a page from one broker and then the same range from the others.
+ * Requests the totals of topics that share a prefix. A broker knows the record and byte counts only of the partitions
+ * that it leads, so a client requests a page from one broker and then the same range from the others.
  */
 public final class TopicSumsRequest extends VendorMessage {
     private String prefix = "";

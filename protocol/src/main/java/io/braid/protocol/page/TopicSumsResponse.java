@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The totals for a range of topics, sorted by prefix. Stored data covers only the partitions that the broker leads. */
+/** The totals for a range of topics, sorted by prefix. Records and bytes cover only partitions this broker leads. */
 public final class TopicSumsResponse extends PageResponse {
     private List<TopicSum> sums = List.of();
     private PartitionCursor next = PartitionCursor.START;

@@ -73,7 +73,7 @@ public final class BatchHeader {
         return buffer.getInt(batch + LEADER_EPOCH);
     }
 
-    /** Returns the format version, which requires only 17 bytes. Formats 0 and 1 store it at the same position. */
+    /** Returns the format version. Only 17 bytes must be readable, and formats 0 and 1 use the same position. */
     public static byte magic(ByteBuffer buffer, int batch) {
         return buffer.get(batch + MAGIC_AT);
     }

@@ -20,37 +20,40 @@ import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
  * loop must not open a compressed batch. Thread-safe.
  */
 public final class Decompression {
-    /** The shared budget, and the most that the codec of a new batch may need. */
+    /** The percentage of the heap for the shared budget, which also limits the codec memory for a new batch. */
     public static final int HEAP_PERCENT = 10;
 
-    /** The most heap that the codec of a stored batch may need. Such a batch is decompressed alone. */
+    /**
+     * The percentage of the heap that the codec may use for a stored batch. A batch that needs more than the shared
+     * budget is decompressed alone.
+     */
     public static final int STORED_HEAP_PERCENT = 25;
 
-    /** The JDK's gzip stream recurses once for each consecutive member that has no data. */
+    /** The limit on consecutive empty gzip members, because the JDK's gzip stream recurses once for each. */
     public static final int MAX_EMPTY_GZIP_MEMBERS = 100;
 
     private static final long HEAP_BYTES =
             Math.min(1L << 40, Runtime.getRuntime().maxMemory());
 
-    /** The size of the shared budget. */
+    /** The size of the shared budget in bytes. */
     public static final long BUDGET_BYTES = HEAP_BYTES * HEAP_PERCENT / 100;
 
-    /** The default settings of most producers need less, and the number of threads bounds the sum. */
+    /**
+     * Streams that need at most this much memory bypass the budget. Most producers' default settings need less, and the
+     * number of threads bounds the total.
+     */
     private static final int UNCOUNTED_BYTES = 256 << 10;
 
     private static final int GZIP_INPUT_BYTES = 8 << 10;
     private static final Semaphore FREE_KIB = new Semaphore((int) (BUDGET_BYTES >> 10), true);
 
-    /** The origin of a batch, which determines its limit. */
+    /** The origin of a batch, which determines the memory limit for its codec. */
     public enum Source {
         /** A batch that can still be rejected. Its codec must fit into the budget. */
         REQUEST,
         /** A batch that an earlier release or a broker with a larger heap may have accepted. */
         LOG,
-        /**
-         * Like {@link #LOG}, but for a consumer. It keeps streams open between polls, so they do not use the shared
-         * budget.
-         */
+        /** Like {@link #LOG}, but for a consumer, whose streams stay open between polls and so bypass the budget. */
         FETCH
     }
 
@@ -139,7 +142,7 @@ public final class Decompression {
 
         @Override
         public int read(byte[] into, int at, int length) throws IOException {
-            if (depth > MAX_EMPTY_GZIP_MEMBERS + 1) { // one more call ends the member before them
+            if (depth > MAX_EMPTY_GZIP_MEMBERS + 1) { // one extra call finishes the member that precedes the empty ones
                 throw new DecompressionLimitException(
                         "the gzip data has more than " + MAX_EMPTY_GZIP_MEMBERS + " consecutive empty members");
             }

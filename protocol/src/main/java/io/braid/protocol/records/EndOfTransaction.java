@@ -21,7 +21,7 @@ public final class EndOfTransaction {
     private EndOfTransaction() {}
 
     /**
-     * Creates a marker with base offset and leader epoch 0, which can be set in place.
+     * Creates a marker whose base offset and leader epoch are 0; the caller can set them in place.
      *
      * @param coordinatorEpoch the epoch of the coordinator that ended the transaction
      */

@@ -8,11 +8,12 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Reads the records of a batch field by field. It never allocates by a declared length or count, so it needs the same memory for a
- * record of any size. See {@link Decompression} for the rules on compressed batches. Used by one thread.
+ * Reads the records of a batch field by field. It never allocates memory based on a declared length or count, so it
+ * needs the same memory for a record of any size. See {@link Decompression} for the rules on compressed batches. Used
+ * by one thread.
  *
- * <p>After {@link #next}, the stream is at the record's key. The key, the value, and each key and value of a header are a varint length
- * (negative for null) followed by the bytes; a varint count precedes the headers.
+ * <p>After {@link #next}, the stream is at the record's key. The key, the value, and each key and value of a header are
+ * a varint length (negative for null) followed by the bytes; a varint count precedes the headers.
  */
 public final class RecordStream implements AutoCloseable {
     private static final int WINDOW_BYTES = 8 << 10;

@@ -6,8 +6,8 @@ import io.braid.protocol.message.VendorMessage;
 import java.util.List;
 
 /**
- * A long poll for the metadata changes that affect a set of topics after a given version. A broker holds one watch per
- * connection; a new one completes the previous watch immediately.
+ * A long poll for the metadata changes that affect a set of topics after a given version. A broker keeps one watch
+ * pending per connection; a new watch completes the previous one immediately.
  */
 public final class MetadataWatchRequest extends VendorMessage {
     /** The version for a client without metadata, which gets a full response immediately. */

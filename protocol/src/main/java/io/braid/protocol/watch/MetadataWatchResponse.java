@@ -31,7 +31,7 @@ public final class MetadataWatchResponse extends VendorMessage {
     /**
      * The leader of a shard.
      *
-     * @param id pool id x 65,536 + index in the pool
+     * @param id pool id * 65,536 + index in the pool
      * @param leader the broker id, or -1
      */
     public record Shard(int id, int leader, int leaderEpoch) {}
@@ -40,7 +40,7 @@ public final class MetadataWatchResponse extends VendorMessage {
     public record Rule(int from, int pool, int first, int stride, int modulus) {}
 
     /**
-     * A topic and its complete placement.
+     * A topic and all its placement rules.
      *
      * @param error NONE, UNKNOWN_TOPIC_OR_PARTITION or TOPIC_AUTHORIZATION_FAILED; with an error, only the name is
      *     set

@@ -12,8 +12,9 @@ public final class WatchApi {
     public static final String NAME = "MetadataWatch";
 
     /**
-     * Listed in ApiVersions by gateways. It takes the same request, and immediately returns the brokers' direct
-     * addresses and the cluster id with which to verify them. The broker list is empty if there is no direct route.
+     * The key that gateways list in ApiVersions. This API takes the same request as the watch, and immediately returns
+     * the brokers' direct addresses and the cluster id with which to verify them. The broker list is empty if there is
+     * no direct route.
      */
     public static final short DIRECT_KEY = 10_051;
 
@@ -22,7 +23,7 @@ public final class WatchApi {
     /** The maximum number of topics in one watch. A client refreshes any further topics separately. */
     public static final int MAX_TOPICS = 20_000;
 
-    /** The maximum time that a broker holds a watch, in milliseconds. */
+    /** The maximum time that a broker keeps a watch pending, in milliseconds. */
     public static final int MAX_WAIT_MS = 60_000;
 
     private WatchApi() {}

@@ -95,8 +95,9 @@ final class ClassicAssignment {
     }
 
     /**
-     * Returns the leader's computation of every member's serialized assignment, ignoring unknown topics. It may be slow
-     * and may run on any thread. It throws a SchemaException if a member's subscription is malformed.
+     * Returns the task with which the leader computes every member's serialized assignment, ignoring unknown topics.
+     * The task may be slow and may run on any thread. It throws a SchemaException if a member's subscription is
+     * malformed.
      */
     Supplier<Map<String, byte[]>> computation(
             String protocol, List<JoinGroupResponseMember> members, Map<String, KnownTopic> topics) {

@@ -1,12 +1,10 @@
 package io.braid.client.consumer.group;
 
-/**
- * The assignment strategies for the classic group protocol. Their names and behavior match Apache Kafka's assignors.
- */
+/** The assignors for the classic group protocol. Their names and behavior match Apache Kafka's. */
 public enum ClassicAssignor {
     /**
-     * Assigns consecutive ranges of each topic, so that equally numbered partitions of several topics go to the same
-     * member. Uses eager rebalancing.
+     * Assigns consecutive ranges of each topic, so that partitions with the same number in different topics go to the
+     * same member. Uses eager rebalancing.
      */
     RANGE("range"),
     /** Keeps as many partitions in place as balance allows. Uses eager rebalancing, which revokes all partitions. */

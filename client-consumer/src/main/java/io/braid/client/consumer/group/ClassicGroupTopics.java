@@ -65,8 +65,6 @@ final class ClassicGroupTopics {
         counts = Optional.empty();
     }
 
-    // ---- lookups
-
     /** Returns the lookups that are due. */
     List<MemberEvent> dueLookups(long nowNs) {
         List<MemberEvent> wanted = new ArrayList<>();
@@ -99,7 +97,7 @@ final class ClassicGroupTopics {
         return !matching.equals(before);
     }
 
-    /** Notes that a topic exists, and schedules a lookup if the leader's last one did not find it. */
+    /** Schedules a lookup if this member is the leader and its last lookup missed a topic that now exists. */
     void onTopicExists(String topic, long nowNs) {
         boolean missing = leads
                 && led.contains(topic)

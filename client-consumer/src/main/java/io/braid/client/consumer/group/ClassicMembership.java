@@ -56,7 +56,7 @@ final class ClassicMembership extends MembershipLife {
 
     private List<JoinGroupResponseMember> members = List.of(); // leader only
     private List<SyncGroupRequestAssignment> assigned = List.of(); // leader only
-    private boolean computing; // leader only: this round's assignment has been started
+    private boolean computing; // leader only: the computation of this round's assignment has started
 
     /** @param topicsAgeNs how often to check for matching topics and, as the leader, for new partitions */
     ClassicMembership(GroupConfig config, Backoff backoff, long topicsAgeNs, long nowNs) {
@@ -211,7 +211,7 @@ final class ClassicMembership extends MembershipLife {
         }
     }
 
-    /** Returns whether this is the awaited request. Leaving does not wait for earlier requests. */
+    /** Returns whether this is the awaited request. A leaving member ignores responses to earlier requests. */
     private boolean isCurrent(MemberCall call) {
         return inFlight.filter(call::equals).isPresent();
     }
@@ -235,7 +235,7 @@ final class ClassicMembership extends MembershipLife {
             }
             default -> {
                 memberId = "";
-                onLeft(nowNs); // no error requires further action
+                onLeft(nowNs); // the member has left regardless of any error
             }
         }
     }
@@ -414,8 +414,6 @@ final class ClassicMembership extends MembershipLife {
             rejoinAfterRevocation = true;
         }
     }
-
-    // ---- state
 
     @Override
     public MemberIdentity identity() {

@@ -2,7 +2,7 @@ package io.braid.client.consumer.group;
 
 import java.util.Optional;
 
-/** One commit call, which completes when all its partitions have. Owned by its {@link CommitQueue}. */
+/** One commit call, which completes once every partition has a result. Owned by its {@link CommitQueue}. */
 final class Commit {
     final long deadlineNs;
     private int left;

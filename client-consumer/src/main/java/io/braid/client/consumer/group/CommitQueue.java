@@ -128,8 +128,6 @@ final class CommitQueue {
         }
     }
 
-    // ---- results
-
     /**
      * Handles the coordinator's response.
      *
@@ -212,7 +210,7 @@ final class CommitQueue {
                 "the offset of " + partition + " was not committed for group " + groupId + ": " + reason);
     }
 
-    /** Fails the waiting commits of partitions that the member no longer owns, and prevents their retries. */
+    /** Fails the waiting commits of partitions that the member no longer owns, and prevents retries of them. */
     void onGone(PartitionSet partitions) {
         if (!inFlight.isEmpty()) {
             revokedInFlight = revokedInFlight.union(partitions);

@@ -64,10 +64,7 @@ public final class GroupMember {
          */
         void onAssign(PartitionSet added, PartitionSet whole);
 
-        /**
-         * Called when partitions have been lost. Other members may already own them, so their offsets can no longer be
-         * committed.
-         */
+        /** Called when partitions are lost. Other members may already own them, so offset commits would fail. */
         void onLost(PartitionSet lost);
 
         /**
@@ -296,7 +293,7 @@ public final class GroupMember {
         return identity;
     }
 
-    // ---- duty cycle
+    // ---- polling
 
     private void wake() {
         alarm.now();
@@ -330,7 +327,8 @@ public final class GroupMember {
             if (membership.isEmpty()) {
                 begin(link.versions(), nowNs);
             }
-            // Check the slow connection first, because a request that the membership returns must be sent.
+            // A classic member needs a second connection for JoinGroup and SyncGroup. Check that it is ready first,
+            // because any request that the membership returns must be sent.
             boolean reachable = !slow() || coordinator.slowLink(nowNs).isPresent();
             if (reachable) {
                 membership.flatMap(member -> member.poll(nowNs)).ifPresent(call -> send(call, link, nowNs));

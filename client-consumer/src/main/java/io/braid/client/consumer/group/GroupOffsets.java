@@ -157,8 +157,6 @@ final class GroupOffsets {
         }
     }
 
-    // ---- commits
-
     private void send(BrokerLink link, Map<TopicPartition, OffsetAndMetadata> batch) {
         MemberIdentity member = identity.get();
         boolean isMember = member.epoch() >= 0;
@@ -208,8 +206,6 @@ final class GroupOffsets {
             }
         }
     }
-
-    // ---- queries
 
     private void sendQuery(BrokerLink link, Query query) {
         List<TopicPartition> piece = query.query().next();
@@ -268,8 +264,6 @@ final class GroupOffsets {
         query.query().failure().ifPresentOrElse(query.result()::completeExceptionally, () -> query.result()
                 .complete(query.query().found()));
     }
-
-    // ---- topics
 
     /** Returns the highest usable version. Versions with topic ids require all ids to be known. */
     private int limit(int highest, Collection<TopicPartition> partitions) {

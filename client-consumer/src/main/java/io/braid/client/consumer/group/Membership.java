@@ -9,21 +9,17 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * The state machine of one member. It uses no thread, socket or clock: {@link #poll} returns the requests to send, and
- * {@link #takeEvents} returns the events to dispatch after each call. Times are nanoseconds of a single clock. Owned by
- * the member's event loop.
+ * {@link #takeEvents} returns the events to dispatch after each call. All times are in nanoseconds and come from the
+ * same clock. Owned by the member's event loop.
  */
 interface Membership {
-    /**
-     * Replaces the subscription. With {@link Subscription#NONE}, the member leaves the group until it subscribes again.
-     */
+    /** Replaces the subscription. {@link Subscription#NONE} leaves the group until the next subscription. */
     void subscribe(Subscription subscription, long nowNs);
 
     /** Reports that the application is alive. */
     void alive(long nowNs);
 
-    /**
-     * Returns the next request to send, if any. Each must be completed with {@link #onResponse} or {@link #onNoResponse}.
-     */
+    /** Returns the next request, if any. Report its outcome with {@link #onResponse} or {@link #onNoResponse}. */
     Optional<MemberCall> poll(long nowNs);
 
     /** Returns the latest time at which to poll again, or {@code Long.MAX_VALUE} if there is none. */
@@ -40,7 +36,7 @@ interface Membership {
      */
     void onRevoked(int revocation, long nowNs);
 
-    /** Supplies the topics that were requested by name or id. Missing topics do not currently exist. */
+    /** Supplies the topics that were requested by name or id. Topics that are omitted do not currently exist. */
     void onTopics(Collection<KnownTopic> topics, long nowNs);
 
     /** Supplies one subscribed topic that is now in the routing table. It implies nothing about other topics. */

@@ -50,9 +50,7 @@ abstract class MembershipLife implements Membership {
     /** Called when a revocation has completed, unless it is part of leaving. */
     abstract void onRevocationComplete(long nowNs);
 
-    /**
-     * Returns whether the coordinator knows this member, or soon may, and must therefore be notified when it leaves.
-     */
+    /** Returns whether a leave request is needed, because the coordinator knows this member or soon may. */
     abstract boolean mustSendLeave();
 
     // ---- application calls
@@ -206,8 +204,6 @@ abstract class MembershipLife implements Membership {
     final long staleNs() {
         return aliveNs + config.maxPollInterval().toNanos();
     }
-
-    // ---- backoff
 
     final void pause(long nowNs) {
         notBeforeNs = nowNs + backoff.nextNs();

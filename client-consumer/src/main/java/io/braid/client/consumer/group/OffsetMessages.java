@@ -41,7 +41,7 @@ final class OffsetMessages {
     private final Function<String, Uuid> ids;
     private final Map<Uuid, String> names = new HashMap<>();
 
-    /** The fetch result for one partition. */
+    /** The OffsetFetch result for one partition. */
     record Fetched(Errors error, Optional<OffsetAndMetadata> offset) {}
 
     /** @param ids looks up topic ids; used only in versions that have them */
@@ -64,8 +64,6 @@ final class OffsetMessages {
     private String name(String name, Uuid id) {
         return byId() ? names.getOrDefault(id, "") : name;
     }
-
-    // ---- commit
 
     OffsetCommitRequestData commit(
             MemberIdentity member, Optional<String> instanceId, Map<TopicPartition, OffsetAndMetadata> offsets) {
@@ -101,8 +99,6 @@ final class OffsetMessages {
         });
         return outcomes;
     }
-
-    // ---- fetch
 
     OffsetFetchRequestData fetch(MemberIdentity member, Collection<TopicPartition> partitions) {
         Map<String, List<Integer>> byTopic = new LinkedHashMap<>();

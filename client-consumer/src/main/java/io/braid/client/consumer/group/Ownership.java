@@ -61,7 +61,7 @@ final class Ownership {
         add(new MemberEvent.Assign(added, owned));
     }
 
-    /** Loses all partitions and cancels any revocation in progress. */
+    /** Reports all owned partitions as lost, and cancels any revocation in progress. */
     void lose() {
         PartitionSet lost = owned;
         pending = false;

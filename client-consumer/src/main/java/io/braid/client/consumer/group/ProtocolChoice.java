@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Chooses the group protocol. Unless one is configured, it uses the consumer protocol, and falls back to the classic
- * protocol if the coordinator does not support or rejects it. Owned by the event loop.
+ * protocol if the coordinator rejects the consumer protocol or does not support it. Owned by the event loop.
  */
 final class ProtocolChoice {
     private final GroupConfig config;

@@ -213,7 +213,7 @@ final class ServerAssignedMembership extends MembershipLife {
                 if (error.exception() instanceof RetriableException) {
                     retry(nowNs);
                 } else if (request.memberEpoch() < 0) {
-                    onFenced(nowNs); // the member is leaving, so no error requires further action
+                    onFenced(nowNs); // the member is leaving, so the error does not matter
                 } else if (request.memberEpoch() > 0 && error == Errors.GROUP_ID_NOT_FOUND) {
                     onFenced(nowNs); // the group expired while all its members were away
                 } else {
