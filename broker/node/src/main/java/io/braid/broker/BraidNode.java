@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 public final class BraidNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BraidNode.class);
 
-    /** Name prefixes of the pools that serve requests and own no shared state. */
+    /** The name prefixes of the thread pools that serve requests and own no shared state. */
     private static final List<String> REQUEST_THREADS =
             List.of("braid-login", "braid-admin", "braid-check", "braid-reader", "braid-http");
 
@@ -168,7 +168,7 @@ public final class BraidNode implements AutoCloseable {
         }
     }
 
-    /** Defers interrupts, which would close files that are in use and so prevent a clean stop. */
+    /** Stops the node. Interrupts are deferred, because they would close files in use and prevent a clean stop. */
     @Override
     public void close() {
         try {
@@ -193,8 +193,6 @@ public final class BraidNode implements AutoCloseable {
         }
         stopped.countDown();
     }
-
-    // ---- starting
 
     private void run() throws NodeStartException, LogDirectoryException, IOException, InterruptedException {
         List<String> withoutEffect = config.values().withoutEffect();
@@ -248,7 +246,7 @@ public final class BraidNode implements AutoCloseable {
         }
         if (controller != null) {
             controller.awaitReady();
-            OwnerOnly.restrict(config.quorum().directory().resolve(METADATA_DIRECTORY)); // the files of a first start
+            OwnerOnly.restrict(config.quorum().directory().resolve(METADATA_DIRECTORY)); // files from a first start
         }
         if (broker != null) {
             serveBroker(metas);
@@ -256,7 +254,9 @@ public final class BraidNode implements AutoCloseable {
         serving = true;
     }
 
-    /** Registers before the quorum is complete, so that its first leader does not consider this broker dead. */
+    /**
+     * Registers the broker before the quorum has formed, so that the first active controller does not consider it dead.
+     */
     private void register(
             Collection<LogDirectory> directories, MetaProperties meta, EventLoopGroup controllerLoops, ClusterTls tls)
             throws IOException {
@@ -289,8 +289,8 @@ public final class BraidNode implements AutoCloseable {
     }
 
     /**
-     * Opens the usable log directories. A failed disk takes only its own shards offline unless every directory has
-     * failed.
+     * Opens the usable log directories. A failed disk takes only its own shards offline; startup fails only if every
+     * directory has failed.
      */
     private Map<Path, LogDirectory> openDirectories(NodeMetrics metrics) throws LogDirectoryException {
         Map<Path, LogDirectory> usable = new LinkedHashMap<>();
@@ -347,7 +347,7 @@ public final class BraidNode implements AutoCloseable {
         return channels;
     }
 
-    /** Heartbeats have a dedicated event loop, so that client traffic cannot delay them. */
+    /** Creates a dedicated event loop for heartbeats, so that client traffic cannot delay them. */
     private EventLoopGroup controllerLoops() {
         return loops(1, "braid-heartbeat");
     }

@@ -77,8 +77,7 @@ final class BrokerRole implements AutoCloseable {
     private static final long QUIESCE_MS = 200;
 
     /**
-     * The window for batching ISR changes. Shards notice within a few milliseconds of each other that a follower has
-     * caught up.
+     * The window for batching ISR changes. When a follower catches up, its shards all notice within a few milliseconds.
      */
     private static final long IN_SYNC_ROUND_MS = 20;
 
@@ -246,8 +245,8 @@ final class BrokerRole implements AutoCloseable {
         replication.open();
         createInitialUsers();
         storeDecoySecret();
-        // Bind before others can name this broker as a leader, so that an early client waits briefly instead of failing
-        // to connect.
+        // Bind before this broker can be advertised as a leader, so that an early client waits briefly instead of
+        // failing to connect.
         listeners.bind(ports, security, group);
         await(session.unfence(), "accept leadership");
         follower.drain();
@@ -389,13 +388,16 @@ final class BrokerRole implements AutoCloseable {
         }
     }
 
-    /** A cluster whose users were created by an older release has no secret yet. */
+    /**
+     * Stores the secret for the decoy credentials of unknown users. It is missing if an older release created the
+     * cluster's users.
+     */
     private void storeDecoySecret() throws IOException, InterruptedException {
         Optional<Command> command = DecoyCredentials.missing(metadata.image());
         if (command.isPresent()) {
             await(
                     metadata.submit(command.get()).thenAccept(result -> {
-                        if (!result.ok()) { // the next start or user change stores it
+                        if (!result.ok()) { // the next startup or user change stores the secret
                             LOG.warn("event=decoy_secret_not_stored reason=\"{}\"", result.message());
                         }
                     }),

@@ -11,10 +11,10 @@ import io.braid.protocol.network.ClientBudgets;
 import io.braid.protocol.network.SharedBudget;
 
 /**
- * The budgets that the clients of this node share. They are limited per user if any client listener authenticates.
+ * The budgets that the clients of this node share. Each user's share is limited if any client listener authenticates.
  *
- * @param sessionSlots the number of incremental fetch sessions
- * @param sessionHeap the heap of their partitions, on leaders and on gateways
+ * @param sessionSlots the budget for the number of incremental fetch sessions
+ * @param sessionHeap the heap budget for the partitions of these sessions, on leaders and on gateways
  */
 record ClientMemory(
         ClientBudgets connections, ResponseBudget responses, SharedBudget sessionSlots, SharedBudget sessionHeap) {
@@ -26,7 +26,7 @@ record ClientMemory(
                         || (listener.hasTls()
                                 && !listener.get(SslKeys.CLIENT_AUTH).equals("none")));
         long heapBytes = Runtime.getRuntime().maxMemory();
-        SharedBudget frames = perUser // otherwise the cap on bytes in flight is sufficient
+        SharedBudget frames = perUser // without per-user limits, the cap on bytes in flight is sufficient
                 ? new SharedBudget(NodeKeys.QUEUED_MAX_REQUEST_BYTES.name(), direct.requestBytes(), true)
                 : SharedBudget.UNLIMITED;
         SharedBudget buffers = percentOf(direct.totalBytes(), config, MemoryKeys.RESPONSE_BUFFER_PERCENT, perUser);

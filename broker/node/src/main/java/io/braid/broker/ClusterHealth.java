@@ -7,11 +7,11 @@ import io.braid.image.ShardImage;
 /**
  * The cluster's health according to one metadata image.
  *
- * @param brokers the registered brokers
- * @param fenced the registered brokers that are down or not ready
- * @param offline the shards without a leader
- * @param underReplicated the shards with a replica that is not in sync
- * @param led the shards that this broker leads
+ * @param brokers the number of registered brokers
+ * @param fenced the number of registered brokers that are down or not ready
+ * @param offline the number of shards without a leader
+ * @param underReplicated the number of shards with a replica that is not in sync
+ * @param led the number of shards that this broker leads
  */
 record ClusterHealth(int brokers, int fenced, int shards, int offline, int underReplicated, int led) {
 

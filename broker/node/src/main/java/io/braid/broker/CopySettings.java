@@ -7,7 +7,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.ReplicationKeys;
 import io.braid.image.ClusterImage;
 
-/** Computes the effective replica copy limits: dynamic broker configurations override the node's file. Immutable. */
+/** Computes the effective limits for copying replicas. Dynamic broker configs override static ones. Immutable. */
 final class CopySettings {
     private final BrokerConfigs configs;
     private final int nodeId;

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Divides the node's direct memory into budgets. Together they leave one fifth, which is the default budget for unsent
- * responses ({@link ClientMemory}).
+ * Divides the node's direct memory into budgets. They leave one fifth of it unassigned, which is the default budget for
+ * unsent responses ({@link ClientMemory}).
  *
  * @param totalBytes the JVM's direct memory limit
  * @param requestBytes the budget for client requests

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /** Holds a bounded number of requests that wait for a newer metadata image, each with a timeout. Thread-safe. */
 final class ImageWaiters {
-    /** Beyond this number, a request fails immediately and the client retries. */
+    /** Beyond this number of waiting requests, a request fails immediately and the client retries. */
     static final int MAX_WAITING = 10_000;
 
     private record Waiter(Predicate<ClusterImage> condition, CompletableFuture<Boolean> met) {}

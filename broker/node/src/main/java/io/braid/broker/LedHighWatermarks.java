@@ -30,13 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The high watermarks of the partitions that this broker leads, looked up on the shards' threads. Views require reading the log, which a dedicated thread
- * does. Thread-safe.
+ * Looks up the high watermarks of the partitions that this broker leads, on the shards' threads. The high watermark of
+ * a view topic can only be found by reading the log, so a dedicated thread measures those. Thread-safe.
  */
 final class LedHighWatermarks implements HighWatermarks {
     private static final Logger LOG = LoggerFactory.getLogger(LedHighWatermarks.class);
 
-    /** Views that are not measured within this time are reported as unknown, before a peer's request times out. */
+    /**
+     * A view that is not measured within this time is reported as unknown, so that the peer's request does not time
+     * out.
+     */
     private static final long VIEWS_TIMEOUT_MS = 4000;
 
     private static final int MAX_QUEUED_REQUESTS = 256;
@@ -47,7 +50,10 @@ final class LedHighWatermarks implements HighWatermarks {
     private final Supplier<ClusterImage> image;
     private final Shards shards;
 
-    /** Its thread exits when idle, so it needs no shutdown. A discarded task ends in the timeout. */
+    /**
+     * Measures views. Its thread exits when idle, so it needs no shutdown. If the queue is full, the task is discarded
+     * and its views are reported as unknown after the timeout.
+     */
     private final Executor counter = new ThreadPoolExecutor(
             0,
             1,

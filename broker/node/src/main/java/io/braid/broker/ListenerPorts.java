@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * Reserves the addresses that a node will listen on. All are tried before anything else starts, so that one error lists
- * every unusable address. Client ports stay reserved until the node can respond, so that an open port always responds.
- * Owned by the thread that starts and stops the node.
+ * every unusable address. Client ports are only reserved, and accept no connections, until the node can respond. Owned
+ * by the thread that starts and stops the node.
  */
 final class ListenerPorts implements AutoCloseable {
     private final List<ReservedPort> clients = new ArrayList<>();
@@ -42,7 +42,7 @@ final class ListenerPorts implements AutoCloseable {
             ports.close();
             throw e;
         }
-        closeAll(ports.others); // their listeners bind next
+        closeAll(ports.others); // released now, because their listeners bind next
         return ports;
     }
 
@@ -106,9 +106,7 @@ final class ListenerPorts implements AutoCloseable {
                 : "choose free addresses and update controller.quorum.voters on all nodes";
     }
 
-    /**
-     * Returns the options that let a second node with this configuration and its own directory run on the same machine.
-     */
+    /** Returns the command-line options that select free ports for a second node on the same machine. */
     static String freePorts(NodeConfig config) {
         NodeConfig.Listeners listeners = config.listeners();
         StringJoiner options = new StringJoiner(" ");

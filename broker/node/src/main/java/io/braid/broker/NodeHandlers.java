@@ -283,10 +283,7 @@ final class NodeHandlers implements AutoCloseable {
         return table;
     }
 
-    /**
-     * Returns the handler for client requests: response limits, listing queue, audit and quotas, followed by the
-     * handler table.
-     */
+    /** Returns the handler chain for clients: response limits, listing queue, audit, quotas, and the handler table. */
     RequestHandler clientHandler() {
         return responses.before(new ListingQueue(new ChangeAudit(throttle)));
     }

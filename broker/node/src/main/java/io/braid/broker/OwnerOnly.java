@@ -39,7 +39,7 @@ final class OwnerOnly {
                 restrictTree(child);
             }
         } catch (NoSuchFileException e) {
-            // Its owner has renamed or deleted it.
+            // The file was renamed or deleted concurrently.
         }
     }
 

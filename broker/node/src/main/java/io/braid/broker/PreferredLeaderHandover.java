@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Hands leadership of shards back to their preferred leader once it is in sync again.
  *
- * <p>Appends to a shard pause until everything in its log is committed, so that no replica has to truncate its log. The preferred leader
- * has just started and still runs cold code. It therefore gets one shard first, the least written one, then two, four and so on, so that
- * only few clients notice. Runs every {@value #INTERVAL_MS} ms on one thread.
+ * <p>Appends to a shard pause until everything in its log is committed, so that no replica has to truncate its log. The
+ * preferred leader has just started, and its JVM has not warmed up. It therefore receives the shard with the fewest
+ * writes first, then two shards, four and so on, so that few clients notice. Runs every {@value #INTERVAL_MS} ms on one
+ * thread.
  */
 final class PreferredLeaderHandover implements Runnable {
     static final long INTERVAL_MS = 1000;
@@ -72,7 +73,10 @@ final class PreferredLeaderHandover implements Runnable {
                 .whenComplete((done, failure) -> busy = false);
     }
 
-    /** Returns the shards whose pause delays the fewest clients. */
+    /**
+     * Returns at most {@code most} of the due shards, those with the fewest appended bytes, because pausing their
+     * appends affects clients least.
+     */
     static List<Integer> leastWritten(Set<Integer> due, List<ShardStatus> statuses, int most) {
         return statuses.stream()
                 .filter(shard -> due.contains(shard.shardId()))
@@ -92,7 +96,10 @@ final class PreferredLeaderHandover implements Runnable {
                 });
     }
 
-    /** Returns the shards that have a new leader. They stay paused until the metadata update arrives. */
+    /**
+     * Elects the preferred leaders, and returns the shards whose leader changed. These stay paused until the metadata
+     * update arrives.
+     */
     private CompletableFuture<List<Integer>> elect(List<Integer> quiet) {
         if (quiet.isEmpty()) {
             return CompletableFuture.completedFuture(quiet);

@@ -40,9 +40,9 @@ final class ReplicationRole implements AutoCloseable {
     private static final long EXPIRY_INTERVAL_MS = 5000;
     private static final int READER_THREADS = 2;
     private static final int MAX_REQUEST_BYTES = 16 << 20;
-    private static final int MAX_CLIENT_BYTES = 1 << 20; // a forwarded client's id and names
+    private static final int MAX_CLIENT_BYTES = 1 << 20; // the room for a forwarded client's identity
     private static final int MAX_REQUESTS_IN_FLIGHT = 64;
-    private static final int MAX_UNSENT_BYTES = 64 << 20; // acks must be read while entries drain
+    private static final int MAX_UNSENT_BYTES = 64 << 20; // keep reading acks while entries are being sent
     private static final Duration CLOSE_TIMEOUT = Duration.ZERO; // waiting followers retry at the new leader
 
     private final NodeConfig config;
@@ -115,7 +115,7 @@ final class ReplicationRole implements AutoCloseable {
                 network);
     }
 
-    /** Returns the size of a forwarded client request, including the client's identity. */
+    /** Returns the maximum size of a client request once it is wrapped with the client's identity for forwarding. */
     private static int enclosing(int requestBytes) {
         return (int) Math.min(Integer.MAX_VALUE, (long) requestBytes + MAX_CLIENT_BYTES);
     }
@@ -174,8 +174,8 @@ final class ReplicationRole implements AutoCloseable {
     }
 
     /**
-     * The pool discards tasks after shutdown, because shards may still respond to followers whose connections are
-     * closed.
+     * Creates the reader pool. It discards tasks after shutdown, because shards may still respond to followers whose
+     * connections are closed.
      */
     private static ExecutorService readers() {
         AtomicInteger count = new AtomicInteger();

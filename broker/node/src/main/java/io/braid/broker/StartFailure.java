@@ -13,8 +13,8 @@ final class StartFailure {
     private StartFailure() {}
 
     /**
-     * Returns the first line of the message. For a file system exception, the class may be the only indication of the
-     * cause.
+     * Returns the first line of the message, or the file and cause for a file system exception, whose class may be the
+     * only indication of the cause.
      */
     static String reason(Throwable failure) {
         String message = Optional.ofNullable(failure.getMessage()).orElse("");

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Limits the total heap for all state that clients make a node keep. Each kind of state has its own budget, which
- * shrinks when the other kinds leave less than that. Thread-safe.
+ * Limits the total heap for all state that a node keeps on behalf of clients. Each kind of state has its own budget,
+ * which shrinks when the other kinds leave less than that of the total. Thread-safe.
  */
 final class StateMemory {
     /** The fraction of its budget that each kind always keeps, so that one kind cannot starve the others. */
@@ -18,7 +18,7 @@ final class StateMemory {
     enum Kind {
         METADATA,
         PARTITIONS,
-        /** Only counted: shards evict producers at a fixed limit. */
+        /** Counted toward the total but not limited here, because shards evict producers at a fixed limit. */
         PRODUCERS,
         COORDINATORS,
         FETCH_SESSIONS

@@ -29,7 +29,10 @@ final class TimerThread implements Scheduler, AutoCloseable {
         var unused = timers.scheduleWithFixedDelay(guarded, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Cancels the tasks without an interrupt, which would fail a log directory whose reserve file is being written. */
+    /**
+     * Cancels the tasks without interrupting them. An interrupt during a write to a log directory's reserve file would
+     * mark that directory as failed.
+     */
     @Override
     public void close() {
         timers.shutdown();

@@ -32,7 +32,10 @@ final class TopicRetention implements RetentionPolicy {
         }
     }
 
-    /** A shard's clock stays ahead after the wall clock is set back, and must not make records expire early. */
+    /**
+     * Caps the time at the wall clock. A shard's clock stays ahead after the wall clock is set back, which must not
+     * make records expire early.
+     */
     @Override
     public long referenceTimeMs(long nowMs) {
         return Math.min(nowMs, System.currentTimeMillis());

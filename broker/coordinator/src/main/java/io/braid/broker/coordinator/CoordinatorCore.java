@@ -5,7 +5,8 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The state machine for one partition of an internal topic: pure, single-threaded and deterministic.
+ * A coordinator's state machine (a "core") for one partition of an internal topic: pure, single-threaded and
+ * deterministic.
  *
  * <p>{@link #apply} rebuilds the state from the log, {@link #onLoaded} starts the timers, and {@link #decide} and
  * {@link #tick} drive it. A decision's records are already applied when it is returned; if the append fails, the core

@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The memory budget that all coordinator partitions of a node share. Each partition reports to it through a {@link MemoryAccount}.
- * Thread-safe.
+ * The memory budget that all coordinator partitions of a node share. Each partition reports to it through a
+ * {@link MemoryAccount}. Thread-safe.
  *
  * <ul>
- *   <li>Below the reserve, which is the last part of the budget, any request may add state.
- *   <li>Within the reserve, each user may add one allowance. The log does not store owners, so only this growth is attributed to
- *       users, in memory, until the reserve is free again.
- *   <li>Beyond the budget, only {@link Growth#EXISTING} state may grow, within a second allowance.
- *   <li>Nothing grows beyond the ceiling, and partitions stop loading there.
+ * <li>The last part of the budget is the reserve. Until usage reaches it, any request may add state.
+ * <li>Within the reserve, each user may add a fixed amount of state, the allowance. The log does not record who
+ *     owns state, so only this growth is attributed to users, in memory, until the reserve is free again.
+ * <li>Beyond the budget, only {@link Growth#EXISTING} state may grow, by up to a second allowance per user.
+ * <li>The ceiling is the hard limit: no state grows beyond it, and partitions stop loading when they reach it.
  * </ul>
  */
 public final class CoordinatorMemory {
@@ -32,7 +32,7 @@ public final class CoordinatorMemory {
     /** The state that one user may add within the reserve, in percent of the budget. */
     public static final int ALLOWANCE_PERCENT = 2;
 
-    /** The limit on records that wait for their commit, in percent of the budget. */
+    /** The memory limit for uncommitted records, in percent of the budget. */
     public static final int QUEUE_PERCENT = 25;
 
     private static final long LOG_INTERVAL_MS = 10_000;
@@ -47,7 +47,7 @@ public final class CoordinatorMemory {
         EXISTING
     }
 
-    /** The state that a user has added since the reserve was last free. */
+    /** The bytes of state that a user has added since the reserve was last free. */
     static final class Share {
         final String user;
         final AtomicLong bytes = new AtomicLong();
@@ -65,14 +65,17 @@ public final class CoordinatorMemory {
     private final AtomicLong rejections = new AtomicLong();
     private final AtomicLong nextLogMs = new AtomicLong(Long.MIN_VALUE);
 
-    // The sums over all accounts. A partition that is still loading may be dropped again, so it does not use up the
+    // Byte totals over all accounts. A loading partition may still be dropped, so it does not count against the
     // budget.
     final AtomicLong active = new AtomicLong();
     final AtomicLong loading = new AtomicLong();
     final AtomicLong queued = new AtomicLong();
     final AtomicInteger unloaded = new AtomicInteger();
 
-    /** @param limitsAnonymous false if the cluster has no authorizer, where ANONYMOUS stands for all clients */
+    /**
+     * @param limitsAnonymous whether the allowance applies to ANONYMOUS; false without an authorizer, where that
+     *     principal represents all clients
+     */
     public CoordinatorMemory(long budgetBytes, long ceilingBytes, boolean limitsAnonymous) {
         this.budget = budgetBytes;
         this.available = budgetBytes;
@@ -121,7 +124,7 @@ public final class CoordinatorMemory {
         return unloaded.get();
     }
 
-    /** Returns how often growth was rejected. */
+    /** Returns the number of times that a request for more memory was rejected. */
     public long rejections() {
         return rejections.get();
     }
@@ -131,7 +134,7 @@ public final class CoordinatorMemory {
         return active.get() > reserveStart();
     }
 
-    /** Returns whether the user may add {@code bytes} without being charged. */
+    /** Returns whether the user may add {@code bytes} without using any of its allowance. */
     boolean isFree(String user, long bytes) {
         long used = active.get();
         if (used <= reserveStart() && !shares.isEmpty()) {
@@ -141,7 +144,7 @@ public final class CoordinatorMemory {
         return used + bytes <= (exempt ? available : reserveStart());
     }
 
-    /** Returns whether growth that is not free fits both the node's limit and the user's allowance. */
+    /** Returns whether growth that counts against the user's allowance fits both it and the node's limit. */
     boolean fits(String user, long bytes, Growth growth) {
         Share share = shares.get(user);
         long charged = bytes + (share == null ? 0 : share.bytes.get());

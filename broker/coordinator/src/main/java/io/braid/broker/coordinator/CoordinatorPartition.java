@@ -32,10 +32,10 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private static final long RETRY_SOON_MS = 50;
     /** The backoff before reloading a log that could not be parsed. */
     private static final long RETRY_FAILED_MS = 30_000;
-    /** A tick this late means that heartbeats may be waiting unread, so member expiry is postponed by the same time. */
+    /** If a tick is later than this, heartbeats may be waiting unread, so member expiry is postponed this long. */
     private static final long STALL_MS = 1000;
 
-    /** The log is rewritten after the state has lost this much, so that a load does not have to replay the deleted state. */
+    /** The log is rewritten once the state has shrunk by this much, so that loading need not replay deleted state. */
     private static final long SHRUNK_BYTES = 1 << 20;
 
     private enum Phase {
@@ -87,7 +87,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private C core;
     private MemoryAccount account;
     private long inFlightBytes;
-    // The size at which the last load was abandoned.
+    // The size of the state, in bytes, when the last load was abandoned.
     private long neededBytes;
     private boolean flushScheduled;
     private long retryMs;
@@ -261,7 +261,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         }
     }
 
-    /** Leaves the state on disk. The partition loads again when the node has room for more than was loaded this time. */
+    /** Stops loading. The partition retries once the node has room for more state than it loaded this time. */
     private void abandonLoad(long nowMs) {
         neededBytes = account.bytes();
         LOG.error(
@@ -468,7 +468,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         if (account.takeShrunk(SHRUNK_BYTES)) {
             snapshotter.requestSnapshot();
         }
-        // A slice holds a whole group, so writing it can double the memory of the partition.
+        // A slice always includes entire groups, so writing one can double the partition's memory use.
         if (account.bytes() <= memory.budgetBytes()
                 && snapshotter.isDue(core.state().size())) {
             snapshotter.nextSlice(core.state(), record -> batches.add(record, nowMs));

@@ -73,8 +73,6 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         return image.get();
     }
 
-    // ---- leadership
-
     /** Applies a metadata image that the shards have already applied. Must not be called concurrently. */
     public void apply(ClusterImage now) {
         Optional<TopicImage> topic = now.topic(topicName);
@@ -87,7 +85,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             ShardImage shard = now.shardOf(topic.get(), p);
             if (shard.leader() != nodeId) {
                 drop(p);
-            } else if (!led.containsKey(p)) { // a leader that stays in a new epoch keeps its log
+            } else if (!led.containsKey(p)) { // keep the loaded state if only the leader epoch changed
                 CoordinatorPartition<C, R, Q> created = factory.create(topic.get(), p);
                 led.put(p, created);
                 created.start();
@@ -117,8 +115,6 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         }
     }
 
-    // ---- requests
-
     /** Routes a request to the partition of its key, or rejects it. */
     public void submit(Q request) {
         ClusterImage now = image.get();
@@ -143,8 +139,8 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     }
 
     /**
-     * Like {@link #inspectAll}, but omits partitions that do not fit in memory, so that an operator can find state to
-     * delete.
+     * Like {@link #inspectAll}, but skips partitions that do not fit in memory, so that an operator can still list the
+     * other partitions' state and delete some of it.
      */
     public <T> CompletableFuture<List<T>> inspectFitting(Function<C, List<T>> query) {
         return inspect(true, query);

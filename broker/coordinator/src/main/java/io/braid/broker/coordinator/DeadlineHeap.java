@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * The earliest deadline of each key in a core's state. A postponed deadline keeps its old entry until that expires, so
- * heartbeats never touch the heap. Owned by the core's thread.
+ * The earliest deadline of each key in a core's state. A postponed deadline keeps its old entry until that entry
+ * expires, so heartbeats never touch the heap. Owned by the core's thread.
  */
 public final class DeadlineHeap {
     /** Represents the absence of a deadline. */

@@ -1,11 +1,11 @@
 package io.braid.broker.coordinator;
 
-/** Estimates the heap that parts of a coordinator's state use, in bytes, on a JVM with compressed references. Stateless. */
+/** Estimates the heap usage of coordinator state, in bytes, on a JVM with compressed references. Stateless. */
 public final class Footprint {
-    /** A String and the header of its array. */
+    /** The size of a String object plus the header of its array. */
     private static final int STRING_BYTES = 40;
 
-    /** The fixed cost of an entry covers names up to this length in its log records. */
+    /** The total name length that the fixed size estimate of an entry already includes. */
     private static final int SHORT_NAMES = 96;
 
     private Footprint() {}
@@ -26,8 +26,11 @@ public final class Footprint {
     }
 
     /**
-     * Returns the surcharge for an entry whose log records repeat names of this total length. The state holds a group id once, but
-     * deleting the group or rewriting the log creates a record with that id for every entry, all in one step.
+     * Returns the extra heap bytes to reserve for an entry with long names. The state stores a group id only once, but
+     * deleting the group or rewriting the log creates a record for every entry, all in one step, and each record
+     * contains the id.
+     *
+     * @param length the total length of the names in the entry's record
      */
     public static long ofRepeatedNames(int length) {
         return Math.max(0, length - SHORT_NAMES);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Visits all keys of a core's state once per interval, a bounded number per poll. Owned by the core's thread. */
+/** Visits all keys of a core's state once per interval, a few per poll. Owned by the core's thread. */
 public final class KeySweep {
     private final long intervalMs;
     private final int keysPerPoll;

@@ -7,8 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The part of the node's {@link CoordinatorMemory} that one core uses. A request calls {@link #admits} before it adds state; the
- * state calls {@link #add} for every change, including replay, which is never rejected. Owned by the core's thread.
+ * The part of the node's {@link CoordinatorMemory} that one core uses. A request calls {@link #admits} before it adds
+ * state. The state calls {@link #add} for every change, including replayed ones, and that call never rejects. Owned by
+ * the core's thread.
  */
 public final class MemoryAccount {
     /** The error message for responses that have a message field. */
@@ -16,7 +17,7 @@ public final class MemoryAccount {
             "The coordinator has no memory for more group state. Delete unused groups, or raise the"
                     + " broker's heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";
 
-    /** A partition smaller than this fraction of the ceiling always loads. */
+    /** A partition whose state is smaller than the ceiling divided by this number always loads. */
     private static final int ALWAYS_LOADS = 1024;
 
     /** The growth of one group or transactional id that counts against a user's allowance. */
@@ -39,7 +40,8 @@ public final class MemoryAccount {
     private long queuedBytes;
     private boolean loading;
 
-    // The last request that was admitted against an allowance. Its charge is created when its key actually grows.
+    // The key and share of the last request admitted against an allowance. The charge is created only when that key's
+    // state grows.
     private String admittedKey;
     private Share admittedShare;
 
@@ -58,8 +60,8 @@ public final class MemoryAccount {
     }
 
     /**
-     * Returns whether a request may add state, and reports a rejection. A request that adds nothing always passes. All growth of one
-     * key is charged to the first user who was charged for it.
+     * Returns whether a request may add state; a rejection is counted and logged. A request that adds nothing always
+     * passes. All growth of one key is charged to the first user who was charged for it.
      *
      * @param key the group id or transactional id
      * @param user the principal, or "" if it is unknown
@@ -87,7 +89,7 @@ public final class MemoryAccount {
         return true;
     }
 
-    /** Records that the state of a key grew, or shrank if the number is negative. */
+    /** Records that the state of a key grew, or shrank if {@code moreBytes} is negative. */
     public void add(String key, long moreBytes) {
         if (moreBytes == 0) {
             return;
@@ -108,14 +110,12 @@ public final class MemoryAccount {
         }
     }
 
-    // ---- records that wait for their commit
-
-    /** Returns whether the node's coordinators hold more uncommitted records than their limit. */
+    /** Returns whether the uncommitted records of all coordinators on this node exceed their memory limit. */
     public boolean isQueueFull() {
         return memory.queued.get() > memory.queueLimitBytes();
     }
 
-    /** Returns whether one request may queue that many bytes, and reports a rejection. */
+    /** Returns whether one request may queue {@code recordBytes} of records; a rejection is counted and logged. */
     public boolean mayQueue(String key, String user, long recordBytes, long nowMs) {
         boolean fits = recordBytes <= memory.queueLimitBytes();
         if (!fits) {
@@ -130,8 +130,6 @@ public final class MemoryAccount {
             queuedBytes = recordBytes;
         }
     }
-
-    // ---- life cycle
 
     /** Marks a new account as that of a partition that is loading. */
     void beginLoad() {
@@ -149,7 +147,7 @@ public final class MemoryAccount {
         memory.active.addAndGet(bytes);
     }
 
-    /** Returns true once after the state has lost half of its peak size, and at least {@code minBytes}. */
+    /** Returns true, once, when the state has shrunk by more than half its peak size and {@code minBytes}. */
     boolean takeShrunk(long minBytes) {
         boolean shrunk = peakBytes - bytes > Math.max(bytes, minBytes);
         if (shrunk) {

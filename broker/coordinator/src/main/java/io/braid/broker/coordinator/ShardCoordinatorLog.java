@@ -124,7 +124,7 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
             while (offset < view.nextOffset()) {
                 ByteBuffer batches = readSome(view, offset);
                 if (!batches.hasRemaining()) {
-                    sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // the view is out of date
+                    sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // the snapshot is out of date
                     return;
                 }
                 offset = endOf(batches);

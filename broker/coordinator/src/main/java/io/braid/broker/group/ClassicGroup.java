@@ -47,7 +47,7 @@ public final class ClassicGroup implements Group {
     // A lower bound on the earliest session expiry.
     private long nextSessionCheckMs = NEVER;
 
-    // Parts of the estimated heap.
+    // Components of the group's heap estimate.
     private final long emptyBytes;
     private long memberBytes;
     private long writtenBytes;
@@ -58,8 +58,6 @@ public final class ClassicGroup implements Group {
         this.emptyBytes = GROUP_BYTES + 3 * Footprint.of(groupId);
         this.rebalance = new ClassicRebalance(this, config.initialRebalanceDelayMs());
     }
-
-    // ---- accessors
 
     @Override
     public String groupId() {
@@ -111,7 +109,7 @@ public final class ClassicGroup implements Group {
 
     @Override
     public long bytes() {
-        // The members pay for the set of topics, but the set stays until the next generation.
+        // The members' estimates include the topic set, but the set outlives them until the next generation.
         return emptyBytes
                 + 2L * (protocolType.length() + protocol.length())
                 + Math.max(memberBytes, topics.bytes())
@@ -282,7 +280,7 @@ public final class ClassicGroup implements Group {
         }
     }
 
-    /** Runs a change of a member's client or protocols, and updates the group's size. */
+    /** Applies {@code change} to a member's client or protocols, and updates the group's heap estimate. */
     void change(ClassicMember member, Consumer<ClassicMember> change) {
         memberBytes -= member.bytes();
         change.accept(member);
@@ -395,8 +393,8 @@ public final class ClassicGroup implements Group {
                     rebalance.remove(context, member);
                 }
             }
-            // Members that wait for a response cannot expire. Their session restarts, and lowers this bound, when the
-            // wait ends.
+            // Members that are waiting for a response cannot expire. When the wait ends, their session restarts and
+            // lowers this bound.
             nextSessionCheckMs = members.values().stream()
                     .mapToLong(ClassicMember::expiresMs)
                     .min()

@@ -33,7 +33,7 @@ public record ClassicGroupChanged(
 
     private static final int MEMBER_BYTES = 80;
 
-    /** Returns the estimated heap of the record, which outlives the members that it describes. */
+    /** Returns the record's estimated heap usage. The record can outlive the members that it describes. */
     long bytes() {
         long bytes = Footprint.of(protocolType) + Footprint.of(protocol);
         for (Member member : members) {

@@ -131,9 +131,7 @@ public final class ClassicMember {
         return protocols;
     }
 
-    // ---- memory
-
-    /** Returns the estimated heap of the member. Its assignment belongs to the group's record. */
+    /** Returns the member's estimated heap usage. Its assignment is counted with the group's record instead. */
     long bytes() {
         return bytesOf(memberId, instanceId, clientId, clientHost, protocols);
     }
@@ -153,7 +151,7 @@ public final class ClassicMember {
                 + topicBytes;
     }
 
-    /** Returns the estimated heap of a list of protocols. */
+    /** Returns the estimated heap usage of a list of protocols. */
     public static long bytesOf(List<Protocol> protocols) {
         long bytes = 0;
         for (Protocol protocol : protocols) {
@@ -161,8 +159,6 @@ public final class ClassicMember {
         }
         return bytes;
     }
-
-    // ---- session and waiting
 
     /** Extends the session to {@code timeoutMs} from now. */
     void renewSession(long nowMs, int timeoutMs) {

@@ -40,9 +40,7 @@ final class ClassicRebalance {
         return Math.min(joinEndMs, syncEndMs);
     }
 
-    // ---- joining
-
-    /** Starts a rebalance unless one is in preparation, and completes it immediately if all members have joined. */
+    /** Starts a rebalance unless one is already being prepared, and completes it if all members have joined. */
     void prepare(DecisionContext context) {
         if (group.state() == ClassicState.PREPARING) {
             completeIfAllJoined(context);
@@ -203,8 +201,6 @@ final class ClassicRebalance {
         return rows;
     }
 
-    // ---- syncing
-
     /** Records that the member no longer needs to sync. */
     void onSynced(ClassicMember member) {
         notSynced.remove(member.memberId());
@@ -224,8 +220,6 @@ final class ClassicRebalance {
             prepare(context);
         }
     }
-
-    // ---- leaving
 
     /** Removes a member and starts a rebalance. */
     void remove(DecisionContext context, ClassicMember member) {

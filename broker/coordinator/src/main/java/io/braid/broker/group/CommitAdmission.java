@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Decides, offset by offset, whether the coordinator has memory for an offset commit. Used for one request. */
 final class CommitAdmission {
-    /** A request may write this much even while the queue of uncommitted records is full. */
+    /** A request may write this many bytes even while the queue of uncommitted records is full. */
     private static final int SMALL_REQUEST_BYTES = 64 << 10;
 
     private static final int RECORD_BYTES = 64;
@@ -31,7 +31,7 @@ final class CommitAdmission {
         return check(topic, partition, metadata, GroupOffsets.growth(offsets, groupId, topic, partition, metadata));
     }
 
-    /** Checks an offset in a transaction of that producer. */
+    /** Checks an offset that the given producer commits in a transaction. */
     Errors checkPending(long producerId, TopicImage topic, int partition, String metadata) {
         return check(
                 topic,

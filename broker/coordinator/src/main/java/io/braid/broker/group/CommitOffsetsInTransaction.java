@@ -30,7 +30,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
 
     /**
      * @param mayRead tests whether the caller may read a topic
-     * @param stamp the transaction's stamp
+     * @param stamp identifies the transaction; see {@link io.braid.broker.transaction.TransactionEnd}
      * @param joinedMs when this partition asked to be added to the transaction
      */
     CommitOffsetsInTransaction(

@@ -13,13 +13,13 @@ import io.braid.image.TopicImage;
 final class CommitOrder {
     private CommitOrder() {}
 
-    /** Returns the time for a commit outside a transaction, which follows all pending offsets. */
+    /** Returns the commit time for a non-transactional offset, which orders it after all pending offsets. */
     static long ofPlainCommit(DecisionContext context, String groupId, TopicImage topic, int partition) {
         long latestMs = context.state().pending().latestCommitMs(groupId, topic.name(), topic.id(), partition);
         return Math.max(context.nowMs(), latestMs + 1);
     }
 
-    /** Returns the time for a commit in a transaction, which also follows the committed offset. */
+    /** Returns the commit time for a transactional offset, which also orders it after the committed offset. */
     static long ofPendingCommit(DecisionContext context, String groupId, TopicImage topic, int partition) {
         GroupOffsets offsets = context.state().offsets(groupId);
         CommittedOffset current = offsets == null ? null : offsets.get(topic.name(), topic.id(), partition);
@@ -36,8 +36,9 @@ final class CommitOrder {
     }
 
     /**
-     * Returns the offset to store when its transaction commits. A time in the future is reset if no other transaction competes with
-     * it; otherwise a clock that was once far ahead would keep the offset from expiring.
+     * Returns the offset to store when its transaction commits. A commit time in the future is reset to now, unless
+     * another transaction has a pending offset for the partition. Without the reset, a clock that was once far ahead
+     * would keep the offset from expiring.
      */
     static CommittedOffset onCommit(DecisionContext context, OffsetPending pending) {
         CommittedOffset offset = pending.offset();

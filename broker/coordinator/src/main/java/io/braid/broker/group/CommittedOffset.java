@@ -12,6 +12,6 @@ public record CommittedOffset(long offset, int leaderEpoch, String metadata, lon
     public static final long NO_EXPIRY = -1;
 
     public CommittedOffset {
-        metadata = metadata.isEmpty() ? "" : metadata; // most offsets have none, and share one string
+        metadata = metadata.isEmpty() ? "" : metadata; // most offsets have no metadata, so share one empty string
     }
 }

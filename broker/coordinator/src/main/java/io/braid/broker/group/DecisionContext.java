@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
  * core's thread and used once; pass it down, but never store it.
  */
 public final class DecisionContext {
-    /** In characters, each of which encodes to at most three bytes. */
+    /** The maximum length of a member id prefix, in characters. Each encodes to at most three bytes. */
     private static final int MAX_PREFIX = 10_000;
 
     private final GroupState state;
@@ -40,8 +40,6 @@ public final class DecisionContext {
         this.ids = ids;
         this.ended = ended;
     }
-
-    // ---- inputs
 
     /** Returns the time in epoch milliseconds. It never decreases between the decisions of a core. */
     public long nowMs() {
@@ -97,8 +95,6 @@ public final class DecisionContext {
     boolean hasEnded(long producerId, long stamp) {
         return ended.has(producerId, stamp);
     }
-
-    // ---- outputs
 
     void onTransactionEnded(TransactionEnd end) {
         ended.add(end.producerId(), end.stamp(), nowMs);

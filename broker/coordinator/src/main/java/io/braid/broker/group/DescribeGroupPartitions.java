@@ -17,8 +17,9 @@ final class DescribeGroupPartitions extends GroupCall<PartitionCursor, GroupPart
     private final Predicate<String> visible;
 
     /**
-     * @param max the number of partitions to scan, with or without an offset
-     * @param visible selects the topics to include; the others affect neither the size nor the end of the result
+     * @param max the number of partitions to scan, including those without an offset
+     * @param visible selects the topics to include; other topics affect neither the size of the page nor where it
+     *     ends
      */
     DescribeGroupPartitions(
             String groupId,

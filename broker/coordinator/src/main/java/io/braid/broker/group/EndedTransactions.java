@@ -9,8 +9,8 @@ import java.util.Map;
  */
 final class EndedTransactions {
     /**
-     * A commit is rejected this long after its partition was added to the transaction. Ended transactions are
-     * remembered for longer.
+     * An offset commit is rejected if it is processed more than this long after its partition was added to the
+     * transaction. Ended transactions are remembered for longer.
      */
     static final long JOIN_VALID_MS = 10_000;
 

@@ -31,7 +31,7 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
 
     int memberCount();
 
-    /** Returns the estimated heap of the group and its members, in constant time. */
+    /** Returns the estimated heap usage of the group and its members, in constant time. */
     long bytes();
 
     /**

@@ -178,10 +178,7 @@ public final class GroupCoordinator {
                                 toCommitError(joined.error()).exception()));
     }
 
-    /**
-     * Maps transient errors to COORDINATOR_LOAD_IN_PROGRESS, on which producers retry without looking up the
-     * coordinator again.
-     */
+    /** Maps transient errors to COORDINATOR_LOAD_IN_PROGRESS, so that producers retry without a coordinator lookup. */
     private static Errors toCommitError(Errors error) {
         return switch (error) {
             case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;

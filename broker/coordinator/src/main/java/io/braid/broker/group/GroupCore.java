@@ -48,8 +48,6 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         this.expiry = new OffsetExpiry(config);
     }
 
-    // ---- loading
-
     @Override
     public void apply(GroupRecord record) {
         state.apply(record);
@@ -78,8 +76,6 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     public void snapshot(Consumer<GroupRecord> records) {
         state.snapshot(records);
     }
-
-    // ---- running
 
     @Override
     public Decision<GroupRecord, GroupRequest> decide(GroupRequest request, ClusterImage image, long nowMs) {
@@ -124,9 +120,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return Math.min(deadlines.nextMs(), expiry.nextMs());
     }
 
-    // ---- queries
-
-    /** Returns the groups, except those that have only offsets; see {@link #state} for these. */
+    /** Returns the groups, except those that have only offsets, which {@link #state} provides. */
     public Collection<Group> groups() {
         return state.groups();
     }

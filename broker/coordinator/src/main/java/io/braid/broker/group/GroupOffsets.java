@@ -13,8 +13,7 @@ import org.apache.kafka.common.Uuid;
  * recreated under the same name starts without any. Owned by the core's thread.
  */
 final class GroupOffsets {
-    // Estimated heap of the object and its entries in the maps of the state, of a topic, of a topic's map, and of an
-    // offset.
+    // Estimated heap bytes of: this object with its map entries in GroupState, a topic, a topic's map, and an offset.
     private static final int GROUP_BYTES = 400;
     private static final int TOPIC_BYTES = 56;
     private static final int MAP_BYTES = 120;
@@ -83,13 +82,13 @@ final class GroupOffsets {
         return true;
     }
 
-    /** Returns the estimated heap; 0 without offsets, because the state then discards this object. */
+    /** Returns the estimated heap usage, or 0 if there are no offsets, since the state then discards this object. */
     long bytes() {
         return isEmpty() ? 0 : bytes;
     }
 
     /**
-     * Returns by how much {@link #put} would raise {@link #bytes}, at most.
+     * Returns an upper bound on how much {@link #put} would raise {@link #bytes}.
      *
      * @param offsets null if the group has none
      * @param metadata null if the offset has none
@@ -111,7 +110,7 @@ final class GroupOffsets {
                         : -Footprint.of(previous.metadata()));
     }
 
-    /** Returns the cost of one more offset, without its metadata, in a topic that has {@code others}. */
+    /** Returns the heap bytes of a new offset, excluding metadata, if its topic already has {@code others} offsets. */
     private long entryBytes(String topic, int others) {
         long container = others == 0 ? TOPIC_BYTES + Footprint.of(topic) : others == 1 ? MAP_BYTES : 0;
         return container + OFFSET_BYTES + Footprint.ofRepeatedNames(idLength + topic.length());
@@ -126,7 +125,7 @@ final class GroupOffsets {
         return List.copyOf(byTopic.keySet());
     }
 
-    /** Returns the topic names from {@code name} on, as a view that is valid until the next change. */
+    /** Returns the topic names from {@code name} on. The set is not a copy and is valid until the next change. */
     Set<String> topicsFrom(String name) {
         return byTopic.tailMap(name, true).keySet();
     }

@@ -30,7 +30,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private final PendingOffsets pending;
     private final MemoryAccount memory;
 
-    /** The size of each group as last reported to the account. */
+    /** The size of each group in bytes, as last reported to the memory account. */
     private final Map<String, Long> groupBytes = new HashMap<>();
 
     /** Groups whose size may have changed since {@link #updateAccount}. */
@@ -92,8 +92,8 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /**
-     * Reports the changed groups to the account. Runs once per decision, so that a group that is removed and created
-     * again, as when it changes its protocol, remains charged to its user.
+     * Reports the sizes of the changed groups to the memory account. Runs once per decision, so that a group that is
+     * removed and recreated, for example by a protocol change, remains charged to its user.
      *
      * @param removed receives the ids of groups that no longer exist
      */
@@ -199,10 +199,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         pending.snapshot(groupId, records);
     }
 
-    /**
-     * Returns the classic group with the given id, creating it if necessary. A new group is not persistent until it
-     * writes a record.
-     */
+    /** Returns the classic group with the given id, creating it in memory only if it does not exist. */
     ClassicGroup classicFor(String groupId) {
         if (groups.get(groupId) instanceof ClassicGroup known) {
             return known;

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * underreported.
  */
 final class GroupStatsCollector {
-    /** The maximum number of offsets per offsets partition whose lag is measured. */
+    /** Lag is measured for at most this many committed offsets per partition of the offsets topic. */
     private static final int MAX_OFFSETS = 2000;
 
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;

@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * One page of the partitions for which a group has a committed offset or an owner, ordered by topic and partition. The
- * cost is proportional to the page size plus the number of topics assigned to each member. Not thread-safe.
+ * One page of a group's partitions that have a committed offset or are assigned to a member, ordered by topic and
+ * partition. The cost is proportional to the page size plus the number of topics assigned to each member. Not
+ * thread-safe.
  */
 public final class GroupWindow {
     private static final int NONE = GroupPartitionsResponse.NONE;
@@ -52,8 +53,8 @@ public final class GroupWindow {
     private final int max;
     private final TreeMap<String, Candidate> candidates = new TreeMap<>();
     private final List<Row> rows = new ArrayList<>();
-    private long size; // partitions of all candidates, from the start of the page
-    private boolean more; // whether topics follow the candidates
+    private long size; // the candidates' total partition count, from the cursor on
+    private boolean more; // whether more topics follow the last candidate
     private PartitionCursor next = PartitionCursor.START;
 
     private GroupWindow(PartitionCursor from, int max) {

@@ -24,7 +24,7 @@ record GroupsPart(List<ListedGroup> groups, String end) {
         return new GroupsPart(listing.of(state, ids), ids.size() < max ? "" : ids.get(ids.size() - 1));
     }
 
-    /** Merges the parts into a page that ends where the shortest scan ended. */
+    /** Merges the parts into a page that ends at the lowest group id at which a scan stopped. */
     static GroupsPageResponse join(List<GroupsPart> parts) {
         String end = parts.stream()
                 .map(GroupsPart::end)

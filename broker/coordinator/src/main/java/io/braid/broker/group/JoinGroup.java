@@ -76,8 +76,6 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         }
     }
 
-    // ---- joining
-
     private void joinNew(DecisionContext context, ClassicGroup group) {
         String memberId = context.newMemberId(from.clientId());
         if (from.version() < MEMBER_ID_REQUIRED_VERSION) {
@@ -166,8 +164,6 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         member.joining(reply());
         group.rebalance().prepare(context);
     }
-
-    // ---- admission
 
     private boolean hasRoom(ClassicGroup group) {
         Optional<ClassicMember> known =

@@ -19,7 +19,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     private static final short OFFSET_COMMIT = 1;
     private static final short GROUP_METADATA = 2;
     private static final short OWN_TYPES = 256;
-    /** An offset in an open transaction; Kafka writes these as offsets in transactional batches. */
+    /** The key type of an offset in an open transaction. Kafka uses transactional batches for these instead. */
     private static final short OFFSET_PENDING = OWN_TYPES + 1;
 
     /** The newest non-flexible version; some monitors support nothing newer. */

@@ -12,8 +12,8 @@ public final class LagHistory {
     static final int STEP_MS = 10_000;
     static final int STEPS = 360;
     /**
-     * Each group uses 3 KB. One sample has fewer groups, but short-lived groups accumulate. Beyond this limit, new
-     * groups are ignored until others age out.
+     * The maximum number of groups tracked, at 3 KB each. A single sample has fewer groups, but short-lived groups
+     * accumulate. Beyond this limit, new groups are ignored until others age out.
      */
     static final int MAX_GROUPS = 5 * GroupStats.MAX_LAGS;
 

@@ -29,9 +29,10 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
     }
 
     /**
-     * Returns whether a key uses this layout. The only ambiguous prefix is 0, 1, which starts both a classic group key
-     * here and an offset commit key in {@link KafkaLayout}. The group id's length follows, as a varint here and as two
-     * bytes there. Kafka's key also holds a topic and a partition, so it is always longer than the varint implies.
+     * Returns whether a key uses this layout. The only ambiguous prefix is the bytes 0, 1, which start both a classic
+     * group key here and an offset commit key in {@link KafkaLayout}. The group id's length follows, as a varint here
+     * and as two bytes there. Kafka's key also holds a topic and a partition, so it is always longer than the varint
+     * implies.
      */
     static boolean matches(byte[] key) {
         if (key.length < 3 || key[0] != VERSION) {
@@ -123,7 +124,7 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
 
     // ---- reading
 
-    /** Also returns null for an offset of a deleted topic, because topic ids are never reused. */
+    /** Reads a record. Returns null for an offset of a deleted topic, because topic ids are never reused. */
     @Override
     public GroupRecord read(byte[] key, byte[] value) {
         ByteReader keyIn = new ByteReader(key);

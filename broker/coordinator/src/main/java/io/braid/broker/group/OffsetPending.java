@@ -6,7 +6,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * A producer has committed a group's offset in its transaction. The offset takes effect when the transaction commits.
  *
- * @param stamp the transaction's stamp; see {@link io.braid.broker.transaction.TransactionEnd}
+ * @param stamp identifies the transaction; see {@link io.braid.broker.transaction.TransactionEnd}
  */
 public record OffsetPending(
         String groupId,

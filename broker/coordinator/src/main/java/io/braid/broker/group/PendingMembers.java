@@ -17,12 +17,12 @@ public final class PendingMembers {
 
     private long bytes;
 
-    /** No session ends before this time; a removal does not advance it. */
+    /** A lower bound on the earliest session expiry. Removing an id does not update it. */
     private long nextMs = Group.NEVER;
 
     PendingMembers() {}
 
-    /** Returns the estimated heap of one id. */
+    /** Returns the estimated heap usage of one id. */
     static long bytesOf(String memberId) {
         return ENTRY_BYTES + Footprint.of(memberId);
     }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 final class PendingOffsets {
     private static final long NONE = Long.MIN_VALUE;
 
-    /** The estimated heap of the index entries for one producer and group. */
+    /** The estimated heap usage of the index entries for one producer and group. */
     private static final int INDEX_BYTES = 400;
 
     private final MemoryAccount memory;

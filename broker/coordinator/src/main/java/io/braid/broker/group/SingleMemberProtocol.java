@@ -4,12 +4,13 @@ import io.braid.image.ClusterImage;
 import java.util.List;
 
 /**
- * Avoids an assignment that would take a single-member group minutes. The "range" assignor of kafka-clients is
- * quadratic in the number of partitions of the last member. Every assignor gives a sole member all partitions, so the
- * group uses "cooperative-sticky" instead if the member supports both, as it does by default. Stateless.
+ * Avoids a protocol whose assignment would take minutes to compute in a single-member group. The "range" assignor of
+ * kafka-clients is quadratic in the number of partitions of the last member. Every assignor gives a sole member all
+ * partitions, so the group uses "cooperative-sticky" instead if the member supports both, as it does by default.
+ * Stateless.
  */
 final class SingleMemberProtocol {
-    /** The delay is negligible up to this number of partitions. */
+    /** The "range" assignor is fast enough up to this number of partitions. */
     static final int MANY_PARTITIONS = 10_000;
 
     private static final String SLOW = "range";

@@ -17,7 +17,7 @@ final class SubscribedTopics {
     /** Used when the metadata is not a consumer subscription, so that any topic might be in use. */
     private static final SubscribedTopics UNKNOWN = new SubscribedTopics(Optional.empty());
 
-    /** The estimated heap of a name in the set, without its characters. */
+    /** The estimated heap usage of a name in the set, excluding its characters. */
     private static final int NAME_BYTES = 88;
 
     private final Optional<Set<String>> names;
@@ -30,7 +30,7 @@ final class SubscribedTopics {
                 .sum();
     }
 
-    /** Estimates the heap of the topics in a member's metadata, without parsing them. */
+    /** Estimates the heap usage of the topic names in a member's metadata, without parsing them. */
     static long estimate(byte[] metadata) {
         int header = Short.BYTES + Integer.BYTES; // the version and the number of topics
         if (metadata.length < header) {

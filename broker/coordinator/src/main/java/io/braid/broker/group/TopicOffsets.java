@@ -5,8 +5,8 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A group's offsets for one topic, by partition. A group may consume a million topics of one partition each, so a single offset
- * needs no map. Owned by the core's thread.
+ * A group's offsets for one topic, by partition. A single offset is stored without a map, because a group may consume a
+ * million topics of one partition each. Owned by the core's thread.
  */
 final class TopicOffsets {
     private static final int MIN_CAPACITY = 8;

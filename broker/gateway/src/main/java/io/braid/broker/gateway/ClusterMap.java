@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The leaders and coordinators in one metadata image. Immutable.
+ * A lookup of the leaders and coordinators in one metadata image, called "the map" in this package. Immutable.
  *
  * @param self this broker, which also responds for resources that do not exist
  */

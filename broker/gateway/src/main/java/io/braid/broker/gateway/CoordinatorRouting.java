@@ -34,8 +34,8 @@ final class CoordinatorRouting<Q extends ApiMessage, R extends ApiMessage> imple
     /**
      * @param key returns the group id or transactional id, or null or "" if any broker can serve the request
      * @param error returns the error code of a response in which the entire request failed
-     * @param ordered whether a delayed request could undo a later one; false where the coordinator detects this by
-     *     the member's generation
+     * @param ordered whether requests must be kept in order, because a delayed one could undo a later one; false if
+     *     the coordinator detects delayed requests by the member's generation
      */
     CoordinatorRouting(
             RouteKind kind, Function<Q, String> key, Function<R, Short> error, Failure failure, boolean ordered) {

@@ -17,11 +17,11 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /**
  * The result of forwarding one part of a client's request.
  *
- * @param result the kind of result
  * @param response present for {@link Result#RESPONDED}; the receiver owns its records
  * @param muteMs the time that the client's next requests must wait
  * @param reason why the client's connection must close
- * @param rejectionId the rejection to acknowledge before the broker accepts another request, or 0
+ * @param rejectionId the rejection that the gateway must acknowledge before the broker accepts another request, or
+ *     0
  */
 record ForwardResult(Result result, Optional<ApiMessage> response, int muteMs, String reason, long rejectionId) {
     enum Result {

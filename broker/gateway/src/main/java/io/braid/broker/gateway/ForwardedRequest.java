@@ -11,9 +11,10 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * One client request in a gateway, with its unsent, in-flight and completed parts. Owned by its {@link RequestPipeline}.
+ * One client request in a gateway. The request is split into parts, one per target broker, each of which is unsent, in
+ * flight or completed. Owned by its {@link RequestPipeline}.
  *
- * @param <T> the shell's handle for the request
+ * @param <T> the handle by which the {@link RequestPipeline.Shell} identifies the request
  */
 final class ForwardedRequest<T> {
     /** The progress of a request. */
@@ -22,7 +23,7 @@ final class ForwardedRequest<T> {
         QUEUED,
         /** All parts have been sent once. */
         SENT,
-        /** No part is in flight, and a rejected part waits for a new leader. */
+        /** No part is in flight, and a rejected part is held back until there is a new leader. */
         HELD,
         /** The held parts are being retried. */
         RETRYING,
@@ -47,7 +48,7 @@ final class ForwardedRequest<T> {
     private final List<InFlightPart> inFlight = new ArrayList<>(1);
     private List<UnsentPart> unsent;
     private long waitsSinceMs = NEVER;
-    private long seenVersion = -1; // the last map version in which all in-flight parts had the right target
+    private long seenVersion = -1; // the last image version in which all in-flight parts had the right target
     Stage stage = Stage.QUEUED;
     /** Whether something has changed since a part was rejected, so that a retry may succeed. */
     boolean retryReady;
@@ -89,8 +90,6 @@ final class ForwardedRequest<T> {
         waitsSinceMs = waitsSinceMs == NEVER ? nowMs : waitsSinceMs;
         return nowMs - waitsSinceMs;
     }
-
-    // ---- sending
 
     /** Splits the unsent parts by broker and marks them as in flight. */
     List<InFlightPart> dispatch(ClusterMap map) {
@@ -143,8 +142,6 @@ final class ForwardedRequest<T> {
         return !unsent.isEmpty();
     }
 
-    // ---- ordering
-
     /** Returns whether a part is in flight to a broker that no longer serves it. */
     boolean isMisrouted(ClusterMap map) {
         long now = map.image().version();
@@ -180,7 +177,7 @@ final class ForwardedRequest<T> {
         return keys;
     }
 
-    /** Fails the parts that would undo later requests, which have changed the keys in {@code overtaken}. */
+    /** Fails the parts that would undo later requests. {@code overtaken} holds the keys that those requests changed. */
     void failOvertaken(ClusterMap map, Set<OrderingKey> overtaken) {
         List<UnsentPart> left = new ArrayList<>(unsent.size());
         for (UnsentPart one : unsent) {
@@ -190,8 +187,6 @@ final class ForwardedRequest<T> {
         }
         unsent = left;
     }
-
-    // ---- completion
 
     /** Returns the merged response, with errors for the unsent parts, or empty if the client expects none. */
     Optional<ApiMessage> response() {

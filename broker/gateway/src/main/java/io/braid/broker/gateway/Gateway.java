@@ -31,11 +31,11 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     private static final long WARNING_MS = 60_000;
 
     /**
-     * The limits on holding requests during leader changes.
+     * The limits on requests that are held, which means kept waiting for a new leader.
      *
      * @param holdMs the time that a request may be held before its client gets a retriable error
-     * @param maxHeldBytes the total size of held requests
-     * @param sessionHeap the heap for fetch sessions, shared with this broker's own sessions
+     * @param maxHeldBytes the maximum total size of held requests
+     * @param sessionHeap the heap budget for fetch sessions, shared with this broker's own sessions
      */
     public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap) {}
 

@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  * event loop.
  */
 final class GatewayClient implements RequestPipeline.Shell<GatewayClient.PendingRequest> {
-    /** The backoff before retrying a broker whose metadata lags, if the map does not change first. */
+    /** The backoff before retrying a broker whose metadata lags, unless the metadata changes first. */
     static final long RETRY_MS = 50;
 
     private final Gateway gateway;
@@ -38,7 +38,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
     private final ReturnedBatches returned = new ReturnedBatches();
     /** The other brokers that hold state for this client. */
     private final Set<Integer> known = new HashSet<>();
-    /** The brokers that reject all requests until the gateway acknowledges their last rejection, with its number. */
+    /** The id of the last rejection by broker. Such a broker rejects all requests until it is acknowledged. */
     private final Map<Integer, Long> rejections = new HashMap<>();
 
     private boolean awaitsChange;
@@ -94,8 +94,6 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
                 nowMs()));
     }
 
-    // ---- forwarding
-
     /**
      * Sends part of a client's request to a broker. The callback runs on the event loop, possibly before this method
      * returns.
@@ -128,7 +126,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         }
         known.add(broker);
         Long rejection = rejections.remove(broker);
-        if (rejection != null) { // the sender has seen the rejection, so requests from now on are in order
+        if (rejection != null) { // the pipeline has seen the rejection, so requests from now on are in order
             links.sendNotice(broker, new ClientNotice(connection.id(), Type.RESUME, rejection));
         }
         RemoteClient client = new RemoteClient(
@@ -209,7 +207,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         }
     }
 
-    // ---- Lane.Shell
+    // ---- RequestPipeline.Shell
 
     @Override
     public ClusterMap map() {
@@ -274,7 +272,9 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         }
     }
 
-    /** As without a gateway, an error closes the connection so that the producer notices. */
+    /**
+     * Completes a Produce with acks=0. As on a direct connection, an error disconnects the producer so that it notices.
+     */
     private static void endSilently(RequestContext context, ProduceResponseData response) {
         Optional<Errors> error = response.responses().stream()
                 .flatMap(topic -> topic.partitionResponses().stream())

@@ -30,7 +30,7 @@ final class GatewayFetches {
     private final Principal user;
     private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
     private SplitSession session = new SplitSession(SplitSession.NONE, false); // the client's session, if it has one
-    private long chargedBytes; // for the session
+    private long chargedBytes; // the heap bytes charged for the session
     private int lastId;
     private boolean closed;
 
@@ -53,7 +53,7 @@ final class GatewayFetches {
         tryChargeSession(0);
     }
 
-    /** Sets the charge for the session. Returns false and changes nothing if there is no room. */
+    /** Sets the heap bytes charged for the session. Returns false and changes nothing if the budget has no room. */
     private boolean tryChargeSession(long heapBytes) {
         long more = (closed ? 0 : heapBytes) - chargedBytes;
         if (more < 0) {
@@ -119,7 +119,7 @@ final class GatewayFetches {
         }
     }
 
-    /** One fetch. */
+    /** One client fetch, which may take several attempts. */
     private final class Round {
         private final RequestContext context;
         private final FetchRequestData request;

@@ -19,14 +19,14 @@ import java.util.function.Consumer;
  * One incoming connection from a gateway, with the state of its clients and the order of their requests. Owned by its
  * event loop, except for {@link #id}.
  *
- * <p>Messages are served in arrival order. They wait until this broker's metadata shows that it serves them, and until
- * an earlier connection from the same gateway thread has been drained.
+ * <p>Messages are served in arrival order. A message waits until this broker's metadata shows that this broker is its
+ * target, and until any earlier connection from the same gateway thread has been drained.
  */
 final class InboundLink {
     private static final AtomicLong IDS = new AtomicLong();
     private static final AtomicLong REJECTION_IDS = new AtomicLong();
 
-    /** Runs an action on any thread once this broker has a metadata version, or after a short timeout. */
+    /** Runs an action, on any thread, once this broker's image reaches a version or a short timeout expires. */
     interface Wait {
         void until(long metadataVersion, Runnable action);
     }
@@ -64,9 +64,7 @@ final class InboundLink {
         id = Optional.of(link);
     }
 
-    // ---- ordering
-
-    /** Runs an action after all earlier ones. If it is not ready, it first waits for a metadata version. */
+    /** Runs an action after all earlier ones. If {@code ready} is false, first waits for the given image version. */
     void inOrder(BooleanSupplier ready, long metadataVersion, Runnable action) {
         waiting.add(new Message(ready, metadataVersion, action));
         if (!waits) {
@@ -92,7 +90,7 @@ final class InboundLink {
         }
     }
 
-    /** Holds all messages until an earlier connection has finished the ones that it has read. */
+    /** Delays all messages until an earlier connection has processed the messages that it has already read. */
     void follow(InboundLink earlier) {
         waits = true;
         earlier.loop.execute(() -> {
@@ -110,8 +108,6 @@ final class InboundLink {
     boolean isReplaced() {
         return replaced;
     }
-
-    // ---- clients
 
     /** Returns whether a request must be rejected unprocessed because an earlier one was. */
     boolean mustReject(ClientRequest request) {

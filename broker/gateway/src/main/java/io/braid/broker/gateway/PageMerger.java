@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Merges one page from each broker into a cluster-wide page. Stateless. */
 final class PageMerger {
-    /** The maximum page size, which equals that of a single broker. */
+    /** The maximum number of entries in a merged page, the same as in a single broker's page. */
     static final int MAX_PAGE_SIZE = 10_000;
 
     /** @param next the cursor for the next page, or "" if this is the last */
@@ -66,7 +66,7 @@ final class PageMerger {
                 : new Page<>(known.subList(0, MAX_PAGE_SIZE), id.apply(known.get(MAX_PAGE_SIZE - 1)));
     }
 
-    /** Merges sums. Every broker has counted the same topics, but only the storage of the partitions that it leads. */
+    /** Merges topic sums. Every broker counts the same topics, but reports storage only for partitions it leads. */
     static TopicSumsResponse sums(List<TopicSumsResponse> responses) {
         PartitionCursor next = responses.get(0).next();
         if (!responses.stream().allMatch(response -> response.next().equals(next))) {

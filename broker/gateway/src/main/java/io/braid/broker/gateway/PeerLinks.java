@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  */
 final class PeerLinks {
     private static final short VERSION = 0;
-    /** Longer than any client request waits. A broker that fails silently is detected through the metadata instead. */
+    /** Longer than any client request can wait. An unresponsive broker is detected through the metadata instead. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofHours(1);
 
     private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(30);
@@ -92,7 +92,7 @@ final class PeerLinks {
             var unused = client.sendWithoutResponse(ReplicationApis.CLIENT_LINK, VERSION, link, NOTICE_TIMEOUT);
         }
 
-        /** Runs an action once connected. It queues after earlier actions even while these are being drained. */
+        /** Runs an action once connected, after all earlier actions, even while the queue is being drained. */
         void whenConnected(Runnable action) {
             if ((client == null && !ended) || !queued.isEmpty()) {
                 queued.add(action);

@@ -146,8 +146,8 @@ final class ProduceRouting
     }
 
     /**
-     * A batch is out of order while its predecessor is held. A new leader that does not know the producer reports this
-     * as NOT_ENOUGH_REPLICAS.
+     * A batch is out of order while the gateway is holding its predecessor for a retry. A new leader that does not know
+     * the producer reports this as NOT_ENOUGH_REPLICAS.
      */
     @Override
     boolean isOutOfOrderError(Errors error) {

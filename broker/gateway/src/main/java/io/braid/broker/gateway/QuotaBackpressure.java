@@ -5,11 +5,12 @@ import io.braid.protocol.network.RequestContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stops a client that is far over its quota from pipelining through a gateway. A leader holds such a client's requests back but
- * cannot mute its socket, so they would pile up in the memory of both brokers. Owned by the connection's event loop.
+ * Stops a client that is far over its quota from pipelining through a gateway. A leader delays such a client's requests
+ * but cannot mute its socket, so they would pile up in the memory of both brokers. Owned by the connection's event
+ * loop.
  */
 final class QuotaBackpressure {
-    /** A shorter mute means little debt, and the client needs pipelining to use its whole quota. */
+    /** A shorter mute means that the client is barely over its quota, and it needs pipelining to use all of it. */
     private static final int LONG_MUTE_MS = 500;
 
     private static final int STEP_MS = 100;
@@ -30,7 +31,7 @@ final class QuotaBackpressure {
         mute();
     }
 
-    /** @param muteMs the mute that the serving broker requested */
+    /** @param muteMs how long the serving broker asked to mute the client */
     void onServed(int muteMs) {
         overQuota = muteMs >= LONG_MUTE_MS;
         if (--inFlight == 0) {

@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 public final class RemoteClients implements RequestHandler {
     /**
-     * The maximum wait for newer metadata, which normally reaches all brokers within milliseconds. After it, this
+     * The maximum wait for newer metadata, which normally reaches all brokers within milliseconds. After this time, the
      * broker responds from its current image.
      */
     private static final long METADATA_WAIT_MS = 500;
@@ -127,7 +127,7 @@ public final class RemoteClients implements RequestHandler {
         }
     }
 
-    /** Returns whether this broker already serves the request, or has metadata at least as new as the gateway's. */
+    /** Returns whether this broker's metadata shows it as the request's target, or is as new as the gateway's. */
     private boolean isUpToDate(ClientRequest request) {
         ClusterImage image = metadata.image();
         return image.version() >= request.metadataVersion()

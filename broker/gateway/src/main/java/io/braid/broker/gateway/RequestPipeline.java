@@ -14,9 +14,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Forwards the requests of one connection in order.
  *
  * <p>Requests are pipelined: each is sent without waiting for earlier responses. A request that is rejected because of
- * a leader change is held, and all unsent requests queue after it. The client receives responses in order, so this
- * delays none of them. These rules prevent the reordering of requests that change the same partition, group or
- * transaction:
+ * a leader change is held, that is, kept for a retry, and all unsent requests queue after it. This delays no response,
+ * because the client receives responses in order anyway. These rules prevent the reordering of requests that change the
+ * same partition, group or transaction:
  *
  * <ul>
  * <li>No new request is sent while an earlier one is held, is being retried, or is in flight to a former leader.
@@ -28,21 +28,22 @@ import org.apache.kafka.common.protocol.ApiMessage;
  *     late. Otherwise the client receives the error and decides.
  * </ul>
  *
- * <p>Has no clock or network dependencies. Owned by the connection's event loop; the shell may call back reentrantly.
+ * <p>Has no clock or network dependencies: all I/O goes through a {@link Shell}, which may call back reentrantly. Owned
+ * by the connection's event loop.
  *
  * @param <T> the shell's handle for a request
  */
 final class RequestPipeline<T> {
 
-    /** The I/O that a lane needs. */
+    /** The I/O operations that a pipeline needs. */
     interface Shell<T> {
         ClusterMap map();
 
         /**
          * Sends a part to a broker, which may be this one, and calls {@link #onResponse}, {@link #onUnsent} or
-         * {@link #onLost}, possibly before returning. Parts reach a broker in order, and a lost part arrives before any
-         * later one or never. After a broker rejects a part unprocessed, it rejects all later ones until those sent
-         * after this lane learned of the rejection.
+         * {@link #onLost}, possibly before returning. Parts reach a broker in order: a part that is reported as lost
+         * never arrives after a later part. Once a broker rejects a part unprocessed, it also rejects every later part
+         * that was sent before this pipeline learned of the rejection.
          */
         void send(ForwardedRequest<T> forwarded, int broker, ApiMessage part);
 
@@ -52,7 +53,7 @@ final class RequestPipeline<T> {
         /** Schedules {@link #onChange} for when the map changes, or after a short timeout. */
         void awaitChange();
 
-        /** Accounts for a held request, or returns false if there is no room. */
+        /** Counts a request against the size limit for held requests, or returns false if there is no room. */
         boolean hold(long bytes);
 
         /** Releases a request that {@link #hold} accepted. */
@@ -61,7 +62,7 @@ final class RequestPipeline<T> {
 
     private final Shell<T> shell;
     private final long holdMs;
-    /** In arrival order, up to about 64; the first is never done. */
+    /** The requests in arrival order, at most about 64. The first is always unfinished. */
     private final List<ForwardedRequest<T>> requests = new ArrayList<>();
 
     private boolean advancing;
@@ -81,7 +82,9 @@ final class RequestPipeline<T> {
         }
         requests.add(forwarded);
         advance(forwarded.startMs());
-        if (forwarded.stage == Stage.QUEUED) { // not counted as held, because a connection's frames are already bounded
+        if (forwarded.stage == Stage.QUEUED) {
+            // Start the wait clock. A queued request does not count against the size limit for held requests,
+            // because the connection already limits its requests in flight.
             forwarded.waitedMs(forwarded.startMs());
         }
     }
@@ -150,8 +153,6 @@ final class RequestPipeline<T> {
         }
         return !closed;
     }
-
-    // ---- scheduling
 
     private void advance(long nowMs) {
         if (advancing) {
@@ -236,8 +237,6 @@ final class RequestPipeline<T> {
         return true;
     }
 
-    // ---- one request
-
     private void send(ClusterMap map, ForwardedRequest<T> forwarded, Stage stage, long nowMs) {
         forwarded.stage = stage;
         List<InFlightPart> flights = forwarded.dispatch(map);
@@ -249,7 +248,7 @@ final class RequestPipeline<T> {
             }
         }
         if (flights.isEmpty()) {
-            finish(forwarded); // all remaining parts were overtaken and given up
+            finish(forwarded); // later requests overtook all remaining parts, so these were failed
         }
     }
 

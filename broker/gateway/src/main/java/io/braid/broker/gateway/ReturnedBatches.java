@@ -23,7 +23,10 @@ final class ReturnedBatches {
     private static final int MAX_PARTITIONS = 10_000;
     private static final ProduceRouting ROUTING = new ProduceRouting();
 
-    /** The earliest returned sequence of each partition, oldest entry first. Keys are hashes, so that clients cannot make the gateway hold long names. */
+    /**
+     * The lowest sequence returned with an error for each partition, oldest entry first. Keys are hashes, so that
+     * clients cannot make the gateway store long names.
+     */
     private final Map<Integer, Integer> earliest = new LinkedHashMap<>();
 
     /** Records a client request, which may be the awaited retry. */

@@ -147,7 +147,7 @@ final class Routes {
         return new CoordinatorRouting<>(RouteKind.GROUP, id, error, failure, false);
     }
 
-    /** Returns an ordered routing, because the later of two commits must win. */
+    /** Returns a routing that keeps a group's offset requests in order, because the later of two commits must win. */
     private <Q extends ApiMessage, R extends ApiMessage> Routing offsets(
             Function<Q, String> group, Function<R, Short> error) {
         return new CoordinatorRouting<>(RouteKind.GROUP, group, error, failure, true);
@@ -194,7 +194,7 @@ final class Routes {
         put(ApiKeys.END_TXN, transaction(EndTxnRequestData::transactionalId, EndTxnResponseData::errorCode));
     }
 
-    /** Pages that come from the metadata need no routing, because any broker can serve them. */
+    /** Adds the paged APIs. Those that only read metadata need no routing, because any broker can serve them. */
     private void addPageRoutes() {
         routings.put(PageApis.GROUP_MEMBERS, group(GroupMembersRequest::group, Routes::errorOf));
         routings.put(PageApis.GROUP_PARTITIONS, group(GroupPartitionsRequest::group, Routes::errorOf));
@@ -267,7 +267,7 @@ final class Routes {
                 .orElse(response.errorCode());
     }
 
-    /** Clients never batch several transactional ids. */
+    /** Returns the request's first transactional id; clients never send more than one. */
     private static String idOf(AddPartitionsToTxnRequestData request) {
         return request.transactions().isEmpty()
                 ? request.v3AndBelowTransactionalId()

@@ -51,16 +51,16 @@ interface Routing {
     }
 
     /**
-     * Returns whether a request may be sent before an earlier one with the same key has completed. This requires that
-     * brokers detect the retries if both responses are lost.
+     * Returns whether a request may be sent before an earlier one with the same key has completed. This is safe only if
+     * brokers can detect duplicate or reordered retries when both responses are lost.
      */
     default boolean canPipeline() {
         return true;
     }
 
     /**
-     * Classifies a part that needs a retry although later requests have changed {@code overtaken}. Items that would
-     * undo these changes undetected are failed instead.
+     * Classifies a part that needs a retry although later requests have already changed the keys in {@code overtaken}.
+     * Items whose retry would undo these changes without the broker noticing are failed instead.
      */
     default Classification late(ClusterMap map, short version, ApiMessage part, Set<OrderingKey> overtaken) {
         return new Classification(Optional.empty(), Optional.of(part), Optional.empty());

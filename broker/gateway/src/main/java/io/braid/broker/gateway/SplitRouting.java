@@ -61,7 +61,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         return false;
     }
 
-    /** Returns whether the request modifies its items. */
+    /** Returns whether the request changes the partitions, groups or transactions that it names. */
     boolean writes() {
         return false;
     }

@@ -52,7 +52,7 @@ final class SplitSession {
     private static final class CachedPartition {
         FetchPartition requested;
         int leader = Routing.NO_BROKER;
-        /** Whether the partition existed when the leaders were last queried. */
+        /** Whether the partition existed when its leader was last looked up. */
         boolean exists;
     }
 
@@ -115,12 +115,15 @@ final class SplitSession {
         return byTopicId;
     }
 
-    /** Returns the estimated heap of the session's partitions. */
+    /** Returns the estimated heap usage of the session's partitions. */
     long heapBytes() {
         return heapBytes;
     }
 
-    /** Drops all partitions. The ids of the sessions with leaders stay, so that the client's next session ends them. */
+    /**
+     * Returns a replacement without partitions. It keeps the ids of the leader sessions, so that the client's next
+     * session can close them.
+     */
     SplitSession evicted() {
         return new SplitSession(NONE, byTopicId, this);
     }
@@ -181,8 +184,6 @@ final class SplitSession {
         }
         row.leader = Routing.NO_BROKER;
     }
-
-    // ---- requests
 
     /** Returns the next request for each leader. Partitions without a leader are skipped until they have one. */
     Map<Integer, FetchRequestData> parts(ClusterMap map, FetchRequestData request, int maxWaitMs) {
@@ -270,8 +271,6 @@ final class SplitSession {
         }
         return new ArrayList<>(topics.values());
     }
-
-    // ---- responses
 
     /** Processes a leader's response and takes ownership of its records. */
     void onResponse(ClusterMap map, int broker, FetchResponseData response) {

@@ -33,7 +33,7 @@ public final class ProcessLogging extends ContextAwareBase implements Configurat
             "org.apache.ratis");
 
     private static final Map<String, Level> LEVELS = Map.ofEntries(
-            // Commands report rejected requests themselves.
+            // CLI commands report rejected requests themselves.
             Map.entry("io.braid.client.MetadataFollower", Level.ERROR),
             Map.entry("io.braid.client.RoutingState", Level.ERROR),
             Map.entry("org.apache.ratis", Level.WARN),

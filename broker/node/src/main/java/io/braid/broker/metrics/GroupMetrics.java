@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** Metrics for consumer groups: event counters, and gauges from a periodic census. Thread-safe. */
+/** Metrics for consumer groups: event counters, and gauges from periodic {@link GroupStats}. Thread-safe. */
 public final class GroupMetrics implements GroupEvents {
 
     private final Timer commits;
@@ -55,7 +55,7 @@ public final class GroupMetrics implements GroupEvents {
         loads.record(millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Replaces the published census. */
+    /** Replaces the published group counts and lags. */
     public void onCensus(GroupStats census) {
         groups.register(
                 census.groups().entrySet().stream()

@@ -36,8 +36,8 @@ final class HeavyHitters<K> {
     }
 
     /**
-     * Evicts the smallest key and reuses its sum, which bounds what the new key may have accumulated before an earlier
-     * eviction.
+     * Evicts the key with the smallest sum. The new key inherits that sum, which is an upper bound on what it may have
+     * accumulated before an earlier eviction.
      */
     private Count replaced() {
         K smallest = null;

@@ -29,7 +29,7 @@ public final class LogMetrics implements LogListener {
     private final LongAdder rewrittenSegments = new LongAdder();
     private final LongAdder rewriteBytes = new LongAdder();
     private final LongAdder rewriteFreed = new LongAdder();
-    /** The dead bytes of each shard as of its last scan. */
+    /** The bytes of deleted batches that remain in each shard's segments, as of its last scan. */
     private final Map<Integer, Long> dead = new ConcurrentHashMap<>();
 
     private final Set<Path> readOnly = ConcurrentHashMap.newKeySet();

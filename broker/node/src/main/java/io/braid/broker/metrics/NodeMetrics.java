@@ -16,7 +16,7 @@ import java.io.Writer;
 /**
  * All metrics of a node. Each component receives the part that it reports to. Thread-safe.
  *
- * <p>Create it before the quorum, because Ratis announces only the registries that are created afterward.
+ * <p>Create it before the quorum starts, because Ratis reports only the metric registries that are created afterward.
  */
 public final class NodeMetrics implements AutoCloseable {
 

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Publishes the quotas that are closest to their limits: twenty rates and twenty totals, so that the number of series
- * does not depend on the number of clients. Thread-safe.
+ * Publishes the quotas that are closest to their limits: twenty rate quotas and twenty cluster-wide totals, so that the
+ * number of series does not depend on the number of clients. Thread-safe.
  */
 public final class QuotaMetrics implements QuotaListener {
     static final int SHOWN = 20;
@@ -29,7 +29,7 @@ public final class QuotaMetrics implements QuotaListener {
 
     /** The counts from a subset of the threads; guarded by itself. */
     private static final class Stripe {
-        /** Usage expressed as the time in which the quota would allow it, so that all kinds of quota are comparable. */
+        /** Usage as the nanoseconds that the quota needs to allow it, so that all kinds of quota are comparable. */
         final HeavyHitters<Rate> used = new HeavyHitters<>(KEPT);
 
         final HeavyHitters<Rate> waits = new HeavyHitters<>(KEPT);

@@ -83,7 +83,10 @@ public final class TrafficHistory implements RecentTraffic {
         return all;
     }
 
-    /** Returns the histogram bucket of the 99th percentile since the last sample, or 0 if there were no requests. */
+    /**
+     * Returns the upper bound, in milliseconds, of the histogram bucket that holds the 99th percentile since the last
+     * sample, or 0 if there were no requests.
+     */
     private double latency(String api) {
         Timer timer =
                 registry.find(Metric.REQUEST_SECONDS.meter()).tag("api", api).timer();

@@ -9,16 +9,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Message;
 
-/** Collects the rows of a response from coordinators. Stateless. */
+/**
+ * Collects the rows of a response from coordinators, and charges each to a {@link ResponseMemory}. A row is the
+ * response entry for one group or transactional id. Stateless.
+ */
 public final class ChargedRows {
     private ChargedRows() {}
 
     /**
      * Requests a row for each item, charges it on arrival, and returns the rows in the order of the items. Items with
-     * the same key are requested sequentially, so a request that repeats a large group holds at most one uncharged
-     * copy.
+     * the same key are requested sequentially, so a request that names a large group many times holds at most one
+     * uncharged copy.
      *
-     * @param row must convert its own failures into error rows
+     * @param row requests one row; must convert its own failures into error rows
      */
     public static <Q, R extends Message> CompletableFuture<List<R>> collect(
             Collection<Q> items,

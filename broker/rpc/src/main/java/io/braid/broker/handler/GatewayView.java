@@ -26,14 +26,14 @@ public record GatewayView(int brokerId, Set<String> listeners) {
     /** The single node that represents the cluster. */
     public record Node(int id, String host, int port) {
         /**
-         * Returns the id under which a broker appears when this node represents {@code leader}. The two ids are
-         * swapped, so lists keep their length.
+         * Returns the id under which a broker appears when this node stands in for {@code leader}. This node's id and
+         * the leader's are swapped, so replica lists keep their length.
          */
         public int advertisedId(int broker, int leader) {
             return broker == leader ? id : broker == id ? leader : broker;
         }
 
-        /** Maps every broker of a list. */
+        /** Returns the advertised id of every broker in a list. */
         public List<Integer> advertisedId(List<Integer> brokers, int leader) {
             return leader == id
                     ? brokers
@@ -59,8 +59,8 @@ public record GatewayView(int brokerId, Set<String> listeners) {
     }
 
     /**
-     * Returns the node's id. It is a real broker id and the same on all gateways, so that several behind one address
-     * look identical.
+     * Returns the node's id. It is a real broker id and the same on all gateways, so that several gateways behind one
+     * address look identical.
      */
     public static int nodeId(ClusterImage image) {
         return image.brokers().stream().mapToInt(BrokerImage::id).min().orElse(-1);

@@ -1,6 +1,6 @@
 package io.braid.broker.handler;
 
-/** The consumer byte rate of the client that sent a fetch. Implementations are thread-safe. */
+/** The consumer byte-rate quota of the client that sent a fetch. Implementations are thread-safe. */
 public interface ReadQuota {
     /** The quota of a client without a limit. */
     ReadQuota NONE = new ReadQuota() {
@@ -13,7 +13,7 @@ public interface ReadQuota {
         public void charge(long bytes) {}
     };
 
-    /** Returns how many bytes a response may hold now, apart from a first batch that is larger; 0 means no records at all. */
+    /** Returns how many bytes a response may hold now, although its first batch may be larger. 0 allows no records. */
     int allowedBytes();
 
     /** Charges bytes that were read. A negative number refunds bytes that are not sent after all. */

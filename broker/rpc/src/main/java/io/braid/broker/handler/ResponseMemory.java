@@ -16,20 +16,20 @@ import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 
 /**
- * The heap of one response, which its handler charges while it builds the response. The charge is released when the response is encoded.
- * Thread-safe.
+ * The heap account of one response. The handler charges it while building the response, and the charge is released when
+ * the response is encoded. Thread-safe.
  *
- * <p>A response that cannot fit at all is rejected with {@link Errors#POLICY_VIOLATION}, which clients report. A response that fits only
- * when other responses have been sent is rejected with a retriable error.
+ * <p>A response that can never fit is rejected with {@link Errors#POLICY_VIOLATION}, which clients report. A response
+ * that would fit once other responses have been sent is rejected with a retriable error.
  */
 public class ResponseMemory implements ResponseGuard {
-    /** The estimated heap of a response for each byte of its encoding. */
+    /** The estimated heap bytes of a response per byte of its encoding. */
     private static final int HEAP_PER_WIRE_BYTE = 2;
 
     /** Keeps a response below the frame limit of the link to a gateway, which carries the requests of many clients. */
     public static final int MAX_FORWARDED_BYTES = 100 << 20;
 
-    /** Smaller responses are always allowed. */
+    /** This many heap bytes of each response are not charged, so small responses are always allowed. */
     private static final int FREE_BYTES = 4 << 10;
 
     private final ResponseBudget budget;
@@ -69,7 +69,7 @@ public class ResponseMemory implements ResponseGuard {
         return new ResponseMemory(ResponseBudget.UNLIMITED, Principal.ANONYMOUS, false, Errors.REQUEST_TIMED_OUT);
     }
 
-    /** The largest encoded response that the caller may receive. */
+    /** Returns the size of the largest encoded response that the caller may receive. */
     public long maxWireBytes() {
         return Math.min(budget.buffers().maxOf(user), forwarded ? MAX_FORWARDED_BYTES : Integer.MAX_VALUE / 2);
     }
@@ -122,7 +122,10 @@ public class ResponseMemory implements ResponseGuard {
         }
     }
 
-    /** Returns the encoded size, or {@code maxBytes + 1}. Stops early, because measuring encodes and keeps all strings. */
+    /**
+     * Returns the encoded size, or {@code maxBytes + 1} if it exceeds {@code maxBytes}. Stops early, because measuring
+     * a message encodes all its strings and keeps them in memory.
+     */
     private static long wireBytes(Message message, short version, long maxBytes) {
         MessageSizeAccumulator size = new MessageSizeAccumulator() {
             @Override
@@ -151,7 +154,7 @@ public class ResponseMemory implements ResponseGuard {
         return reject(exceedsWireLimit());
     }
 
-    /** Reports that the handler replaced parts of the response by errors, to stay within {@link #maxWireBytes}. */
+    /** Reports that the handler replaced parts of the response with errors, to stay within {@link #maxWireBytes}. */
     public void onTruncated() {}
 
     protected ApiException exceedsWireLimit() {
@@ -185,7 +188,7 @@ public class ResponseMemory implements ResponseGuard {
         return checked;
     }
 
-    /** See {@link #admit}. */
+    /** Returns the response to send; a hook for {@link #admit}. */
     protected Optional<ApiMessage> check(ApiMessage response) {
         return Optional.of(response);
     }

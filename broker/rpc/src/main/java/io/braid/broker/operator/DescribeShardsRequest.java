@@ -15,8 +15,8 @@ public final class DescribeShardsRequest extends VendorMessage {
     /**
      * Creates a request.
      *
-     * @param topic a topic whose pools are listed with all their topics, which requires a scan of all topics; empty
-     *     for none
+     * @param topic if not empty, the response also lists the topics that share a pool with this topic, which
+     *     requires a scan of all topics
      */
     public DescribeShardsRequest(String topic) {
         this();

@@ -55,7 +55,7 @@ public final class DescribeShardsResponse extends OperatorResponse {
 
     /**
      * Returns the listener that received the request, on which the other brokers can also be reached. Returns an empty
-     * string for a gateway, which must be queried about the other brokers instead.
+     * string for a gateway listener; requests for other brokers must then go through the gateway.
      */
     public String listener() {
         return listener;

@@ -20,7 +20,8 @@ public final class ClientRequest extends EnclosingMessage {
     /**
      * Creates the message.
      *
-     * @param metadataVersion the version that routed the request here; a receiver with older metadata waits for it
+     * @param metadataVersion the version of the image by which the gateway routed the request; a receiver with an
+     *     older image waits for it
      * @param version the API version of {@code request}
      */
     public ClientRequest(RemoteClient client, long metadataVersion, short version, ApiMessage request) {
@@ -36,7 +37,7 @@ public final class ClientRequest extends EnclosingMessage {
         return client;
     }
 
-    /** Returns the sender's metadata version. */
+    /** Returns the version of the sender's metadata image. */
     public long metadataVersion() {
         return metadataVersion;
     }

@@ -3,7 +3,8 @@ package io.braid.broker.peer;
 import io.braid.image.ClusterImage;
 
 /**
- * The shard leader that decides whether an empty topic is deleted, in one of its attempts.
+ * Identifies one attempt to delete an empty topic, and the shard leader (the owner) that runs the attempt and decides
+ * whether the topic is deleted.
  *
  * @param attempt the attempt number, which increases within a leader epoch
  */

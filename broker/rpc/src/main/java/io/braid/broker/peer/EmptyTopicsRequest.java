@@ -5,7 +5,10 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
-/** Asks a shard leader to stop accepting writes for topics that are empty in its shards, or to accept them again. */
+/**
+ * Asks a shard leader to close topics that are empty in its shards, so that they accept no writes while their deletion
+ * is decided, or to reopen them for writes.
+ */
 public final class EmptyTopicsRequest extends ReplicationMessage {
     private String clusterId = "";
     private boolean close;
@@ -29,9 +32,9 @@ public final class EmptyTopicsRequest extends ReplicationMessage {
     }
 
     /**
-     * The part of a topic in one shard.
+     * The partitions of a topic that are in one shard.
      *
-     * @param owner the owner of the deletion
+     * @param owner the deletion attempt and the leader that runs it
      */
     public record Part(Uuid topicId, int shardId, DeletionOwner owner) {}
 

@@ -36,7 +36,8 @@ public final class HighWatermarksRequest extends ReplicationMessage {
     /**
      * A partition of a topic.
      *
-     * @param committed for a view, the offset from which the leader counts records; otherwise {@link #NO_OFFSET}
+     * @param committed for a view topic, the offset from which the leader counts records; otherwise
+     *     {@link #NO_OFFSET}
      */
     public record Partition(Uuid topicId, int partition, long committed) {
         public static final long NO_OFFSET = -1;
@@ -49,7 +50,7 @@ public final class HighWatermarksRequest extends ReplicationMessage {
             this(topicId, partition, NO_OFFSET);
         }
 
-        /** Names a partition for which the lag of a committed offset is wanted. */
+        /** Creates the entry that queries a partition for the lag of a committed offset. */
         public static Partition forLag(TopicImage topic, int partition, long committed) {
             return new Partition(topic.id(), partition, topic.isView() ? committed : NO_OFFSET);
         }

@@ -39,7 +39,7 @@ public final class ReplicaFetchRequest extends ReplicationMessage {
      * @param attempt incremented each time the follower resets its position. If it matches the leader's value, only
      *     {@code ackLsn} applies; otherwise the leader restarts from {@code fetchLsn}. Responses echo it, so that the
      *     follower can drop those that were already in flight
-     * @param leaderEpoch the leader epoch in which the follower follows
+     * @param leaderEpoch the current leader epoch as the follower knows it
      * @param fetchLsn the LSN of the first requested entry
      * @param lastEpoch the epoch of the follower's last entry, or -1 if it has none
      * @param ackLsn all entries below this LSN are as durable on the follower as the {@code flush} setting requires

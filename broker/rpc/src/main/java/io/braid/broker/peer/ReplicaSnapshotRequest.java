@@ -20,7 +20,7 @@ public final class ReplicaSnapshotRequest extends ReplicationMessage {
     /**
      * Creates a request.
      *
-     * @param leaderEpoch the leader epoch in which the follower follows
+     * @param leaderEpoch the current leader epoch as the follower knows it
      */
     public ReplicaSnapshotRequest(ReplicaFetchRequest.Follower follower, int shardId, int leaderEpoch) {
         this();

@@ -1,9 +1,9 @@
 package io.braid.broker.peer;
 
-/** One of the two sessions between a follower and a leader, each of which has its own connection. */
+/** A lane is one of the two fetch sessions between a follower and a leader. Each has its own connection. */
 public enum ReplicationLane {
     /** The shards for which the follower is in the ISR. Writes wait for this lane. */
     IN_SYNC,
-    /** The shards on which the follower is catching up. Reads are expected to be cold and are throttled. */
+    /** The shards on which the follower is catching up. Reads are throttled and likely to miss the page cache. */
     CATCHING_UP
 }

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reports to the aggregating broker how many bytes the sender leads under each topic prefix that has a storage limit.
+ * Reports to the aggregating broker how many bytes the partitions that the sender leads store under each topic prefix
+ * that has a storage limit.
  */
 public final class StoredBytesRequest extends ReplicationMessage {
     private String clusterId = "";

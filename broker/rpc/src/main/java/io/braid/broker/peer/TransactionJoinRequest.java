@@ -5,7 +5,7 @@ import io.braid.broker.transaction.Participant;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 
-/** A request from a participant's leader to the transaction coordinator to add the participant to a transaction. */
+/** Asks the transaction coordinator to add a {@link Participant} to a transaction. Sent by its leader. */
 public final class TransactionJoinRequest extends ReplicationMessage {
     private String clusterId = "";
     private Join join = new Join("", -1, (short) -1, Participant.shard(0), false);

@@ -3,6 +3,9 @@ package io.braid.broker.transaction;
 /**
  * The outcome of a transaction: commit or abort. Immutable.
  *
+ * <p>A stamp is a number that identifies a transaction. The coordinator assigns it, and a producer's later transactions
+ * have greater stamps.
+ *
  * @param producerEpoch at least the epoch of the transaction's batches; the markers carry it and fence older epochs
  * @param stamp the transaction's stamp; a participant that has since joined a later transaction ignores this
  *     outcome

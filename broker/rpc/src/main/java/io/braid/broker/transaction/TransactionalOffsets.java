@@ -11,8 +11,8 @@ public interface TransactionalOffsets {
     /**
      * Commits or discards a producer's pending offsets in all groups of a partition. Idempotent.
      *
-     * @param response called once, on any thread; NONE means that no offsets are pending and that this is committed.
-     *     All errors are retriable
+     * @param response called once, on any thread; NONE means that the producer has no pending offsets left and that
+     *     this change is committed to the log. All errors are retriable
      */
     void end(int partition, TransactionEnd end, Consumer<Errors> response);
 }

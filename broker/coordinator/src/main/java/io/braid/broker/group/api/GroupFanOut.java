@@ -30,7 +30,7 @@ final class GroupFanOut {
         return Futures.all(responses);
     }
 
-    /** Like {@link #submit}, for responses whose size grows with the groups; see {@link ChargedRows}. */
+    /** Like {@link #submit}, but charges each response to {@code memory}; see {@link ChargedRows}. */
     static <Q, R extends Message> CompletableFuture<List<R>> describe(
             Collection<Q> items,
             Function<Q, String> groupId,

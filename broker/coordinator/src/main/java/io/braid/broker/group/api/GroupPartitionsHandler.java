@@ -83,7 +83,7 @@ public final class GroupPartitionsHandler
         return new GroupPartitionsResponse(error);
     }
 
-    /** Fetches the high watermark for each row. */
+    /** Fetches the high watermark of each partition of the page from its leader. */
     private CompletableFuture<PartitionEnd[]> ends(List<Row> rows, ClusterImage image) {
         Map<Integer, List<Integer>> byLeader = new HashMap<>();
         for (int i = 0; i < rows.size(); i++) {

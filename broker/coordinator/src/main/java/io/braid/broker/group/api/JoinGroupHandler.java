@@ -38,7 +38,7 @@ public final class JoinGroupHandler implements RespondingHandler<JoinGroupReques
         return inVersion(version, ClassicResponses.joinFailed(request.memberId(), error));
     }
 
-    /** The protocol name is not nullable before version 7. */
+    /** Replaces a null protocol name with "" before version 7, where the field is not nullable. */
     private static JoinGroupResponseData inVersion(short version, JoinGroupResponseData response) {
         return version < NULLABLE_PROTOCOL_VERSION && response.protocolName() == null
                 ? response.setProtocolName("")

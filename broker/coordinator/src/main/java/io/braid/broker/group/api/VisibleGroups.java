@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /**
  * Collects one page of the groups that a caller may see. It reads as many of the coordinator's pages as necessary, so
- * that neither the cursor nor the page size depends on hidden groups. Its steps run sequentially.
+ * that neither the cursor nor the page size depends on hidden groups. The reads never overlap.
  */
 final class VisibleGroups {
     private final Function<String, CompletableFuture<GroupsPageResponse>> pages;
@@ -18,7 +18,7 @@ final class VisibleGroups {
     private final int size;
     private final List<Group> found = new ArrayList<>();
 
-    /** @param pages returns the page of all groups after an id */
+    /** @param pages returns the unfiltered page of groups that follows a group id */
     VisibleGroups(Function<String, CompletableFuture<GroupsPageResponse>> pages, Predicate<String> visible, int size) {
         this.pages = pages;
         this.visible = visible;

@@ -5,7 +5,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 
-/** A view of ranges as the list of partition numbers that Kafka's messages require. Immutable. */
+/** Presents ranges as the list of partition numbers that Kafka's messages require. Immutable. */
 public final class PartitionList extends AbstractList<Integer> {
     private final PartitionRanges ranges;
     private final int size;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/** Computes the target assignment for one group epoch from an immutable view of the group. Runs on any thread. */
+/** Computes the target assignment for one group epoch from a snapshot of the group. Runs on any thread. */
 final class AssignmentRun implements Computation<GroupRequest> {
     private final ServerAssignedGroup group; // only for the identity check; never read on another thread
     private final String groupId;

@@ -78,9 +78,9 @@ final class ClassicConversion {
     }
 
     /**
-     * Converts a member. It keeps the assignment of its generation. Partitions that it owned when it joined but that
-     * are no longer assigned become pending revocation, because it may not know of the loss yet. If the client's
-     * assignor assigned a partition twice, the first member keeps it.
+     * Converts a classic member, which keeps the assignment of its generation. Partitions that it owned when it joined
+     * but that are now assigned to no member become pending revocation, because it may not know yet that it lost them.
+     * If the client's assignor assigned a partition twice, the first member keeps it.
      */
     private static Member member(
             DecisionContext context,
@@ -137,8 +137,8 @@ final class ClassicConversion {
         }
         String leader = members.get(0).memberId();
         group.remove(context);
-        // The next heartbeat makes every member rejoin: members at the highest epoch see the rebalance, the others a
-        // stale generation.
+        // The next heartbeat makes every member rejoin: members at the highest epoch get REBALANCE_IN_PROGRESS, and
+        // the others ILLEGAL_GENERATION.
         context.write(new ClassicGroupChanged(
                 group.groupId(), generation, CONSUMER, protocol, leader, context.nowMs(), rows));
         if (context.group(group.groupId()).orElseThrow() instanceof ClassicGroup classic) {

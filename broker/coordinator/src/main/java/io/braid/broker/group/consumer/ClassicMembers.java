@@ -37,10 +37,9 @@ final class ClassicMembers {
 
     private ClassicMembers() {}
 
-    // ---- join
-
     /**
-     * Ignores subscribed topics that the member may not describe, because the assignment would reveal their partitions.
+     * Processes JoinGroup. Ignores subscribed topics that the member may not describe, because the assignment would
+     * reveal their partitions.
      */
     static JoinGroupResponseData join(GroupUpdater updater, JoinGroupRequestData request, RequestInfo from) {
         ServerAssignedGroup group = updater.group();
@@ -98,7 +97,7 @@ final class ClassicMembers {
             updater.write(new Subscribed(group.groupId(), memberId, subscription));
             ClassicConversion.downgrade(updater);
             return ClassicResponses.joinFailed(
-                    request.memberId(), Errors.REBALANCE_IN_PROGRESS); // it retries in the classic group
+                    request.memberId(), Errors.REBALANCE_IN_PROGRESS); // the member retries in the classic group
         }
         Member now =
                 update(updater, present, memberId, subscription, decoded.get().owned());
@@ -171,8 +170,6 @@ final class ClassicMembers {
         return !shared.isEmpty();
     }
 
-    // ---- sync
-
     static SyncGroupResponseData sync(GroupUpdater updater, SyncGroupRequestData request) {
         ServerAssignedGroup group = updater.group();
         Errors error = check(group, request.memberId(), request.groupInstanceId(), request.generationId());
@@ -211,8 +208,6 @@ final class ClassicMembers {
     private static boolean differs(String subscription, String known) {
         return subscription != null && !subscription.equals(known);
     }
-
-    // ---- heartbeat and leave
 
     static HeartbeatResponseData heartbeat(GroupUpdater updater, HeartbeatRequestData request) {
         ServerAssignedGroup group = updater.group();
@@ -257,8 +252,6 @@ final class ClassicMembers {
         updater.remove(List.of(member));
         return Errors.NONE;
     }
-
-    // ---- helpers
 
     private static Errors check(ServerAssignedGroup group, String memberId, String instanceId, int generation) {
         Errors error = group.checkMember(memberId, instanceId);

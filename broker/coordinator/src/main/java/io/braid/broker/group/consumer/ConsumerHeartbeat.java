@@ -22,7 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Processes one ConsumerGroupHeartbeat (KIP-848), with which a member joins, leaves, reports its partitions and
- * receives its assignment. A heartbeat without changes in either direction touches neither the assignments nor the log.
+ * receives its assignment. If neither the member nor the group has a change to report, the heartbeat touches neither
+ * the assignments nor the log.
  */
 final class ConsumerHeartbeat {
     /** The heartbeat interval of a member that waits for other members or for the assignor. */
@@ -65,13 +66,11 @@ final class ConsumerHeartbeat {
         return errorResponse(Errors.GROUP_MAX_SIZE_REACHED, MemoryAccount.EXHAUSTED);
     }
 
-    /** Returns the size of the group that a joining member would create. */
+    /** Returns the estimated heap usage of the group that a joining member would create. */
     static long bytesOfNewGroup(ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
         return GroupFootprint.ofNewGroup(
                 request.groupId(), request.memberId(), merge(request, from, MemberSubscription.NONE));
     }
-
-    // ---- join, regular heartbeat and leave
 
     private ConsumerGroupHeartbeatResponseData join() {
         String instanceId = request.instanceId() == null ? "" : request.instanceId();
@@ -167,11 +166,9 @@ final class ConsumerHeartbeat {
         return new ConsumerGroupHeartbeatResponseData().setMemberId(memberId).setMemberEpoch(request.memberEpoch());
     }
 
-    // ---- helpers
-
     /**
-     * Accepts the current epoch, or the previous one if the member missed a response and owns no partitions that it
-     * should not.
+     * Accepts the current epoch. Also accepts the previous one, from a member that missed a response, if every
+     * partition that the member reports is assigned to it or pending revocation.
      */
     private boolean hasValidEpoch(Member member, PartitionSet owned) {
         int epoch = request.memberEpoch();

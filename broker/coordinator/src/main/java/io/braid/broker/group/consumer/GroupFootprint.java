@@ -6,8 +6,9 @@ import io.braid.broker.group.assignment.PartitionSet;
 import java.util.List;
 
 /**
- * The estimated heap of a {@link ServerAssignedGroup}, updated with each record. A subscription pays in advance for a simple
- * assignment of its topics, so the group rarely grows after its members were admitted. Owned by the group.
+ * The estimated heap usage of a {@link ServerAssignedGroup}, updated with each record. The estimate of a subscription
+ * already includes a simple assignment of its topics, so the group rarely grows after its members have been admitted.
+ * Owned by the group.
  */
 final class GroupFootprint {
     private static final int GROUP_BYTES = 1600;
@@ -17,7 +18,7 @@ final class GroupFootprint {
     private static final int SET_TOPIC_BYTES = 80;
     private static final int RANGE_BYTES = 8;
 
-    /** One range of one topic, in a target and in a member's assignment. */
+    /** The heap bytes for one topic with one range, stored in both a target and a current assignment. */
     static final int ASSIGNED_TOPIC_BYTES = 2 * (SET_TOPIC_BYTES + RANGE_BYTES);
 
     private final long groupBytes;
@@ -36,7 +37,7 @@ final class GroupFootprint {
         this.subscriptions = subscriptions;
     }
 
-    /** Returns the size of a new group with its first member. */
+    /** Returns the estimated heap usage of a new group with its first member. */
     static long ofNewGroup(String groupId, String memberId, MemberSubscription subscription) {
         GroupFootprint empty = new GroupFootprint(groupId, new Subscriptions());
         return empty.bytes() + empty.growth(null, memberId, subscription);
@@ -71,7 +72,7 @@ final class GroupFootprint {
 
     // ---- growth that a change would cause
 
-    /** Returns the growth if a member with this subscription replaces {@code before}, which is null for a new member. */
+    /** Returns the bytes added if a member with this subscription replaces {@code before} (null for a new member). */
     long growth(Member before, String memberId, MemberSubscription subscription) {
         long newTopics = subscription.topics().stream()
                 .filter(topic -> !subscriptions.names().contains(topic))
@@ -79,7 +80,7 @@ final class GroupFootprint {
         return of(memberId, subscription) - of(before) + newTopics * (NAME_INDEX_BYTES + ASSIGNED_TOPIC_BYTES);
     }
 
-    /** Returns the growth if the sum of {@link #of(PartitionSet)} over all targets changes by that much. */
+    /** Returns the bytes added if the total size of all target assignments changes by {@code moreBytes}. */
     long growthOfTargets(long moreBytes) {
         return assignmentBytes(targetBytes + moreBytes) - assignmentBytes(targetBytes);
     }
@@ -88,13 +89,14 @@ final class GroupFootprint {
         return ofPattern(regex, now) - ofPattern(regex, before) + (count(now) - count(before)) * ASSIGNED_TOPIC_BYTES;
     }
 
-    // ---- helpers
-
     static long of(PartitionSet set) {
         return set == null ? 0 : (long) set.topicCount() * SET_TOPIC_BYTES + (long) set.rangeCount() * RANGE_BYTES;
     }
 
-    /** Members will hold their targets, so a target counts twice until they hold more than that. */
+    /**
+     * Estimates the heap bytes of all target and current assignments. Targets become current assignments, so they count
+     * twice unless the current assignments are already larger.
+     */
     private long assignmentBytes(long ofTargets) {
         long prepaid = (subscriptions.names().size() + patternTopics) * ASSIGNED_TOPIC_BYTES;
         return Math.max(prepaid, ofTargets + Math.max(ofTargets, heldBytes));

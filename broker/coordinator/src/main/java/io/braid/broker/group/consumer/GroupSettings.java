@@ -19,7 +19,7 @@ record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assignme
                         config.assignmentIntervalMs().applyAsInt(image)));
     }
 
-    /** Values were checked when they were set, but are stored with any surrounding whitespace. */
+    /** Parses a value that was validated when it was set, but stored with any surrounding whitespace. */
     private static int number(String value, int otherwise) {
         return value == null ? otherwise : Integer.parseInt(value.trim());
     }

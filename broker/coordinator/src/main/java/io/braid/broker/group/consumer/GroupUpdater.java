@@ -41,7 +41,7 @@ final class GroupUpdater {
         context.write(record);
     }
 
-    /** Returns whether there is memory for a member with this subscription in place of {@code before}, which is null for a new one. */
+    /** Returns whether there is memory to replace {@code before} (null for a new member) with this subscription. */
     boolean admits(Member before, String memberId, MemberSubscription subscription, String user) {
         group.transientState().user = user;
         if (before != null
@@ -56,8 +56,6 @@ final class GroupUpdater {
         return context.admits(
                 group.groupId(), group.transientState().user, moreBytes, existing ? Growth.EXISTING : Growth.NEW);
     }
-
-    // ---- metadata
 
     /**
      * Rereads the group's settings and subscribed topics, once per image version. The cost is proportional to the
@@ -144,16 +142,14 @@ final class GroupUpdater {
         return false;
     }
 
-    // ---- epochs and targets
-
     void bumpEpoch() {
         write(new EpochChanged(group.groupId(), group.epoch() + 1, group.hashOf(context.image()), context.nowMs()));
     }
 
     /**
-     * Computes the target assignment for the group epoch, inline or in the background, unless it exists or is being
-     * computed. Assignments are at least one assignment interval apart, so that changes in quick succession cause one
-     * rebalance instead of several overlapping ones.
+     * Computes the target assignment for the group epoch, inline or in the background, unless it already exists or is
+     * being computed. Assignments are at least one assignment interval apart, so that changes in quick succession cause
+     * one rebalance instead of several overlapping ones.
      */
     void assign() {
         ServerAssignedGroup.TransientState pending = group.transientState();
@@ -212,8 +208,6 @@ final class GroupUpdater {
         write(new TargetsComplete(group.groupId(), run.epoch()));
         context.rebalanced();
     }
-
-    // ---- members
 
     /**
      * Moves a member one step toward its target assignment.

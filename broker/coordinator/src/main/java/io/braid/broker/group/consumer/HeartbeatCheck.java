@@ -10,7 +10,7 @@ public final class HeartbeatCheck {
     /** The first version in which the client must generate the member id (KIP-1082). */
     private static final short CLIENT_MEMBER_ID_VERSION = 1;
 
-    /** The maximum size of a subscription, in characters, because it is stored as one record. */
+    /** The maximum size of a subscription, in characters. A subscription must fit in one record. */
     public static final int MAX_SUBSCRIPTION_LENGTH = 8 << 20;
 
     private HeartbeatCheck() {}

@@ -21,8 +21,8 @@ final class OwnedPartitions {
     }
 
     /**
-     * Applies a member change, where null represents an absent member. The cost is proportional to the ranges of the
-     * changed topics.
+     * Applies a member change; null represents an absent member. The cost is proportional to the number of ranges in
+     * the changed topics.
      */
     void replace(Member before, Member now) {
         if (before != null) {

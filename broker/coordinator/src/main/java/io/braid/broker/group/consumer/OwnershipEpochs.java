@@ -11,7 +11,7 @@ import org.apache.kafka.common.Uuid;
  * records; a reload may lose some history. Owned by the group.
  */
 final class OwnershipEpochs {
-    /** The number of epochs to track; no commit stays in flight for longer. */
+    /** The number of epochs to track. A commit does not stay in flight across more epochs than this. */
     private static final int MAX_EPOCHS = 8;
 
     /** The partitions that the member has owned continuously since an epoch. */

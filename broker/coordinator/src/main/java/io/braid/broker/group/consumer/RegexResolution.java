@@ -106,7 +106,7 @@ final class RegexResolution implements Computation<GroupRequest> {
         return resolved;
     }
 
-    @SuppressWarnings("ReferenceEquality") // images share what did not change
+    @SuppressWarnings("ReferenceEquality") // consecutive images share the objects that did not change
     private boolean aclsChanged() {
         return image.acls() != before.acls();
     }
@@ -116,8 +116,8 @@ final class RegexResolution implements Computation<GroupRequest> {
         try {
             pattern = TopicPattern.compile(expression.regex());
         } catch (IllegalArgumentException e) {
-            // An earlier release stored a pattern that exceeds the limits. The group keeps its topics but gets no new
-            // ones.
+            // An earlier release stored a pattern that exceeds the current limits. The group keeps its topics but gets
+            // no new ones.
             return keepTopics(expression);
         }
         Map<String, List<String>> ofReaders = new HashMap<>();

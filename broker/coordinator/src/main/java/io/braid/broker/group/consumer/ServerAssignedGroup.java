@@ -107,11 +107,9 @@ final class ServerAssignedGroup implements ConsumerGroup {
         /** Expressions whose latest matches did not fit in memory. */
         final Set<String> tooLarge = new HashSet<>();
 
-        /** The principal that joined or sent a heartbeat last; it is charged for assignments and matches. */
+        /** The principal of the latest join or heartbeat, which is charged for assignment and regex match memory. */
         String user = "";
     }
-
-    // ---- accessors
 
     @Override
     public String groupId() {
@@ -293,7 +291,10 @@ final class ServerAssignedGroup implements ConsumerGroup {
         return assignments.free(wanted);
     }
 
-    /** Returns whether the member subscribes to the topic by name, or by a regular expression and may describe it. */
+    /**
+     * Returns whether the member subscribes to the topic by name, or by regular expression with permission to describe
+     * it.
+     */
     boolean subscribes(Member member, TopicImage topic) {
         MemberSubscription s = member.subscription();
         List<String> matched = s.regex().isEmpty() ? null : regexTopics.get(s.regex());

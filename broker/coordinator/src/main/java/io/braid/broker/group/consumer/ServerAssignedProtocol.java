@@ -55,7 +55,7 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
             if (request.memberEpoch() != 0) {
                 return ConsumerHeartbeat.errorResponse(Errors.GROUP_ID_NOT_FOUND, notFound(groupId, group != null));
             }
-            // Members of a classic group need up to three times their memory after the conversion.
+            // Converting a classic group can triple the memory of its members.
             long moreBytes = ConsumerHeartbeat.bytesOfNewGroup(request, from)
                     + (group == null || group.isEmpty() ? 0 : 2 * group.bytes());
             if (!context.admits(groupId, from.user(), moreBytes, Growth.NEW)) {

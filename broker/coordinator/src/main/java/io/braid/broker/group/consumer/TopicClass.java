@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A set of topics with the same subscribers. If all members have the same subscription, there is one class, so an
- * assignor's per-class work does not grow with the number of topics.
+ * A set of topics with the same subscribers, called a topic class. If all members have the same subscription, there is
+ * one class, so an assignor's per-class work does not grow with the number of topics.
  *
  * @param members sorted indexes into the input's members; never empty
  * @param topics ordered by id

@@ -15,11 +15,11 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Balances the number of partitions per member with as few moves as possible. With identical subscriptions, no two
- * members differ by more than one partition. Otherwise, no subscriber of a partition has two fewer than its owner,
- * within {@value #MAX_ROUNDS} balancing rounds.
+ * members differ by more than one partition. Otherwise it balances, for at most {@value #MAX_ROUNDS} rounds, until no
+ * partition's owner has two or more partitions more than another subscriber of that topic.
  *
- * <p>It first computes counts, one class of topics with the same subscribers at a time, and then picks partitions: a
- * member keeps its lowest ones and takes free ones in order, which keeps ranges long.
+ * <p>It first computes each member's partition count, one {@link TopicClass} at a time, and then picks the partitions:
+ * a member keeps its lowest ones and takes free ones in order, which keeps ranges long.
  */
 final class UniformAssignor implements Assignor {
 
@@ -49,7 +49,7 @@ final class UniformAssignor implements Assignor {
         return byMember;
     }
 
-    /** Returns the partitions that each member may keep, by class, and stores their union in {@code owned}. */
+    /** Returns the partitions that each member may keep, by topic class, and stores their union in {@code owned}. */
     private static List<Shares> shares(AssignmentInput input, Map<Uuid, PartitionRanges> owned) {
         List<Shares> all = new ArrayList<>();
         Map<Uuid, Shares> ofTopic = new HashMap<>();
@@ -151,7 +151,7 @@ final class UniformAssignor implements Assignor {
             distribute(free, loads);
         }
 
-        /** Moves partitions directly from members above the subscribers' mean to the least-loaded members. */
+        /** Moves partitions from members whose load exceeds the subscribers' mean to the least-loaded members. */
         boolean shaveAboveMean(int[] loads) {
             long sum = 0;
             for (int member : topics.members()) {
@@ -170,7 +170,7 @@ final class UniformAssignor implements Assignor {
             return shaved > 0;
         }
 
-        /** Balances this class fully while the other classes stay fixed. */
+        /** Fully balances this topic class while the other classes stay fixed. */
         boolean level(int[] loads) {
             int[] base = new int[counts.length];
             for (int i = 0; i < base.length; i++) {

@@ -10,6 +10,6 @@
  * its target, and never assigns a partition that another member may still own.
  *
  * <p>Partitions are always stored as ranges ({@link io.braid.broker.group.assignment.PartitionRanges}). All state is
- * owned by the core's thread; assignors and regex resolution work on immutable views.
+ * owned by the core's thread; assignors and regex resolution work on immutable snapshots.
  */
 package io.braid.broker.group.consumer;

@@ -30,7 +30,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles AddPartitionsToTxn, with which clients before KIP-890 declare the partitions that they will write to. The
- * coordinator stores their shards. From version 4, the request comes from brokers and may list several transactions.
+ * coordinator stores only the shards of these partitions. From version 4, the request comes from brokers and may list
+ * several transactions.
  */
 public final class AddPartitionsToTxnHandler
         implements RespondingHandler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {

@@ -36,7 +36,7 @@ final class TransactionsPageHandler implements RespondingHandler<ListPageRequest
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REGULAR_EXPRESSION));
         }
-        // Hidden ids are excluded before the page is cut, because its last id becomes the cursor.
+        // Filter out hidden ids before truncating the page, because the page's last id becomes the cursor.
         Predicate<TransactionSummary> visible = one ->
                 TransactionAccess.allows(authorizer.quietly(), caller, AclOperation.DESCRIBE, one.transactionalId());
         return transactions.page(request.after(), visible.and(filter)).thenApply(page -> {

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
  * producer id and epoch to use next.
  *
  * @param bumpsEpoch whether every transaction bumps the producer epoch (KIP-890)
- * @param freshId as in {@link InitProducer}
+ * @param freshId a new producer id, or a placeholder as in {@link InitProducer}
  */
 record EndTransaction(
         String key,
@@ -73,7 +73,7 @@ record EndTransaction(
 
     /**
      * Handles an EndTxn without an open transaction. A KIP-890 client may not know whether any of its writes arrived,
-     * so it needs a new epoch that fences late ones.
+     * so it needs a new epoch that fences late writes.
      */
     private void endEmpty(TransactionContext context, TransactionState state) {
         if (commit) {

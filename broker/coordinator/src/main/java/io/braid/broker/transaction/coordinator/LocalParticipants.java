@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The participants that this broker leads. Thread-safe. */
+/** The transaction participants (shards and offsets partitions) that this broker leads. Thread-safe. */
 final class LocalParticipants {
     private final TransactionalShards shards;
     private final TransactionalOffsets offsets;
@@ -39,8 +39,8 @@ final class LocalParticipants {
     }
 
     /**
-     * Returns the partitions of the shards in which a producer has an open transaction. Fails with a Kafka error if
-     * another broker leads one of the shards.
+     * Returns the partitions, within the given shards, in which a producer has an open transaction. Fails with a Kafka
+     * error if another broker leads one of the shards.
      */
     CompletableFuture<List<OpenPartition>> open(long producerId, List<Integer> shardIds) {
         List<CompletableFuture<List<OpenPartition>>> responses = new ArrayList<>(shardIds.size());

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends a transaction's outcome to its participants, with one message per leading broker. Thread-safe. */
+/** Sends a transaction's outcome to its participants, with one request per leader. Thread-safe. */
 final class MarkerSender {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -74,7 +74,7 @@ final class MarkerSender {
                         .map(topic -> now.shardOf(topic, one.id()));
     }
 
-    /** Never completes exceptionally. */
+    /** Sends the outcome to one leader. The future never completes exceptionally. */
     private CompletableFuture<List<Errors>> send(
             int leader, String clusterId, TransactionEnd end, List<Recipient> targets) {
         if (leader == nodeId) {
@@ -99,7 +99,7 @@ final class MarkerSender {
         return new MarkerResults(request.transactionalId(), request.end().stamp(), ended, notYet);
     }
 
-    /** Returns a reply that runs an action once its records are committed, and does nothing if they are not. */
+    /** Returns a reply that runs an action once the decision's records are committed, and does nothing on failure. */
     static <T> Reply<T> whenCommitted(Consumer<T> action) {
         return new Reply<>() {
             @Override

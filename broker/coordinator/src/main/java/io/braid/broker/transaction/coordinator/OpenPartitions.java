@@ -34,8 +34,8 @@ final class OpenPartitions {
     }
 
     /**
-     * Omits the partitions of shards that have no leader or whose leader is unreachable. Fails with the retriable
-     * COORDINATOR_NOT_AVAILABLE only if a broker responds that leadership has moved.
+     * Returns the transaction's partitions, except those in shards whose leader is missing or unreachable. Fails with
+     * the retriable COORDINATOR_NOT_AVAILABLE only if a broker responds that leadership has moved.
      */
     CompletableFuture<List<OpenPartition>> of(TransactionState state) {
         ClusterImage now = image.get();

@@ -31,7 +31,7 @@ final class OpenTransaction {
     private final List<Waiting> waiting = new ArrayList<>();
     /** The participants that have not acknowledged the outcome yet. */
     private final Set<Participant> unacknowledged = new LinkedHashSet<>();
-    /** The subset of these that needs a retry. */
+    /** The unacknowledged participants that need a retry. */
     private final Set<Participant> failed = new LinkedHashSet<>();
 
     private long retryAtMs = DeadlineHeap.NEVER;
@@ -56,8 +56,6 @@ final class OpenTransaction {
         return latestTimeoutMs;
     }
 
-    // ---- requests that wait for completion
-
     void await(TransactionRequest request, long nowMs) {
         waiting.add(new Waiting(request, nowMs + MAX_WAIT_MS));
     }
@@ -73,8 +71,6 @@ final class OpenTransaction {
         waiting.removeIf(one -> one.untilMs() <= nowMs && taken.add(one.request()));
         return taken;
     }
-
-    // ---- sending the outcome to participants
 
     void awaitMarkers(Collection<Participant> participants, long nowMs) {
         unacknowledged.addAll(participants);
@@ -100,7 +96,7 @@ final class OpenTransaction {
         return unacknowledged.isEmpty();
     }
 
-    /** Returns the remaining participants if they are overdue and all of them are shards without a leader; otherwise none. */
+    /** Returns the unacknowledged participants if they are overdue and are all leaderless shards; otherwise none. */
     List<Participant> deferrable(ClusterImage image, long nowMs) {
         boolean defer = nowMs >= deferAtMs
                 && image.metadataVersion() >= MetadataVersion.DEFERRED_MARKERS

@@ -8,7 +8,7 @@ record ProducerIdentity(long id, short epoch) {
     Errors check(TransactionState state) {
         if (id != state.producerId()) {
             boolean next = id == state.nextProducerId()
-                    && epoch == 0; // it already has its new id while the previous transaction completes
+                    && epoch == 0; // the producer already uses its new id while the previous transaction completes
             return next ? Errors.NONE : Errors.INVALID_PRODUCER_ID_MAPPING;
         }
         return epoch == state.producerEpoch() ? Errors.NONE : Errors.PRODUCER_FENCED;

@@ -5,8 +5,9 @@ import io.braid.image.ShardImage;
 import java.util.function.LongSupplier;
 
 /**
- * Generates increasing stamps for the transactions of one partition of {@code __transaction_state}. Each coordinator
- * starts from its leader epoch, so stamps also increase across failovers. Owned by the partition's thread.
+ * Generates increasing stamps (see {@link TransactionEnd}) for the transactions of one partition of
+ * {@code __transaction_state}. Each coordinator starts from its leader epoch, so stamps also increase across failovers.
+ * Owned by the partition's thread.
  */
 final class Stamps implements LongSupplier {
     private long next;

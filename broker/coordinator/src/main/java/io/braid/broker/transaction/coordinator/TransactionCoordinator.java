@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class TransactionCoordinator {
     private static final int IDS_PER_PAGE = 10_000;
-    /** Applies regardless of the number of partitions. */
+    /** The minimum number of ids that each partition may contribute to a page, however many partitions there are. */
     private static final int MIN_IDS_PER_PARTITION = 100;
 
     private final CoordinatorPartitions<TransactionCore, TransactionRecord, TransactionRequest> partitions;
@@ -133,8 +133,8 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Lists the ids of all partitions that this broker leads. Fails with COORDINATOR_LOAD_IN_PROGRESS while one is
-     * loading.
+     * Lists the transactional ids in all partitions that this broker leads. Fails with COORDINATOR_LOAD_IN_PROGRESS
+     * while a partition is loading.
      */
     public CompletableFuture<List<TransactionSummary>> list() {
         return partitions.inspectAll(core -> core.state().keys().stream()

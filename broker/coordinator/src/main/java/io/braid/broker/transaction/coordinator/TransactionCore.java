@@ -59,8 +59,6 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         return states;
     }
 
-    // ---- loading
-
     @Override
     public void apply(TransactionRecord record) {
         states.apply(record);
@@ -90,8 +88,6 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         open.values().forEach(one -> one.takeWaiting().forEach(request -> responses.add(rejection(request, error))));
         return responses;
     }
-
-    // ---- running
 
     @Override
     public Decision<TransactionRecord, TransactionRequest> decide(
@@ -220,7 +216,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         }
     }
 
-    /** Completes the transaction without these shards, so that a lost shard does not block the transactional id. */
+    /** Completes the transaction without these shards, so that a leaderless shard does not block the id. */
     private void defer(TransactionContext context, String id, List<Participant> shards) {
         if (shards.isEmpty()) {
             return;
@@ -255,8 +251,6 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     OpenTransaction open(String id) {
         return open.computeIfAbsent(id, any -> new OpenTransaction(stamps.getAsLong()));
     }
-
-    // ---- helpers
 
     private TransactionContext newContext(ClusterImage image, long nowMs) {
         lastMs = Math.max(lastMs, nowMs);

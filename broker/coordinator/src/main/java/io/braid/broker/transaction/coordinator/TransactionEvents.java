@@ -7,9 +7,6 @@ public interface TransactionEvents extends CoordinatorEvents {
     /** Called when a transaction is aborted because it timed out. */
     default void timedOut() {}
 
-    /**
-     * Reports the age of the oldest transaction that this broker coordinates and that has not completed everywhere, or
-     * 0 if there is none.
-     */
+    /** Reports the age of the oldest open or completing transaction that this broker coordinates, or 0 if none. */
     default void oldest(long ageMs) {}
 }

@@ -47,7 +47,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     private static final Logger LOG = LoggerFactory.getLogger(TransactionService.class);
     private static final long MEASURE_INTERVAL_MS = 5000;
     private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
-    /** Slightly longer than a join may wait for the previous transaction. */
+    /** Slightly longer than the time that a join may wait for the previous transaction to complete. */
     private static final Duration JOIN_TIMEOUT = Duration.ofMillis(OpenTransaction.MAX_WAIT_MS + 2000);
 
     /**
@@ -175,8 +175,6 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     public void apply(ClusterImage image) {
         partitions.apply(image);
     }
-
-    // ---- joins
 
     @Override
     public CompletableFuture<Joined> join(Join request) {

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 
 /** The transactional ids of one partition of {@code __transaction_state}. Owned by the core's thread. */
 final class TransactionStates implements CoordinatorState<TransactionRecord> {
-    /** The estimated heap of an id with an open transaction, so that a known id can always start one. */
+    /** The estimated heap bytes of an id. Includes an open transaction, so that a known id can always start one. */
     private static final int ID_BYTES = 700;
 
-    /** The participants that {@link #ID_BYTES} covers. */
+    /** The number of participants that {@link #ID_BYTES} already includes. */
     private static final int PREPAID_PARTICIPANTS = 64;
 
     private static final int DEFERRED_MARKER_BYTES = 64;
