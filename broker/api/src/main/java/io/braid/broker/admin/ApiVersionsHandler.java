@@ -31,10 +31,7 @@ public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRe
     private final int nodeId;
     private final MetadataSource metadata;
 
-    /**
-     * @param catalog the APIs of the listener
-     * @param nodeId this broker's id
-     */
+    /** Creates the handler for a listener that serves the APIs in {@code catalog}. */
     public ApiVersionsHandler(ApiCatalog catalog, int nodeId, MetadataSource metadata) {
         this.catalog = catalog;
         this.nodeId = nodeId;

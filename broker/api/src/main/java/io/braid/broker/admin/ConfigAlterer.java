@@ -68,8 +68,8 @@ public final class ConfigAlterer {
     }
 
     /**
-     * Applies or only validates the changes. Completes once this broker's image reflects them, with one result per
-     * resource, in order.
+     * Applies or only validates the changes. Completes once this broker's metadata image reflects them, with one result
+     * per resource, in order.
      */
     CompletableFuture<List<ApiError>> alter(Caller caller, List<Alteration> alterations, boolean validateOnly) {
         ClusterImage image = metadata.image();

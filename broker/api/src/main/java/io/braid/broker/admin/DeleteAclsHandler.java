@@ -114,7 +114,7 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
         });
     }
 
-    /** Estimates a match in the response. Each filter lists its own matches, so an ACL can appear many times. */
+    /** Estimates the bytes that a matching ACL adds to the response. An ACL appears once per filter that it matches. */
     private static long bytesOf(AclBinding acl) {
         return MATCH_BYTES
                 + acl.pattern().name().length()

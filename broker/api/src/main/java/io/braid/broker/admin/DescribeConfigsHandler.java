@@ -37,7 +37,7 @@ import org.apache.kafka.common.requests.ApiError;
 public final class DescribeConfigsHandler
         implements ChargingHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
 
-    /** The estimated heap of an entry with its synonyms. Its strings are shared with the metadata. */
+    /** The estimated heap usage of a config entry and its synonyms, whose strings are shared with the metadata. */
     private static final int ENTRY_BYTES = 192;
 
     private final MetadataSource metadata;
@@ -86,7 +86,7 @@ public final class DescribeConfigsHandler
                 : Optional.empty();
     }
 
-    /** The cache key for topics with identical descriptions, because a request may list thousands of them. */
+    /** Identifies topics with identical configs, which share one description, because a request may list thousands. */
     private record CacheKey(Map<String, String> own, List<PrefixRules.Rule> rules, Set<String> keys) {}
 
     private DescribeConfigsResult described(
@@ -154,7 +154,7 @@ public final class DescribeConfigsHandler
         return result;
     }
 
-    /** Returns the wire value: null for a secret, and for "" (unset) unless the key is a list, which may be empty. */
+    /** Returns the value to send: null for a secret, and null for "" (unset) unless the key's type is a list. */
     private static String wireValue(ConfigEntry entry, String value) {
         boolean unset = value.isEmpty() && entry.key().type().wire() != ConfigType.Wire.LIST;
         return unset || entry.isSensitive() ? null : value;

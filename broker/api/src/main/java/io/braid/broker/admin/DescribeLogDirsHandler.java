@@ -40,10 +40,7 @@ public final class DescribeLogDirsHandler
     private final LogDirs logDirs;
     private final Executor background;
 
-    /**
-     * @param nodeId this broker's id
-     * @param background builds the responses
-     */
+    /** Creates a handler that builds its responses on {@code background}. */
     public DescribeLogDirsHandler(
             int nodeId, MetadataSource metadata, Authorizer authorizer, LogDirs logDirs, Executor background) {
         this.nodeId = nodeId;
@@ -78,7 +75,7 @@ public final class DescribeLogDirsHandler
         return new DescribeLogDirsResponseData().setErrorCode(error.code());
     }
 
-    /** Returns every shard with a replica on this broker, each with an empty list, which selects all its partitions. */
+    /** Maps each shard with a replica on this broker to an empty list, which selects all its partitions. */
     private Map<Integer, List<Partition>> localShards(ClusterImage image) {
         Map<Integer, List<Partition>> wanted = new LinkedHashMap<>();
         for (ShardImage shard : image.shards()) {

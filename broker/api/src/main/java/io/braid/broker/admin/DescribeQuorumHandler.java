@@ -110,9 +110,7 @@ public final class DescribeQuorumHandler
         return response;
     }
 
-    /**
-     * Both timestamps are the leader's last contact with the replica, because the last caught-up time is not tracked.
-     */
+    /** Reports the leader's last contact as both timestamps, because the last caught-up time is not tracked. */
     private ReplicaState replica(int nodeId, long logEndIndex, long silentMs) {
         long lastContactMs = silentMs < 0 ? -1 : nowMs.getAsLong() - silentMs;
         return new ReplicaState()

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Writes a message into an error response, if its API has fields for one. */
 final class ErrorMessages {
-    /** Further rows get only the error code, so that the error response stays small. */
+    /** The number of response entries that get the message. The rest get only the error code, to save space. */
     private static final int MAX_ROWS = 10_000;
 
     private static final int DESCRIBE_GROUPS_WITH_MESSAGES = 6;

@@ -8,9 +8,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Limits how many listings of all groups, transactions or stored partitions are built concurrently. Their parts are collected from many shards
- * and can be charged only when they are complete. Further listings wait in the order of their arrival; the limits on requests bound the queue.
- * Requests must have passed {@link ResponseLimits}. Thread-safe.
+ * Limits how many ListGroups, ListTransactions and DescribeLogDirs responses are built concurrently, because they are
+ * collected from many shards and their memory can be charged only once they are complete. Further requests wait in
+ * arrival order; the request limits bound the queue. Requests must have passed {@link ResponseLimits}. Thread-safe.
  */
 public final class ListingQueue implements RequestHandler {
     static final int MAX_RUNNING = 2;

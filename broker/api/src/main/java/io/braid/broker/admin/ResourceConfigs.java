@@ -68,7 +68,8 @@ public final class ResourceConfigs {
     }
 
     /**
-     * Returns all configs of a resource that passed {@link #validateResource}. For broker "", returns only those that are set.
+     * Returns all configs of a resource that passed {@link #validateResource}. For broker "" (the cluster-wide
+     * defaults), returns only the configs that are set.
      */
     List<ConfigEntry> describe(ClusterImage image, ConfigResource resource) {
         Map<String, String> set = ConfigLocation.of(resource).in(image);
@@ -105,7 +106,7 @@ public final class ResourceConfigs {
         };
     }
 
-    /** Cross-validates the individually valid configs that result from a change, and returns the error, if any. */
+    /** Cross-validates the configs that result from a change, each valid on its own. Returns the error, if any. */
     Optional<ApiError> invalidTogether(ClusterImage image, ConfigResource resource, Map<String, String> resulting) {
         DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
         return switch (resource.type()) {
@@ -124,7 +125,7 @@ public final class ResourceConfigs {
         return resource.type() == ConfigResource.Type.BROKER && !brokers.isKnown(key);
     }
 
-    /** Returns the broker config of which an unknown key is probably a misspelling. */
+    /** Returns the known broker config that an unknown key most resembles. */
     Optional<String> suggestKey(String key) {
         return brokers.nearestKey(key);
     }

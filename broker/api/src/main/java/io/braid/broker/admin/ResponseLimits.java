@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the responses whose size the request does not bound. Each gets a {@link ResponseMemory}. A {@link ChargingHandler} charges it while
- * building; any other response is charged by its encoded size when it is complete. A response that does not fit is replaced by the API's
- * error response. Thread-safe.
+ * Limits the memory of responses that can be much larger than their request. Each gets a {@link ResponseMemory}. A
+ * {@link ChargingHandler} charges it while building; any other response is charged by its encoded size when it is
+ * complete. A response that does not fit is replaced by the API's error response. Thread-safe.
  */
 public final class ResponseLimits {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseLimits.class);

@@ -51,7 +51,7 @@ final class FetchBudget {
         }
     }
 
-    /** Adjusts the reserved amount unconditionally, because the first batch of a response may exceed every limit. */
+    /** Adjusts the reserved bytes unconditionally, because a response's first batch may exceed every limit. */
     void add(long bytes) {
         held.addAndGet(bytes);
         heldByConnection.addAndGet(bytes);

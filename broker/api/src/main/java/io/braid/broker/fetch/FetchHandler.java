@@ -86,7 +86,7 @@ public final class FetchHandler implements ApiHandler {
         return service.waiting().get();
     }
 
-    /** Returns the bytes of records in memory that have not been sent yet. */
+    /** Returns the size in bytes of the fetched records that are in memory and not yet sent. */
     public long heldBytes() {
         return service.budget().heldBytes();
     }
@@ -156,8 +156,6 @@ public final class FetchHandler implements ApiHandler {
         });
         return client;
     }
-
-    // ---- sessions
 
     private void serve(Client client) {
         RequestContext ctx = client.fetches.peek();
@@ -281,8 +279,6 @@ public final class FetchHandler implements ApiHandler {
             serve(client);
         }
     }
-
-    // ---- responses
 
     private FetchResponseData response(RequestContext ctx, FetchSession session, List<FetchPartition> found) {
         boolean byId = namesById(ctx);

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * One partition of a fetch session: the client's position, the offsets last sent to it, and the result of the current
- * round.
+ * {@link FetchRound}.
  *
  * <p>Owned by the connection's event loop. The shard thread calls {@link #onData} and {@link #onChange}.
  */
@@ -87,8 +87,6 @@ final class FetchPartition implements FetchInterest {
         return currentLeaderEpoch;
     }
 
-    // ---- readiness
-
     boolean inReadyList() {
         return inReadyList;
     }
@@ -119,8 +117,6 @@ final class FetchPartition implements FetchInterest {
     void interestShard(int shard) {
         interestShard = shard;
     }
-
-    // ---- one round
 
     /** Starts a pass with the partition's current shard, or with the error that explains why it has none. */
     void locate(Uuid id, int shard, Errors cause) {
@@ -178,8 +174,7 @@ final class FetchPartition implements FetchInterest {
     }
 
     /**
-     * Returns whether the client sent its last fetched epoch and this replica is the leader, which alone can detect
-     * divergence.
+     * Returns whether the client sent its last fetched epoch and this is the leader, which alone detects divergence.
      */
     private boolean checksDivergence() {
         return lastFetchedEpoch >= 0 && snapshot.leads();
@@ -206,9 +201,7 @@ final class FetchPartition implements FetchInterest {
         }
     }
 
-    /**
-     * Returns the end of the client's last fetched epoch if its log has diverged. The client then receives no records.
-     */
+    /** Returns the end of the client's last fetched epoch if its log has diverged, in which case it gets no records. */
     Optional<EpochEnd> divergence() {
         return divergence;
     }
@@ -229,7 +222,7 @@ final class FetchPartition implements FetchInterest {
         return error;
     }
 
-    /** Returns null if the partition was not found. */
+    /** Returns the snapshot from the shard, or null if the partition was not found. */
     PartitionSnapshot snapshot() {
         return snapshot;
     }
@@ -238,7 +231,7 @@ final class FetchPartition implements FetchInterest {
         return error == Errors.NONE && !isRedirected() && snapshot.view().isPresent() && fetchOffset < endOffset;
     }
 
-    /** Returns the first offset that the client may not read. */
+    /** Returns the offset at which the records that the client may read end (exclusive). */
     long endOffset() {
         return endOffset;
     }

@@ -20,12 +20,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One fetch from its arrival to its response. Each pass takes snapshots of the partitions in their shards, reads from their
- * {@link FetchSource}s, and then responds or waits.
+ * One fetch request from its arrival to its response. A round consists of passes: each takes snapshots of the
+ * partitions in their shards, reads from their {@link FetchSource}s, and then responds or waits.
  *
- * <p>The steps run on the connection's event loop, one at a time. Between two steps, shard threads take the snapshots and a
- * reader thread may read from disk. A waiting round starts another pass when the session has been signaled enough new bytes,
- * or at its deadline.
+ * <p>The steps run on the connection's event loop, one at a time. Between two steps, shard threads take the snapshots
+ * and a reader thread may read from disk. A waiting round starts another pass when the shards have signaled enough new
+ * bytes to the session, or at its deadline.
  */
 final class FetchRound {
     /** Receives the partitions of the response with their records, at most once. */
@@ -36,7 +36,7 @@ final class FetchRound {
     private enum State {
         /** A pass is in flight. It ends in {@link FetchRound#conclude}, so nothing else may start one. */
         READING,
-        /** The client knows a newer leader epoch than this broker. The pass restarts when the metadata arrives or times out. */
+        /** The client knows a newer leader epoch than this broker. The pass restarts on new metadata or a timeout. */
         AWAITING_METADATA,
         /** The last pass found too few bytes. No records are held, and the deadline timer is running. */
         AWAITING_DATA,
@@ -57,7 +57,7 @@ final class FetchRound {
     private final ReadQuota quota;
     private final Responder responder;
 
-    /** The partitions that were unknown or denied when the request arrived. As in Kafka, their errors do not end the wait. */
+    /** The partitions that were unknown or denied on arrival. As in Kafka, their errors do not end the wait. */
     private final Set<FetchPartition> rejected = new HashSet<>();
 
     private State state = State.READING;
@@ -322,7 +322,7 @@ final class FetchRound {
         }
     }
 
-    /** Pauses before waiting, so that a stream of entries that the source filters out does not start a pass for each one. */
+    /** Pauses before waiting, so that not every entry that the source filters out starts a pass. */
     private void awaitAfterPause(long bytes) {
         int before = passes;
         var unused = eventLoop.schedule(

@@ -25,7 +25,7 @@ record FetchService(
         FetchLimits limits,
         FetchBudget budget,
         AtomicInteger waiting) {
-    /** Returns the same service with a budget that also counts the records of one connection. */
+    /** Returns the same service with a budget that also tracks the bytes held by one connection. */
     FetchService forConnection() {
         return new FetchService(
                 shards, metadata, names, selector, readers, allocator, limits, budget.forConnection(), waiting);

@@ -15,7 +15,7 @@ final class FetchSessions {
     private final Map<Integer, FetchSession> sessions = new HashMap<>();
     private final FetchLimits limits;
     private final Principal user;
-    private long chargedBytes; // for all of these sessions
+    private long chargedBytes; // the heap charged for all sessions of this connection
 
     FetchSessions(FetchLimits limits, Principal user) {
         this.limits = limits;
@@ -50,7 +50,7 @@ final class FetchSessions {
         return id;
     }
 
-    /** Charges the growth of a session, which may be negative. Returns false and charges nothing if there is no room. */
+    /** Charges a session's growth, which may be negative, to the heap budget. Returns false if it does not fit. */
     boolean tryCharge(long heapBytes) {
         if (heapBytes < 0) {
             limits.sessionHeap().release(user, -heapBytes);
@@ -65,7 +65,7 @@ final class FetchSessions {
         sessions.put(session.id(), session);
     }
 
-    /** @param heapBytes the charge for this session */
+    /** @param heapBytes the heap that was charged for this session */
     void remove(FetchSession session, long heapBytes) {
         sessions.remove(session.id());
         limits.sessionSlots().release(user, 1);

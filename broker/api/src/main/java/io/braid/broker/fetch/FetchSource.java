@@ -45,7 +45,7 @@ interface FetchSource {
     /** Positions the source at the fetch offset and returns the error for that offset, or {@code NONE}. */
     Errors seek(PartitionSnapshot snapshot, long fetchOffset);
 
-    /** Returns the first offset that the client may not read. Called only if the partition has data to read; may block. */
+    /** Returns the exclusive end of the records that the client may read. Called only if there is data; may block. */
     long endOffset(FetchPartition p) throws IOException;
 
     /** Returns the high watermark to report to the client. */

@@ -28,7 +28,10 @@ record ViewSource(ViewReader reader) implements FetchSource {
         return shard.sharedLog(p.topicId(), p.currentLeaderEpoch(), p.fetchOffset(), reader::at, interest);
     }
 
-    /** Continues at the log start offset if the fetch offset is below it, because most deleted entries were not in the view. */
+    /**
+     * Raises a fetch offset that is below the log start offset instead of failing, because most deleted entries were
+     * not in the view.
+     */
     @Override
     public Errors seek(PartitionSnapshot snapshot, long fetchOffset) {
         reader.seek(fetchOffset, snapshot.leaderEpoch());
@@ -43,7 +46,7 @@ record ViewSource(ViewReader reader) implements FetchSource {
                 : p.endOffset();
     }
 
-    /** A client may be positioned after the view's last record, and its lag must not become negative. */
+    /** Never below the fetch offset: a client may be past the view's last record, and lag must not be negative. */
     @Override
     public long highWatermark(FetchPartition p) {
         return Math.min(p.snapshot().highWatermark(), Math.max(p.endOffset(), p.fetchOffset()));

@@ -15,8 +15,9 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The brokers and shards of one image as the clients of one listener see them. Holds the part of a Metadata response
- * that all partitions of a shard share, so its size depends on the number of shards, not partitions.
+ * The brokers and shards of one metadata image as the clients of one listener see them (unrelated to view topics).
+ * Holds the part of a Metadata response that all partitions of a shard share, so its size depends on the number of
+ * shards, not partitions.
  *
  * <p>Immutable, including shard readiness, so a response that is built in several passes is consistent.
  */
@@ -90,8 +91,8 @@ final class ListenerView {
     }
 
     /**
-     * The gateway appears as the leader of every shard that has one, even if that is not ready yet, because the gateway
-     * waits for it.
+     * Advertises the gateway as the leader of every shard that has a leader, even one that is not ready yet, because
+     * the gateway waits for it.
      */
     private Shard view(ShardImage shard, GatewayView.Node node) {
         int leader = shard.leader();

@@ -33,14 +33,14 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Handles Metadata: returns the brokers, and each partition's leader, replicas and in-sync replicas, which are those of
- * its shard. Topics are requested by name, by id (from version 12), or all together. A missing topic is auto-created if
- * both the client and the broker allow it, and the response waits for the creation. If the response would be too large,
- * its widest topics get {@link Errors#POLICY_VIOLATION} instead of partitions, so clients can still list all topics and
- * use the others.
+ * its shard. A request selects topics by name or by id (from version 12), or selects all topics. A missing topic is
+ * auto-created if both the client and the broker allow it, and the response waits for the creation. If the response
+ * would be too large, the topics with the most partitions get {@link Errors#POLICY_VIOLATION} instead of partitions, so
+ * clients can still list all topics and use the others.
  *
- * <p>A leader is advertised only once it accepts writes (see {@link ShardReadiness}). Responses and the leader hints of
- * the data path (KIP-951) come from the same image, so Metadata never lags behind an epoch that this broker has
- * announced.
+ * <p>A leader is advertised only once it accepts writes (see {@link ShardReadiness}). Responses and the leader hints in
+ * Produce and Fetch responses (KIP-951) come from the same metadata image, so Metadata never lags behind an epoch that
+ * this broker has announced.
  */
 public final class MetadataHandler implements ChargingHandler<MetadataRequestData, MetadataResponseData> {
 
@@ -48,7 +48,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     private static final short FIRST_VERSION_WITH_OPERATIONS = 8;
     private static final short LAST_VERSION_WITH_CLUSTER_OPERATIONS = 10;
 
-    /** Responses up to this many partitions are built on the event loop, which takes about 0.5 ms. */
+    /** Responses with up to this many partitions are built on the event loop, which takes about 0.5 ms. */
     private static final int SMALL_PARTITIONS = 20_000;
     /** The time that a response waits for auto-creation before it reports the topics as unknown. */
     private static final long CREATE_WAIT_MS = 5_000;
@@ -138,8 +138,6 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         return topic.name() != null ? image.topic(topic.name()) : image.topic(topic.topicId());
     }
 
-    // ---- all topics
-
     private MetadataResponseData allTopics(
             Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
         ListenerView view = views.of(caller.listener());
@@ -158,8 +156,6 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
                         .map(topic -> describe(caller, version, operations, view, topic, maxPartitions))
                         .iterator());
     }
-
-    // ---- by id
 
     private MetadataResponseData topicsById(
             Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
@@ -184,8 +180,6 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         }
         return response;
     }
-
-    // ---- by name
 
     /** Returns the missing topics that may be auto-created. */
     private Set<String> missingToCreate(Caller caller, MetadataRequestData request, Collection<String> names) {
@@ -239,8 +233,6 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         }
         return response;
     }
-
-    // ---- building the response
 
     private <K> List<TopicImage> visible(Caller caller, Collection<K> keys, Function<K, Optional<TopicImage>> find) {
         List<TopicImage> topics = new ArrayList<>(keys.size());

@@ -5,14 +5,15 @@ import java.util.List;
 
 /** Decides which topics of a Metadata response are described with their partitions. Stateless. */
 final class MetadataSize {
-    /** The fields of a topic besides its name and partitions, in the largest version. */
+    /** The size of a topic's fields besides its name and partitions, in the version where they are largest. */
     private static final int TOPIC_BYTES = 29;
 
     private MetadataSize() {}
 
     /**
-     * Returns the largest partition count up to which topics fit into the response; wider topics get an error instead of partitions. The
-     * widest topics are omitted first, by powers of two, so the result does not depend on the order of the topics.
+     * Returns the largest partition count that a topic may have for the response to fit; larger topics get an error
+     * instead of partitions. The limit is lowered by powers of two, so the result does not depend on the order of the
+     * topics.
      *
      * @return -1 if not even the names fit
      */

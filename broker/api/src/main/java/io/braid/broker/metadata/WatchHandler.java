@@ -29,13 +29,11 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Thread-safe. A waiting watch is owned by its connection's event loop.
  */
 public final class WatchHandler implements ApiHandler {
-    /**
-     * The maximum total number of topics in waiting watches. Beyond it, clients get an error and try another broker.
-     */
+    /** The maximum number of topics in all waiting watches. Beyond it, clients get an error and try another broker. */
     static final int MAX_WAITING_TOPICS = 2_000_000;
 
     private static final int MAX_NAME_LENGTH = 249;
-    /** Responses up to this many topics are built on the event loop. */
+    /** Responses with up to this many topics are built on the event loop. */
     private static final int FEW_TOPICS = 1_000;
     /** The maximum wait of a client that has newer metadata than this broker. */
     private static final int LAG_WAIT_MS = 1_000;

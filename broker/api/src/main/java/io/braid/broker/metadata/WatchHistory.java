@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The recent metadata changes, from which a client with a known version receives a delta. Bounded by the number of
- * changes and of their entries; a client with an older version receives the full state. Thread-safe.
+ * The recent metadata changes, from which a client with a known version receives a delta. Both the number of changes
+ * and their total size are bounded; a client whose version is too old receives the full state. Thread-safe.
  */
 public final class WatchHistory {
     static final int MAX_CHANGES = 1_024;
@@ -46,7 +46,6 @@ public final class WatchHistory {
     private long from = -1; // the changes after this version are known; -1 if none are
     private Optional<ClusterImage> newest = Optional.empty(); // the image after the last change
 
-    /** Returns the difference between two images. */
     public static Difference between(ClusterImage before, ClusterImage after) {
         return difference(after.changesSince(before));
     }

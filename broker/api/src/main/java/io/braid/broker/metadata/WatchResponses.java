@@ -132,7 +132,7 @@ public final class WatchResponses {
         return shards;
     }
 
-    /** A fenced leader is no longer advertised, although its shard may not have changed. */
+    /** Needed because fencing a leader stops it from being advertised, even if its shard has not changed. */
     private static boolean isLedByOneOf(Set<Integer> brokers, ShardImage shard) {
         return !brokers.isEmpty() && brokers.contains(shard.leader());
     }

@@ -37,7 +37,6 @@ public final class DeleteRecordsHandler
         this.settings = settings;
     }
 
-    /** The result for one partition. */
     private record Outcome(Errors error, long lowWatermark) {
         static Outcome failed(Errors error) {
             return new Outcome(error, -1);

@@ -63,7 +63,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                         ctx.reply(response(requested, request.isolationLevel() == READ_COMMITTED, ctx.apiVersion()))));
     }
 
-    /** Returns one entry per partition, with an error if the request repeats the partition or its timestamp is unsupported. */
+    /** Returns one entry per partition, with an error if the partition is repeated or its timestamp unsupported. */
     private static List<PartitionLookup.RequestedPartition<OffsetQuery>> requestedPartitions(
             ListOffsetsRequestData request, short version) {
         Map<TopicPartition, PartitionLookup.RequestedPartition<OffsetQuery>> requested = new LinkedHashMap<>();
@@ -147,7 +147,9 @@ public final class ListOffsetsHandler implements ApiHandler {
                 .setLeaderEpoch(version >= FIRST_VERSION_WITH_EPOCH ? found.leaderEpoch() : NO_EPOCH);
     }
 
-    /** Adds the number of records to the response, and returns the offset to report. */
+    /**
+     * Runs a count or shift query on a view, adds the record count to the response, and returns the offset to report.
+     */
     private static long query(
             ViewedLog log,
             ViewQuery query,

@@ -44,7 +44,7 @@ final class ProducerDescriptions implements IntFunction<PartitionResponse> {
         this.producers = producers;
     }
 
-    /** Describes the next partition, which has this index. */
+    /** Describes the next requested partition, whose index is {@code partition}. */
     @Override
     public PartitionResponse apply(int partition) {
         PartitionLookup.RequestedPartition<String> next = requested.next();

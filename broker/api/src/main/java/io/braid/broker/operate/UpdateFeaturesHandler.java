@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class UpdateFeaturesHandler
         implements RespondingHandler<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
-    /** From this version on, a request can be validate-only, and the response has no per-feature results. */
+    /** From this version on, the response has no per-feature results. */
     private static final short FIRST_VERSION_WITHOUT_RESULTS = 2;
 
     private final MetadataSource metadata;

@@ -58,8 +58,6 @@ final class BatchCheck {
         return RecordRules.apply(records, scan, rules, nowMs);
     }
 
-    // ---- frame and header
-
     private static Optional<CheckedBatch> checkFrame(ByteBuffer records) {
         if (records == null || !records.hasRemaining()) {
             return invalid("the request has no batch for the partition; send exactly one");

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param error NONE, or why the batch is rejected
  * @param message the error message for the client, or null
  * @param badRecords the records that caused the rejection, if it is due to individual records
- * @param batch the batch to append, either a view of the request or a re-encoded copy; null after an error
+ * @param batch the batch to append, either a slice of the request or a re-encoded copy; null after an error
  * @param logAppendTimeMs the timestamp that the broker set, or -1
  */
 record CheckedBatch(Errors error, String message, List<BadRecord> badRecords, ByteBuffer batch, long logAppendTimeMs) {

@@ -11,7 +11,7 @@ final class CompressedRecords {
     /** An upper bound on the size of the varints before a key or value. */
     private static final int MAX_VARINTS_BYTES = 32;
 
-    /** Direct, like request frames, because code that sees both kinds of buffer runs three times slower. */
+    /** Direct, like request frames, because code that handles both direct and heap buffers runs three times slower. */
     private static final ThreadLocal<ByteBuffer> WINDOWS =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(WINDOW_BYTES));
 
@@ -98,10 +98,7 @@ final class CompressedRecords {
         return decompressedBytes - window.remaining();
     }
 
-    /**
-     * Decompresses until the window holds {@code bytes} bytes. Returns false if the input ends first or they do not
-     * fit.
-     */
+    /** Decompresses until the window holds {@code bytes} bytes. Returns false if they do not fit or the input ends. */
     private boolean has(int bytes) throws IOException {
         if (window.remaining() >= bytes) {
             return true;

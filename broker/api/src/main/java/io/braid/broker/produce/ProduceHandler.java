@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * Handles Produce: validates batches, submits them to their shards, and responds according to {@code acks}. Supports
  * versions 3 to 13; versions 0 to 2 are advertised but rejected (KAFKA-18659).
  *
- * <p>Thread-safe. The batches are views of the request's frame, which is retained until the response.
+ * <p>Thread-safe. The batches are slices of the request's frame, which is retained until the response.
  */
 public final class ProduceHandler implements ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
@@ -55,7 +55,7 @@ public final class ProduceHandler implements ApiHandler {
     private static final short FIRST_VERSION_WITH_HINTS = 10;
     private static final short ACKS_ALL = -1;
 
-    /** The estimated heap of a rejected record in the response, with its message. */
+    /** The estimated heap usage of a rejected record's entry in the response, including its message. */
     private static final long BAD_RECORD_BYTES = 256;
 
     private final Shards shards;
@@ -130,10 +130,7 @@ public final class ProduceHandler implements ApiHandler {
         });
     }
 
-    /** One topic of a request. */
     private record TopicProduce(Uuid id, String name, List<PartitionProduce> partitions) {}
-
-    // ---- routing
 
     private Errors validate(RequestContext ctx, ProduceRequestData request) {
         if (ctx.apiVersion() < FIRST_VERSION_WITH_BATCHES) {
@@ -206,8 +203,6 @@ public final class ProduceHandler implements ApiHandler {
         }
     }
 
-    // ---- appending
-
     private void append(RequestContext ctx, ClusterImage validated, List<TopicProduce> topics, boolean allAcks) {
         Map<Integer, List<PartitionAppend>> byShard = new LinkedHashMap<>();
         for (TopicProduce topic : topics) {
@@ -263,12 +258,11 @@ public final class ProduceHandler implements ApiHandler {
         }
     }
 
-    // ---- responding
-
     private void respond(RequestContext ctx, List<TopicProduce> topics) {
         count(topics);
         if (isCutOff(topics)) {
-            // After an error response, clients would ask this idle broker for the new leader, which it does not know.
+            // Given an error response, clients would ask this isolated broker for the new leader, which it does not
+            // know.
             ctx.close("this broker is cut off from the cluster");
             return;
         }

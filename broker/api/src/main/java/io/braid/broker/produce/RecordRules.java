@@ -68,8 +68,6 @@ final class RecordRules {
         }
     }
 
-    // ---- topic rules
-
     private static boolean isAllowed(RecordScan records, BatchRules rules, long nowMs) {
         return (!rules.keysRequired() || records.allKeyed())
                 && (rules.logAppendTime()

@@ -113,8 +113,6 @@ final class RecordScan {
         }
     }
 
-    // ---- one record
-
     /** Scans a record that is entirely in the buffer, from after its length field to {@code end}. */
     void add(ByteBuffer in, int from, int end, int index) {
         if (!addPlain(in, from, end, index)) {
@@ -226,8 +224,6 @@ final class RecordScan {
         }
         return bytes + Math.max(0, length);
     }
-
-    // ---- varints
 
     static int endOfVarint(ByteBuffer in, int from) {
         int at = from;

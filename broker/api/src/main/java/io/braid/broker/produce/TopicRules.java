@@ -4,12 +4,10 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.Optional;
 
-/**
- * Provides each topic's rules for produced batches. Thread-safe; must be fast, because every produce request calls it.
- */
+/** Provides each topic's rules for produced batches. Thread-safe; called by every produce, so it must be fast. */
 @FunctionalInterface
 public interface TopicRules {
-    /** The batch rules and the in-sync replicas that acks=all requires. */
+    /** The batch rules and the number of in-sync replicas that acks=all requires. */
     record Settings(BatchRules batch, int minInSyncReplicas) {}
 
     Settings of(ClusterImage image, TopicImage topic);

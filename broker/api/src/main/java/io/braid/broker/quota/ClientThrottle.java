@@ -96,7 +96,10 @@ public final class ClientThrottle implements RequestHandler {
         });
     }
 
-    /** Sums the records for each prefix with a byte rate. Topics that the client may not write to cost their owner nothing. */
+    /**
+     * Sums the produced bytes per topic prefix that has a byte rate quota. Skips topics that the client may not write
+     * to, so that it cannot use up their quota.
+     */
     private Map<String, Double> bytesByPrefix(RequestContext request, ProduceRequestData produce) {
         ClusterImage image = metadata.get();
         Map<String, Double> bytes = new HashMap<>();

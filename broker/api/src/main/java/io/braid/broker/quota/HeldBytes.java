@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds the requests that wait for a quota. They occupy the memory that all requests share, so throttled clients could otherwise
- * stall every other client. Thread-safe.
+ * Limits the bytes of requests that wait for a quota. They occupy the memory that all requests share, so throttled
+ * clients could otherwise stall every other client. Thread-safe.
  */
 public final class HeldBytes {
-    /** Share of the memory for requests that waiting requests may occupy. */
+    /** The percentage of request memory that waiting requests may occupy. */
     public static final int PERCENT = 50;
-    /** Share of the memory for requests that the waiting requests of one authenticated user may occupy. */
+    /** The percentage of request memory that the waiting requests of one authenticated user may occupy. */
     public static final int USER_PERCENT = 25;
 
     private final long maxBytes;
@@ -25,7 +25,7 @@ public final class HeldBytes {
         this.maxUserBytes = requestBytes / 100 * USER_PERCENT;
     }
 
-    /** Returns the bound for a user. */
+    /** Returns how many bytes the waiting requests of a user may occupy. */
     long limit(Principal user) {
         return user.equals(Principal.ANONYMOUS) ? maxBytes : maxUserBytes;
     }

@@ -10,9 +10,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** The current quotas, and how much of them each holder has used on this broker. Thread-safe. */
+/**
+ * The current quotas, and how much of them each entity has used on this broker. An entity that exceeds its rate is
+ * <em>in debt</em>; debt is measured as the time needed to pay it off at that rate. Thread-safe.
+ */
 public final class QuotaAccounts {
-    /** Debt up to which a consumer still gets records, so that consumers that share a quota rarely get empty responses. */
+    /** A consumer gets records up to this debt, so that consumers that share a quota rarely get empty responses. */
     static final long READ_TOLERANCE_MS = 1_000;
 
     private final LongSupplier clockNs;
@@ -49,7 +52,7 @@ public final class QuotaAccounts {
         return free;
     }
 
-    /** Returns the quota of the client that sent a fetch. One response holds at most one second of it. */
+    /** Returns the quota of the client that sent a fetch. A response holds at most one second's worth of bytes. */
     public ReadQuota readQuota(RequestContext fetch) {
         if (!uses(QuotaKey.CONSUMER_BYTE_RATE)) {
             return ReadQuota.NONE;
@@ -91,7 +94,9 @@ public final class QuotaAccounts {
         return new Account(QuotaKey.PRODUCER_BYTE_RATE, prefix, all -> all.ofPrefix(prefix));
     }
 
-    /** One kind of quota of one client or prefix. It follows changes of the quota, and charges nothing while there is none. */
+    /**
+     * One kind of quota of one client or prefix. Tracks changes to the quota, and charges nothing while none is set.
+     */
     final class Account {
         private final QuotaKey key;
         private final String owner;

@@ -15,11 +15,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 final class RequestUsage {
     /**
-     * Debt up to which a request is served immediately, like the ten seconds of Kafka's quota window. Clients that respect their
-     * throttle time rarely exceed it; clients that reconnect or add connections do.
+     * A request is served immediately up to this debt, which mirrors Kafka's ten-second quota window. Clients that
+     * respect their throttle time rarely exceed it; clients that reconnect or add connections do.
      */
     static final long TOLERANCE_MS = 10_000;
-    /** Longest wait that cannot be shortened later: a mute after a response, or the throttle time of a fetch. */
+    /** The longest wait that cannot be shortened later: muting a connection, or the throttle time of a fetch. */
     static final int MAX_FIXED_WAIT_MS = 1_000;
 
     private static final int MIN_TIMEOUT_MS = 30_000;
@@ -58,8 +58,8 @@ final class RequestUsage {
     }
 
     /**
-     * Charges the partitions that the request creates or deletes. A client in debt is rejected if it supports the error
-     * (KIP-599).
+     * Charges the partitions that the request creates or deletes. A client in debt is rejected if it supports
+     * THROTTLING_QUOTA_EXCEEDED (KIP-599).
      */
     void mutate(TopicMutations planned) {
         mutationAccount = accounts.of(QuotaKey.CONTROLLER_MUTATION_RATE, request);
@@ -87,14 +87,14 @@ final class RequestUsage {
         return Delay.remainingMs(admission, accounts.nowNs());
     }
 
-    /** Returns how long the request may wait. A producer has given up after its timeout, and may have sent the records again. */
+    /** Returns how long the request may wait. After its timeout, a producer has given up and may have resent it. */
     long timeoutMs() {
         return request.body() instanceof ProduceRequestData produce && produce.acks() != 0
                 ? Math.min(MAX_TIMEOUT_MS, Math.max(MIN_TIMEOUT_MS, produce.timeoutMs()))
                 : MAX_TIMEOUT_MS;
     }
 
-    /** Refunds a request that is not served, and closes its connection. */
+    /** Refunds the quota charged for a request that will not be served, and closes its connection. */
     void drop(String reason) {
         writes.forEach(write -> write.account().charge(-write.amount()));
         if (mutations != null) {
@@ -143,7 +143,8 @@ final class RequestUsage {
     }
 
     /**
-     * Refunds the topics that failed. Clients that support the error learn of their debt when they next change a topic.
+     * Refunds the charge for topics that failed. Clients that support THROTTLING_QUOTA_EXCEEDED learn of their debt
+     * when they next change a topic.
      */
     private int settleMutations(ApiMessage response) {
         long changed = mutations.partitions(response);

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces the {@code stored_bytes} limits of topic prefixes. In each round, every broker sums the partitions that it
- * leads and reports to the broker with the lowest id, which responds with the cluster totals. A write therefore costs
- * only a lookup, and a full prefix is detected within two rounds. Thread-safe.
+ * Enforces the {@code stored_bytes} limits of topic prefixes. In each round, every broker sums the sizes of the
+ * partitions that it leads and reports to the unfenced broker with the lowest id, which responds with the cluster
+ * totals. A write therefore costs only a lookup, and a full prefix is detected within two rounds. Thread-safe.
  */
 public final class StoredLimits {
     /** The interval at which {@link #poll} must be called. */
@@ -155,8 +155,6 @@ public final class StoredLimits {
         stored = bytes;
         full = Map.copyOf(above);
     }
-
-    // ---- aggregation
 
     private CompletableFuture<StoredBytesResponse> report(ClusterImage image, Map<String, Long> own) {
         StoredBytesRequest request = new StoredBytesRequest(image.clusterId(), brokerId, own);

@@ -6,10 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The cluster's stored bytes by prefix, summed over the brokers' reports. Has no clock or network dependencies. Callers
- * must hold its lock.
- */
+/** The cluster's stored bytes by prefix, summed over the brokers' reports. Callers must synchronize on it. */
 final class StoredTotals {
     /** Reports older than this are considered missing. */
     static final long MAX_REPORT_AGE_MS = 60_000;

@@ -18,7 +18,7 @@ final class ThrottleTime {
         try {
             response.getClass().getMethod("setThrottleTimeMs", int.class).invoke(response, waitMs);
         } catch (NoSuchMethodException e) {
-            // the client is still throttled by the mute
+            // muting the connection still throttles the client
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot set the throttle time of " + response.getClass(), e);
         }

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Holds back a connection's requests in their order, and keeps the connection muted, until its delays are over. It mutes in short
- * steps, so that a raised quota applies immediately. Owned by the connection's event loop.
+ * Queues a connection's requests in order and keeps the connection muted until its quota delays are over. It mutes in
+ * short steps, so that a raised quota applies immediately. Owned by the connection's event loop.
  */
 final class ThrottledConnection {
     static final int CHECK_INTERVAL_MS = 200;

@@ -1,8 +1,8 @@
 package io.braid.broker.quota;
 
 /**
- * Tracks the use of a rate. Unused quota accumulates up to a burst; use beyond that becomes debt, which the rate pays off. Not
- * thread-safe.
+ * Tracks usage against a rate limit. Unused quota accumulates up to a burst; usage beyond that becomes debt, which is
+ * paid off at the rate. Not thread-safe.
  */
 final class TokenBucket {
     private final double burstSeconds;
@@ -10,7 +10,7 @@ final class TokenBucket {
     private double rate;
     private long lastNs;
 
-    /** Creates a full bucket that holds {@code burstSeconds} of the rate. */
+    /** Creates a full bucket that holds {@code burstSeconds} seconds' worth of quota. */
     TokenBucket(double rate, double burstSeconds, long nowNs) {
         this.rate = rate;
         this.burstSeconds = burstSeconds;

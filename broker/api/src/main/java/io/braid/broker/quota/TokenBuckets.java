@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
 /**
- * The token buckets of all quota holders. Clients choose their ids, so the table is bounded. Only full buckets are removed, which
- * never forgives debt. While the table has no room, the new holders of a user share an overflow bucket. Thread-safe.
+ * The token buckets of all quota holders (the entities that quotas apply to). Clients choose their ids, so the table is
+ * bounded. Only full buckets are removed, so no debt is ever forgiven. While the table has no room, the new holders
+ * that belong to one user share an overflow bucket. Thread-safe.
  */
 public final class TokenBuckets {
     /** The maximum number of holders with a dedicated bucket. */
@@ -49,7 +50,7 @@ public final class TokenBuckets {
         return update(key, quota, owner, nowNs, bucket -> bucket.take(amount, quota.rate(), nowNs));
     }
 
-    /** Charges an amount unless there is debt already. Returns 0 if it did, or else the milliseconds until the debt is paid off. */
+    /** Charges an amount and returns 0, unless there is debt already: then returns the milliseconds to pay it off. */
     long takeUnlessInDebt(QuotaKey key, Quota quota, String owner, double amount, long nowNs) {
         return update(key, quota, owner, nowNs, bucket -> {
             long waitMs = bucket.take(0, quota.rate(), nowNs);

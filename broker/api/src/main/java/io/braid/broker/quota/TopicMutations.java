@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The partitions that one request creates or deletes (KIP-599). Not changed after its creation. */
+/** Counts the partitions that one request creates or deletes (KIP-599). Effectively immutable. */
 final class TopicMutations {
     private static final int CREATE_TOPICS_ERROR_VERSION = 6;
     private static final int DELETE_TOPICS_ERROR_VERSION = 5;
@@ -47,7 +47,7 @@ final class TopicMutations {
         return request.apiVersion() >= since;
     }
 
-    /** Counts the partitions that a request would change. Those of a deletion by prefix are known only from its response. */
+    /** Counts the partitions that a request would change. For a deletion by prefix, only the response has the count. */
     static TopicMutations of(ApiMessage request, ClusterImage image) {
         TopicMutations planned = new TopicMutations();
         if (request instanceof CreateTopicsRequestData create) {
@@ -79,12 +79,12 @@ final class TopicMutations {
         byTopic.merge(topic, Math.max(0, partitions), Math::max);
     }
 
-    /** Returns the partitions that the request would change. */
+    /** Returns the number of partitions that the request would change. */
     long partitions() {
         return byTopic.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Returns the partitions that the request did change. As in Kafka, a rejected topic costs nothing. */
+    /** Returns the number of partitions that the request changed. As in Kafka, a rejected topic costs nothing. */
     long partitions(ApiMessage response) {
         if (response instanceof CreateTopicsResponseData created) {
             return created.topics().stream()

@@ -28,7 +28,7 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartit
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Handles CreatePartitions. Responds once this broker's image has the new partitions. */
+/** Handles CreatePartitions. Responds once this broker's metadata image has the new partitions. */
 public final class CreatePartitionsHandler
         implements RespondingHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
 

@@ -37,8 +37,8 @@ import org.apache.kafka.common.requests.ApiError;
 
 /**
  * Handles CreateTopics. Validates names, configs and assignments, and submits the valid topics to the quorum. Responds
- * once this broker's image has them, with their partition count, replication factor and effective configs. An invalid
- * topic does not affect the others.
+ * once this broker's metadata image has them, with their partition count, replication factor and effective configs. An
+ * invalid topic does not affect the others.
  */
 public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
 
@@ -92,8 +92,6 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
         return response;
     }
 
-    // ---- request
-
     private static Set<String> repeatedNames(CreateTopicsRequestData request) {
         Set<String> seen = new HashSet<>();
         return request.topics().stream()
@@ -143,8 +141,6 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
                         .map(CreatableReplicaAssignment::brokerIds)
                         .toList());
     }
-
-    // ---- response
 
     private CreateTopicsResponseData response(
             Caller caller,

@@ -21,8 +21,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Handles DeleteTopicsByPrefix. Submits sequential commands of a bounded number of topics each, which bounds the work
- * in flight on the controllers and this broker.
+ * Handles DeleteTopicsByPrefix. Submits one command at a time, each with a bounded number of topics, which limits the
+ * work in flight on the controllers and this broker.
  */
 public final class DeletePrefixHandler implements RespondingHandler<DeletePrefixRequest, DeletePrefixResponse> {
     public static final int TOPICS_PER_COMMAND = 5_000;

@@ -28,8 +28,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * Handles DeleteTopics by name or, from version 6, by id. Responds once the topics have left this broker's image; their
- * data is deleted later.
+ * Handles DeleteTopics by name or, from version 6, by id. Responds once the topics have left this broker's metadata
+ * image; their data is deleted later.
  */
 public final class DeleteTopicsHandler implements RespondingHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
 

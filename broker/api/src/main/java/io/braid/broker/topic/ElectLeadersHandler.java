@@ -36,7 +36,7 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
     private static final byte PREFERRED = 0;
     private static final byte UNCLEAN = 1;
 
-    // The estimated heap of a partition's result, and of an error message without the topic name in it.
+    // The estimated heap usage of a partition's result, and of an error message excluding the topic name.
     private static final int ROW_BYTES = 32;
     private static final int MESSAGE_BYTES = 96;
 
@@ -79,9 +79,7 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
                         .thenApplyAsync(outcomes -> named(request, image, outcomes, memory), background);
     }
 
-    /**
-     * Returns the outcome by shard id. An empty set selects all shards and reports only those that needed an election.
-     */
+    /** Returns the outcome by shard id. An empty set selects all shards that need an election. */
     private CompletableFuture<Map<Integer, ApiError>> elect(
             ElectLeadersRequestData request, Command.Election election, Set<Integer> shards) {
         return Deadline.within(

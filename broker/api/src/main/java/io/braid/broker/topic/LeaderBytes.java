@@ -28,7 +28,7 @@ public final class LeaderBytes {
     }
 
     /**
-     * Returns the total size of the batches. Scans the first page on the calling thread and the rest in the background.
+     * Returns the total size of the batches. Scans the first page on the calling thread, the rest in the background.
      */
     public CompletableFuture<Long> of(String prefix) {
         return from(prefix, PartitionCursor.START, 0);

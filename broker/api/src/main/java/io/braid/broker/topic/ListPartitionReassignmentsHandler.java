@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ListPartitionReassignmentsHandler
         implements ChargingHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
 
-    /** The estimated heap of a partition's row. Its lists are shared with the metadata. */
+    /** The estimated heap usage of a partition's response entry, whose lists are shared with the metadata. */
     private static final int ROW_BYTES = 40;
 
     private final MetadataSource metadata;

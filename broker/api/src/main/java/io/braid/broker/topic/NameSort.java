@@ -48,7 +48,7 @@ final class NameSort {
         }
     }
 
-    /** Returns the length of the common prefix of a range. */
+    /** Returns the length of the common prefix of a range, which is known to be at least {@code atLeast}. */
     private int common(int from, int to, int atLeast) {
         String first = names[from];
         int common = first.length();

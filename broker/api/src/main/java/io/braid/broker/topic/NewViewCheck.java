@@ -22,10 +22,7 @@ final class NewViewCheck {
         return topic.configs().find(TopicImage.VIEW_OF) != null;
     }
 
-    /**
-     * Returns why the view cannot be created, or empty if it is valid or not a view. The topic's configs must already
-     * be valid.
-     */
+    /** Returns why the view cannot be created, or empty if it is valid or not a view. Its configs must be valid. */
     Optional<ApiError> validate(Caller caller, CreatableTopic topic) {
         if (!isView(topic)) {
             return Optional.empty();

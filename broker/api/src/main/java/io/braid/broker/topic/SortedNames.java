@@ -104,7 +104,7 @@ final class SortedNames extends AbstractList<String> implements RandomAccess {
         return names.toArray(String[]::new);
     }
 
-    /** Returns a view of the names with {@code prefix}, starting at {@code first}. Costs a binary search. */
+    /** Returns a sublist of the names with {@code prefix}, starting at {@code first}. Costs a binary search. */
     List<String> from(String prefix, String first) {
         int end = prefix.isEmpty() ? size() : position(prefix + Character.MAX_VALUE);
         int start = position(first.compareTo(prefix) > 0 ? first : prefix);

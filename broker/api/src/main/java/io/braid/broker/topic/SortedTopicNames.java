@@ -21,15 +21,15 @@ public final class SortedTopicNames {
     private ClusterImage image = ClusterImage.EMPTY;
     private SortedNames names = SortedNames.EMPTY;
 
-    /** Returns the names in {@code wanted}, or in a newer image if one was already requested. */
+    /** Returns the topic names in the image {@code wanted}, or in a newer image if one was already requested. */
     public synchronized List<String> of(ClusterImage wanted) {
         return upTo(wanted);
     }
 
     /**
-     * Returns a view of the names with {@code prefix}, starting at {@code first}. Costs a binary search.
+     * Returns a sublist of the names with {@code prefix}, starting at {@code first}. Costs a binary search.
      *
-     * @param first "" for all names
+     * @param first "" to start at the first name
      */
     public synchronized List<String> of(ClusterImage wanted, String prefix, String first) {
         return upTo(wanted).from(prefix, first);

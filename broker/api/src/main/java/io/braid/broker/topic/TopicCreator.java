@@ -108,8 +108,8 @@ public final class TopicCreator {
     }
 
     /**
-     * Creates or only validates topics. Completes once this broker's image has the created ones, with one item per
-     * topic, in order.
+     * Creates or only validates topics. Completes once this broker's metadata image has the created topics, with one
+     * result per topic, in order.
      */
     CompletableFuture<List<CommandResult.Item>> create(List<NewTopic> topics, boolean validateOnly) {
         List<CompletableFuture<List<CommandResult.Item>>> results = new ArrayList<>();

@@ -20,9 +20,7 @@ public record TopicDefaults(int partitions, int replicationFactor, int maxPartit
     /** Selects the controllers' default. */
     public static final int CLUSTER_DEFAULT = NewTopic.DEFAULT_COUNT;
 
-    /**
-     * Returns the partition count to request. The controllers of a cluster that is not upgraded yet have no default.
-     */
+    /** Returns the partition count to request. Until the cluster is upgraded, the controllers have no default. */
     int partitionsIn(ClusterImage image) {
         return partitions == CLUSTER_DEFAULT && image.metadataVersion() < MetadataVersion.EVEN_PLACEMENT
                 ? 1

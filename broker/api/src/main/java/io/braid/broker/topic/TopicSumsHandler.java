@@ -29,9 +29,9 @@ import org.apache.kafka.common.protocol.Errors;
  * internal topics.
  */
 public final class TopicSumsHandler implements RespondingHandler<TopicSumsRequest, TopicSumsResponse> {
-    /** The number of partitions per page if storage is included. */
+    /** The maximum number of partitions per page if the request asks for stored sizes. */
     public static final int MAX_PARTITIONS = 20_000;
-    /** The number of topics per page if only counts are included. */
+    /** The maximum number of topics per page if the request asks only for counts. */
     static final int MAX_TOPICS = 200_000;
 
     private final int nodeId;
@@ -99,7 +99,7 @@ public final class TopicSumsHandler implements RespondingHandler<TopicSumsReques
             this.request = request;
         }
 
-        /** Counts topics and partitions, and returns the end of the range. */
+        /** Counts topics and partitions, and returns the cursor of the next page, or {@code START} if there is none. */
         PartitionCursor walk(Caller caller) {
             PartitionCursor start = request.from();
             PartitionCursor end = request.end();
@@ -110,7 +110,7 @@ public final class TopicSumsHandler implements RespondingHandler<TopicSumsReques
                     return PartitionCursor.START;
                 }
                 if (!authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name)) {
-                    continue; // before the page may end, so that the cursor never names a hidden topic
+                    continue; // checked before the page limit, so that the cursor never names a hidden topic
                 }
                 if (room == 0) {
                     return new PartitionCursor(name, 0);

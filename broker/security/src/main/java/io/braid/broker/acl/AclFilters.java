@@ -24,7 +24,6 @@ public final class AclFilters {
 
     private AclFilters() {}
 
-    /** Returns the filter of a request. */
     public static AclBindingFilter of(DescribeAclsRequestData request) {
         return of(
                 request.resourceTypeFilter(),

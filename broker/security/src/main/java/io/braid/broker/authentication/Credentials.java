@@ -49,7 +49,7 @@ final class Credentials implements AuthenticateCallbackHandler {
         return user;
     }
 
-    /** Returns whether the user still has the credentials that this login was checked against. */
+    /** Returns whether the user still has the credentials that this attempt was checked against. */
     boolean unchanged() {
         return unchanged.getAsBoolean();
     }

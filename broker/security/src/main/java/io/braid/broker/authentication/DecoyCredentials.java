@@ -41,13 +41,13 @@ public final class DecoyCredentials {
     private static final int MAX_SHAPES = 32;
     private static final String HMAC = "HmacSHA512";
 
-    /** Kafka's Java client writes 130 random bits in base 36. */
+    /** Kafka's Java client creates a salt from 130 random bits, written in base 36. */
     private static final int TEXT_SALT_BITS = 130;
 
     private static final Pattern TEXT_SALT = Pattern.compile("[0-9a-z]{20,26}");
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** Applies until the cluster has its first user, when there is no name to hide. */
+    /** Used until the cluster has its first user; before that, there are no user names to hide. */
     private static final String LOCAL_SECRET = newSecret();
 
     private DecoyCredentials() {}
@@ -94,7 +94,8 @@ public final class DecoyCredentials {
             Mac mac = Mac.getInstance(HMAC);
             String secret = stored(image, SECRET).stream().findFirst().orElse(LOCAL_SECRET);
             mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), HMAC));
-            // Rendezvous hashing: a new shape changes few decoys, and both mechanisms of a name tend to agree.
+            // Rendezvous hashing: a new shape changes few decoys, and a user tends to get the same shape for both
+            // mechanisms.
             String[] shape = stored(image, mechanism.mechanismName()).stream()
                     .max(Comparator.comparingLong(candidate ->
                             ByteBuffer.wrap(hash(mac, candidate, user)).getLong()))

@@ -8,11 +8,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows down password guessing, per user name and client address. Each failure doubles the delay of the responses, up to
- * {@link #MAX_DELAY_NS}. Correct passwords wait too, so that a fast response does not reveal them.
+ * Slows down password guessing, per user name and client address. Each failure doubles the delay of the responses, up
+ * to {@link #MAX_DELAY_NS}. Correct passwords wait too, so that a fast response does not reveal them.
  *
- * <p>Delays alone do not limit a client that uses many connections or disconnects early. Therefore, while {@link
- * #MAX_DELAYED_FAILURES} failures are within their delay, further attempts get no result at all. Thread-safe.
+ * <p>Delays alone do not limit a client that uses many connections or disconnects early. Therefore, while
+ * {@link #MAX_DELAYED_FAILURES} failures are still being delayed, further attempts get no result at all. Thread-safe.
  */
 public final class FailedLogins {
     /** The maximum number of failures per user and address whose delay has not ended. */
@@ -28,7 +28,7 @@ public final class FailedLogins {
 
     private static final long FORGET_NS = TimeUnit.MINUTES.toNanos(10);
 
-    /** Holds a hash of the name, so that the size of an entry does not depend on the client. */
+    /** A client address and user. The name is hashed, so that the client cannot choose the size of an entry. */
     record Source(InetAddress address, int userHash) {
         static Source of(InetAddress address, String user) {
             return new Source(address, user.hashCode());
@@ -85,7 +85,7 @@ public final class FailedLogins {
             return OptionalLong.empty();
         }
         if (correct) {
-            // A success resets the delay only when its own delay has ended, or a parallel attempt would not wait.
+            // A success clears the failures only after its own delay; otherwise a parallel attempt would not wait.
             if (known.forgetNs - nowNs > known.delayNs) {
                 known.forgetNs = nowNs + known.delayNs;
             }

@@ -62,10 +62,7 @@ public final class InitialUsers {
         return new InitialUsers(users);
     }
 
-    /**
-     * Returns the command that creates the users, or empty if there are none to create or the cluster already has
-     * users.
-     */
+    /** Returns the command that creates the users, or empty if there are none or the cluster already has users. */
     public Optional<Command> missing(ClusterImage image) {
         return users.isEmpty() || !ScramUsers.all(image).isEmpty()
                 ? Optional.empty()

@@ -90,8 +90,7 @@ final class Login {
     }
 
     /**
-     * Returns the session lifetime, which is the remaining lifetime of the credentials capped at {@code maxMs}, or -1
-     * if there is no limit.
+     * Returns the session lifetime: the credentials' remaining lifetime capped at {@code maxMs}, or -1 for no limit.
      */
     synchronized long sessionMs(long maxMs) {
         Object endMs = attempt.server()

@@ -10,17 +10,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Holds logins until a thread checks them. Client addresses take turns, so a flood from one address delays the others by
- * one password hash per login, and one address can fill only half of the queue. Thread-safe.
+ * Queues authentication attempts until a thread checks them. Each client address has its own queue (a <em>lane</em>),
+ * and the lanes are served round-robin. A flood from one address therefore delays the others by only one password hash
+ * per attempt, and one address can fill only half of the total capacity. Thread-safe.
  */
 public final class LoginQueue {
     /** The maximum total size of the queued messages. */
     public static final int MAX_BYTES = 8 << 20;
 
-    /** The share of one client address. */
+    /** The maximum total size of the messages queued for one client address. */
     public static final int MAX_ADDRESS_BYTES = MAX_BYTES / 2;
 
-    /** Accounts for the objects around a message. */
+    /** The estimated heap usage of a queued check, excluding its message. */
     static final int OVERHEAD_BYTES = 256;
 
     private record Check(int bytes, Runnable action) {}

@@ -41,7 +41,7 @@ public final class Passwords {
     private final FailedLogins failures;
     private final LoginQueue queue;
     private final byte[] secret = new SecureRandom().generateSeed(32);
-    /** The number of checks in the queue. */
+    /** The number of queued checks for each user and address. */
     private final Map<Source, Integer> queued = new ConcurrentHashMap<>();
 
     private final Map<ByteBuffer, Identity> cache = new LinkedHashMap<>(16, 0.75f, true) { // guarded by itself

@@ -67,7 +67,7 @@ public final class RemoteSigningKeys implements SigningKeys {
         return keys;
     }
 
-    /** Waits for a fetch that starts after this call, because a fetch in flight may return the keys before a rotation. */
+    /** Returns a future for a fetch that starts after this call, because one in flight may return outdated keys. */
     @Override
     public synchronized Optional<CompletableFuture<Void>> refresh() {
         if (requested == null) {
@@ -102,7 +102,7 @@ public final class RemoteSigningKeys implements SigningKeys {
         }
     }
 
-    /** Returns the time until the next fetch. */
+    /** Fetches the keys and returns the milliseconds until the next fetch. */
     private long load() {
         try {
             keys = List.copyOf(new JsonWebKeySet(get.get(url.toString()).getBody()).getJsonWebKeys());

@@ -251,7 +251,10 @@ public final class SaslHandlers implements AutoCloseable {
                 : "Authentication failed due to invalid credentials with SASL mechanism " + login.mechanism();
     }
 
-    /** Closes the connection instead if the user has too many failures: clients retry after that, but not after an error. */
+    /**
+     * Runs the action after the delay for failed attempts. If the user has too many failures, closes the connection
+     * instead, because clients retry after a disconnect but not after an error.
+     */
     private void afterDelay(RequestContext request, Login login, boolean correct, long startNs, Runnable action) {
         FailedLogins.Source source =
                 FailedLogins.Source.of(request.remoteAddress().getAddress(), login.user());

@@ -26,15 +26,15 @@ public final class SaslLimits {
     public static final int MAX_SALT_BYTES = 1024;
 
     /**
-     * The maximum iteration count of a new SCRAM credential, as in Kafka. A PLAIN or HTTP login computes all
-     * iterations.
+     * The maximum iteration count of a new SCRAM credential, as in Kafka. Checking a PLAIN or HTTP password runs all
+     * iterations on the broker.
      */
     public static final int MAX_ITERATIONS = 16_384;
 
-    /** Channel binding flag, authorization id, user name and nonce. */
+    /** The fields that are not extensions: channel binding flag, authorization id, user name and nonce. */
     private static final int SCRAM_FIELDS = 4;
 
-    /** The header, the token and the two empty strings around the final separator. */
+    /** The fields that are not extensions: the header, the token and two empty strings around the last separator. */
     private static final int OAUTH_FIELDS = 4;
 
     private SaslLimits() {}

@@ -28,8 +28,8 @@ public final class ScramUsers {
     static final byte RESOURCE = 127;
 
     /**
-     * Names the mechanism whose password was set last, if that is not SCRAM-SHA-256. It is a separate resource because
-     * older brokers would list a user that has only this key.
+     * The resource type that records a user's most recently set mechanism, unless that is SCRAM-SHA-256. It is a
+     * separate resource because older brokers would list a user that has only this key.
      */
     static final byte LATEST_RESOURCE = 126;
 
@@ -51,7 +51,7 @@ public final class ScramUsers {
                 && latest.equals(image.get().config(LATEST_RESOURCE, user));
     }
 
-    /** Returns the mechanism whose credential checks PLAIN and HTTP passwords: the one that was set last. */
+    /** Returns the user's most recently set mechanism. PLAIN and HTTP passwords are verified with its credential. */
     static ScramMechanism latest(ClusterImage image, String user) {
         Map<String, String> stored = image.config(RESOURCE, user);
         String latest = image.config(LATEST_RESOURCE, user).get(LATEST);
@@ -85,8 +85,8 @@ public final class ScramUsers {
     }
 
     /**
-     * Returns the command that sets the present credentials and deletes the empty ones. The first items of its result
-     * correspond to the users.
+     * Returns the command that sets each credential that is present and deletes each one that is empty. The first items
+     * of its result correspond to the users.
      */
     static Command alter(ClusterImage image, Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
         List<ConfigChange> changes = new ArrayList<>();

@@ -19,14 +19,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads and diagnoses certificate files. Error messages are written to follow the configuration key and file name.
+ * Reads and diagnoses certificate files. Error messages are phrased to come after the configuration key and file name.
  * Stateless.
  */
 final class Certificates {
     private static final Pattern PEM = Pattern.compile(
             "-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----([^-]*)-----END (?:X509 |TRUSTED )?CERTIFICATE-----");
 
-    /** Some tools write explanatory text before the first block. */
+    /** The number of bytes read to detect the store type. Some tools write text before the first PEM block. */
     private static final int TYPE_BYTES = 1 << 16;
 
     private Certificates() {}

@@ -73,7 +73,7 @@ public final class ClusterTls {
         /**
          * Parses the item.
          *
-         * @throws GeneralSecurityException with a message that is written to follow the file's name
+         * @throws GeneralSecurityException with a message phrased to come after the file name
          */
         T in(String pem) throws GeneralSecurityException;
     }

@@ -33,7 +33,7 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Configures TLS on client listeners from Kafka's keys. Stateless; blocks while it reads files. */
+/** Configures TLS on client listeners from Kafka's {@code ssl.*} settings. Stateless; blocks on file reads. */
 public final class ListenerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
 

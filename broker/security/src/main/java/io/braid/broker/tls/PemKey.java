@@ -44,7 +44,7 @@ record PemKey(String type, String text) {
     }
 
     /**
-     * Returns the first key in a PEM string, for consumers that support only unencrypted PKCS #8.
+     * Returns the first key in a PEM string, for callers that support only unencrypted PKCS #8.
      *
      * @throws GeneralSecurityException if there is no key or it has another format
      */
@@ -61,8 +61,8 @@ record PemKey(String type, String text) {
      * Decodes the key.
      *
      * @param password the password, or an empty string for none
-     * @throws UnrecoverableKeyException if the password is wrong; the message is written to follow the password's
-     *     configuration key
+     * @throws UnrecoverableKeyException if the password is wrong; the message is phrased to come after the
+     *     password's configuration key
      * @throws GeneralSecurityException if the key is corrupt or of an unsupported type
      */
     PrivateKey read(String password) throws GeneralSecurityException {

@@ -81,7 +81,7 @@ final class Pkcs8 {
         return cipher.doFinal(info.getEncryptedData());
     }
 
-    /** The JDK's own PBES2 (RFC 8018) lacks AES-192 and Triple DES, which {@code openssl req} uses by default. */
+    /** Implements PBES2 (RFC 8018), because the JDK's lacks AES-192 and Triple DES, the {@code openssl req} default. */
     private static Cipher pbes2(PBES2Parameters parameters, char[] password) throws GeneralSecurityException {
         Scheme scheme = SCHEMES.get(parameters.getEncryptionScheme().getAlgorithm());
         if (scheme == null

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TLS provider, protocols and cipher suites of a listener. The JDK defines what is allowed, as it does for Kafka;
- * BoringSSL is used only where it allows nothing more and accepts the same clients.
+ * BoringSSL is used only if it allows no more than the JDK and accepts the same clients.
  *
  * @param jdk the JDK provider to use, or empty for BoringSSL
  * @param reason why the JDK provider is used; empty for BoringSSL
@@ -109,7 +109,7 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
         return BoringSsl.obstacle(own);
     }
 
-    /** Returns the configured values that the JVM allows, and reports the others. */
+    /** Returns the configured values that the JVM allows, and logs the others. */
     private static List<String> usable(ListenerConfig config, ConfigKey<List<String>> key, String[] allowed)
             throws IOException {
         List<String> usable =

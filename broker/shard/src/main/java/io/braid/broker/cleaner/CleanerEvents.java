@@ -10,9 +10,6 @@ public interface CleanerEvents {
     /** Called when a pass fails. The next round retries it. */
     void onFailed(int shard);
 
-    /**
-     * Called after all shards were scanned. {@code maxDirtyRatio} is the highest dirty ratio of any partition before
-     * compaction.
-     */
+    /** Called after all shards were scanned, with the highest dirty ratio of any partition before compaction. */
     void onRound(double maxDirtyRatio, long nowMs);
 }

@@ -20,7 +20,7 @@ final class CleanerThrottle implements CompactionBudget {
 
     /** A sleep that ends early when the cleaner stops. */
     interface Pause {
-        /** Returns whether the cleaner is stopping. */
+        /** Sleeps, and returns whether the cleaner is stopping. */
         boolean nanos(long nanos) throws InterruptedException;
     }
 

@@ -39,7 +39,7 @@ public final class LogCleaner implements AutoCloseable {
     private final Supplier<? extends CompactionPolicy> policies;
     private final CleanerEvents events;
     private final CleanerThrottle throttle;
-    /** Replaces an interrupt, which would close the log's file channel in the middle of a read or an fsync. */
+    /** Used instead of an interrupt, which would close the log's file channel during a read or an fsync. */
     private final CountDownLatch stop = new CountDownLatch(1);
 
     private final Thread thread = new Thread(this::run, "braid-log-cleaner");
@@ -66,10 +66,7 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    /**
-     * Applies new settings from the next pass on, but does not enable or disable the cleaner. May be called from any
-     * thread.
-     */
+    /** Applies new settings from the next pass on, but does not enable or disable the cleaner. Thread-safe. */
     public void reconfigure(CleanerConfig newConfig) {
         config = newConfig;
         throttle.rate(newConfig.bytesPerSecond());

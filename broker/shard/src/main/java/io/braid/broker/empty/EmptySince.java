@@ -20,8 +20,8 @@ final class EmptySince {
     /**
      * Returns the key of a topic in a shard.
      *
-     * @param ends the end offsets of the topic's partitions in the shard; any write changes the key and so restarts
-     *     the clock
+     * @param ends summarizes the end offsets of the topic's partitions in the shard; any write changes the key and
+     *     so restarts the clock
      */
     static long key(Uuid topic, int shardId, long ends) {
         long hash =

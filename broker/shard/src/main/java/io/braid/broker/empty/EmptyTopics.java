@@ -42,9 +42,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes topics that have been empty for the time that their rule specifies ({@link RuleKeys#EMPTY_RETENTION_MS}).
- * Each round scans all topics with such a rule; the thread exits when there are none. Requests from other brokers may
- * arrive on any thread.
+ * Deletes topics that have been empty for the time that their prefix rule specifies
+ * ({@link RuleKeys#EMPTY_RETENTION_MS}). Each round scans all topics with such a rule; the thread exits when there are
+ * none. Requests from other brokers may arrive on any thread.
+ *
+ * <p>Before a topic is deleted, each of its shards <em>closes</em> it, that is, stops accepting writes for it. If the
+ * deletion is canceled, the shards <em>reopen</em> the topic and accept writes again.
  */
 public final class EmptyTopics implements AutoCloseable {
     /** The interval at which {@link #poll} must be called. */
@@ -78,7 +81,7 @@ public final class EmptyTopics implements AutoCloseable {
 
     /** Read by any thread. */
     private volatile EmptySince seen = new EmptySince();
-    /** Whether a shard may have closed a topic since the last sweep. */
+    /** Whether a shard may have closed a topic since the last call to {@link Shards#sweepClosed}. */
     private volatile boolean closedSome;
 
     // Owned by the round's thread.
@@ -86,7 +89,7 @@ public final class EmptyTopics implements AutoCloseable {
     private long attempts;
     /** Deletions with an unknown outcome, which are resubmitted until the outcome is known. */
     private final List<Closing> undecided = new ArrayList<>();
-    /** Reopen requests that have not been delivered yet, by broker. */
+    /** Undelivered requests to accept writes again for topics whose deletion was canceled, by broker id. */
     private final Map<Integer, List<Part>> toOpen = new HashMap<>();
 
     private Shortest shortest = new Shortest(PrefixRules.NONE, Long.MAX_VALUE);
@@ -208,8 +211,6 @@ public final class EmptyTopics implements AutoCloseable {
         }
     }
 
-    // ---- finding empty topics
-
     /** Scans all topics that have a rule and returns the ones that this broker must delete. */
     private List<Due> scan(ClusterImage image, long nowMs) {
         Scan look = new Scan(image, nowMs);
@@ -296,8 +297,6 @@ public final class EmptyTopics implements AutoCloseable {
                         .filter(topic -> clockMs.getAsLong() - since >= retentionMs(image, topic))
                         .isPresent();
     }
-
-    // ---- deletion
 
     private void delete(ClusterImage image, List<Due> topics) throws InterruptedException {
         attempts++;
@@ -400,7 +399,7 @@ public final class EmptyTopics implements AutoCloseable {
         }
     }
 
-    /** Returns the result for each part, or an empty list if the broker is unreachable. */
+    /** Asks a leader to close or reopen topics. Returns one result per part, or an empty list if it is unreachable. */
     private List<Integer> send(int leader, boolean close, List<Part> parts) throws InterruptedException {
         EmptyTopicsRequest request = new EmptyTopicsRequest(metadata.image().clusterId(), close, parts);
         try {
@@ -415,8 +414,6 @@ public final class EmptyTopics implements AutoCloseable {
             return List.of();
         }
     }
-
-    // ---- requests
 
     /** Handles an {@link EmptyTopicsRequest} from another broker. */
     public void handle(RequestContext context) {

@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replication lane to one leader: a connection with a few requests in flight.
+ * A follower's connection to one leader, with a few fetch requests in flight. A follower has two such <em>lanes</em>
+ * per leader: one for the shards on which it is in sync, and one for those on which it is catching up.
  *
  * <p>Received entries are passed to their shards immediately. When a shard has appended them, its acknowledgement goes
  * out in the next request, which is also sent immediately, so no timer delays the acknowledgement of a write. An idle
@@ -117,8 +118,6 @@ final class FetchLane {
         this.host = host;
         this.backoff = new LeaderBackoff(INITIAL_BACKOFF_MS, MAX_BACKOFF_MS, random);
     }
-
-    // ---- followed shards
 
     void follow(int shardId, int leaderEpoch) {
         FollowedShard known = followed.get(shardId);
@@ -230,8 +229,6 @@ final class FetchLane {
         }
     }
 
-    // ---- connection
-
     private void connect() {
         if (closed || connecting || waitsForRetry || client.isPresent() || followed.isEmpty() || endpoint.isEmpty()) {
             return;
@@ -303,8 +300,6 @@ final class FetchLane {
         }
     }
 
-    // ---- requests
-
     /** Sends after the tasks already queued on this loop, so that concurrent acknowledgements share a request. */
     private void scheduleSend() {
         if (!sendScheduled) {
@@ -365,8 +360,6 @@ final class FetchLane {
         }
         return delayNs > 0;
     }
-
-    // ---- responses
 
     private void onResponse(int mine, LeasedResponse response, Throwable failure) {
         if (!loop.inEventLoop()) { // This happens only while the loop shuts down.

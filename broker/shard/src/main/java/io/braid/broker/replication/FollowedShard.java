@@ -11,9 +11,7 @@ final class FollowedShard {
         LOCATING,
         /** The leader knows the fetch position or is about to receive it. */
         FETCHING,
-        /**
-         * The leader rejected the shard, or it must be copied. It is located again after a backoff or after the copy.
-         */
+        /** The leader rejected the fetch, or the shard must be copied. Fetching resumes after a backoff or the copy. */
         WAITING
     }
 

@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * Limits how many of the shards that are moving to this broker are copied concurrently, and queues the rest. Without a
  * limit, all moves of a large plan would be in flight until the last one finishes, and the leaders would read all those
- * shards from disk. Pure; owned by the thread that applies metadata images.
+ * shards from disk. Does no I/O; owned by the thread that applies metadata images.
  */
 final class IncomingMoveQueue {
     /** A queued shard and the leader to follow when its copy starts. */

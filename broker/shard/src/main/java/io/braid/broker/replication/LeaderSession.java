@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's side of one follower lane. It tracks the follower's shards and how far each has been sent, reads from
- * the shards that have updates, and completes the oldest parked request as soon as there are entries, an error or a
- * divergence. Each shard on which the follower is caught up has a waiting fetch, which the next append completes.
+ * The leader's side of one {@link FetchLane}. It tracks the follower's shards and how far each has been sent, reads
+ * from the shards that have updates, and completes the oldest parked request as soon as there are entries, an error or
+ * a divergence. Each shard on which the follower is caught up has a waiting fetch, which the next append completes.
  *
  * <p>A new commit LSN without entries waits a few milliseconds for entries to accompany it. While a response is
  * unacknowledged, small amounts of entries are held back. Under load, a response therefore carries the entries of one
@@ -45,16 +45,13 @@ final class LeaderSession {
      */
     private static final int MAX_PARKED = 2;
 
-    /**
-     * The size of one read from a shard. All reads together may exceed the request's limit; the excess waits for the
-     * next request.
-     */
+    /** The size range of one read. All reads together may exceed a request's limit; the excess goes in the next. */
     private static final int MIN_READ_BYTES = 64 << 10;
 
     private static final int MAX_READ_BYTES = 1 << 20;
     private static final long COMMIT_NOTICE_DELAY_MS = 5;
 
-    /** Smaller amounts of entries are held briefly while earlier entries are unacknowledged. */
+    /** A smaller response is delayed briefly while earlier entries are unacknowledged. */
     private static final int MIN_RESPONSE_BYTES = 64 << 10;
 
     private static final long MAX_HOLD_MS = 1;
@@ -75,7 +72,7 @@ final class LeaderSession {
     private boolean respondScheduled;
     private boolean commitsDue;
     private boolean unacknowledged; // Whether the last entries sent are unacknowledged.
-    private boolean holds; // A timer ends the hold.
+    private boolean holds; // Whether a timer is running for a delayed response.
     private boolean ended;
     private ScheduledFuture<?> timer;
 
@@ -171,8 +168,6 @@ final class LeaderSession {
             shards.forget(shardId, removed.interest);
         }
     }
-
-    // ---- reading
 
     private void enqueue(ServedShard shard) {
         if (!shard.queued && !shard.stopped && !shard.forgotten) {
@@ -283,8 +278,6 @@ final class LeaderSession {
             respond();
         }
     }
-
-    // ---- responding
 
     /** Responds after the tasks already queued on this loop, so that concurrent updates share a response. */
     private void scheduleRespond() {

@@ -22,7 +22,7 @@ public record ReplicaFetchSettings(
         return Duration.ofMillis(maxWaitMs + SILENCE_MS);
     }
 
-    /** Returns the limit on received but not yet appended entries in one lane. Above it, the lane stops fetching. */
+    /** Returns the limit on a lane's received but not yet appended bytes. Above it, the lane stops fetching. */
     long maxUnappliedBytes() {
         return 4L * maxBytes;
     }

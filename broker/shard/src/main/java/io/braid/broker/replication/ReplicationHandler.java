@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Handles the requests on the inter-broker listener. A follower is served only while the metadata image contains its
- * incarnation; if the follower has a newer image, its request waits briefly for ours. Thread-safe; the state of a
- * connection is owned by its event loop.
+ * Handles the requests on the inter-broker listener. A follower is served only while the metadata image has its broker
+ * epoch; if the follower has a newer image, its request waits briefly for this broker to catch up. Thread-safe; the
+ * state of a connection is owned by its event loop.
  */
 public final class ReplicationHandler implements RequestHandler, AutoCloseable {
     private static final long IMAGE_WAIT_MS = 1000;
@@ -111,8 +111,6 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         snapshots.close();
     }
 
-    // ---- fetches
-
     private void fetch(RequestContext context) {
         Connection connection = context.connection().get(Connection.class).orElseGet(() -> open(context.connection()));
         if (connection.session.isPresent()) {
@@ -169,8 +167,6 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    // ---- snapshots
-
     private void snapshot(RequestContext context) {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
         whenKnown(context, request.follower(), 0, () -> {
@@ -190,8 +186,6 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         });
     }
 
-    // ---- high watermarks
-
     private void highWatermarks(RequestContext context) {
         HighWatermarksRequest request = (HighWatermarksRequest) context.body();
         if (!request.clusterId().equals(membership.image().clusterId())) {
@@ -208,11 +202,9 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    // ---- admission
-
     /**
-     * Runs the action on the connection's event loop, either immediately or once our image has caught up with the
-     * peer's.
+     * Runs the action on the connection's event loop: immediately if the follower is known or has no newer metadata,
+     * and otherwise once this broker's metadata has caught up or the wait times out.
      */
     private void whenKnown(RequestContext context, Follower follower, long version, Runnable action) {
         membership.onVersionSeen(version);

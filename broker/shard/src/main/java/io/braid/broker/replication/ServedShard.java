@@ -45,7 +45,7 @@ final class ServedShard {
     /** Whether the shard is in the session's list of commit LSNs to send. */
     boolean commitPending;
 
-    /** Whether the last read filled its limit, which means that the follower is lagging and its reads may be cold. */
+    /** Whether the last read returned over half its limit, so the follower is lagging and reads may go to disk. */
     boolean lagging;
 
     boolean forgotten;

@@ -32,9 +32,9 @@ final class Throttle {
     }
 
     /**
-     * Returns the size of one request: the bytes that the rate allows in a 50th of a second, so that no shard waits
-     * long for other copies. A replica that is about to join the ISR is still throttled, and writes already wait for
-     * its acknowledgements.
+     * Returns the size of one request: the bytes that the rate allows in 20 ms, so that no shard waits long for other
+     * copies. This matters because a replica that is about to join the ISR is still throttled while writes already wait
+     * for its acknowledgements.
      */
     synchronized int chunkBytes(int mostBytes) {
         return (int) Math.min(mostBytes, Math.max(MIN_CHUNK_BYTES, bytesPerSecond / CHUNKS_PER_SECOND));

@@ -6,8 +6,9 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The pending responses of a shard: requests that arrived in this poll, and requests that wait for an LSN to be
- * committed or to be as durable as the {@code flush} setting requires. Each task completes exactly once.
+ * The pending responses of a shard: requests that arrived in the current {@link ShardThread#poll}, and requests that
+ * wait for an LSN to be committed or to be as durable as the {@code flush} setting requires. Each task completes
+ * exactly once.
  *
  * <p>Owned by the shard thread, which also completes the tasks.
  */
@@ -50,9 +51,7 @@ final class Acknowledgements {
         }
     }
 
-    /**
-     * Notifies {@code ack} once the entries below the LSN are committed, which may be immediately. There is no timeout.
-     */
+    /** Notifies {@code ack} once the entries below the LSN are committed, possibly immediately. Never times out. */
     void whenCommitted(long lsn, WaitingAcks.Ack ack) {
         if (lsn <= replica.commitLsn()) {
             ack.reached();

@@ -37,9 +37,7 @@ public record AppendTask(
         appends.forEach(append -> append.fail(error, message));
     }
 
-    /**
-     * Returns the LSN below which all entries must be committed to complete this task, or -1 if nothing was appended.
-     */
+    /** Returns the LSN below which entries must be committed to complete this task, or -1 if none were appended. */
     long ackLsn() {
         long max = -1;
         for (PartitionAppend a : appends) {

@@ -45,10 +45,7 @@ final class AssignedShards {
         this.offline = offline;
     }
 
-    /**
-     * Returns the shard's assignment, or empty if no image has named this broker as its leader or a replica. Any
-     * thread.
-     */
+    /** Returns the shard's assignment, or empty if this broker is neither its leader nor a replica. Any thread. */
     Optional<ShardAssignment> assignment(int shardId) {
         return Optional.ofNullable(assignments.get(shardId));
     }
@@ -63,8 +60,6 @@ final class AssignedShards {
     void stopWrites() {
         leading.clear();
     }
-
-    // ---- images
 
     /** Applies a new metadata image. Calls must not overlap, and may block while a log is opened. */
     void apply(ClusterImage image) {
@@ -126,8 +121,9 @@ final class AssignedShards {
             int epochBefore = host.leaderEpoch();
             assignHost(host, now, nowMs);
             if (host.leaderEpoch() != epochBefore) {
-                // The image of an election shows every deletion before it, and every topic with data from earlier
-                // epochs. This must run before the first append of the new epoch, whose topic may be newer.
+                // The metadata image that contains the election shows every earlier topic deletion, and every topic
+                // with data from earlier epochs. This must run before the first append of the new epoch, whose topic
+                // may be newer than the image.
                 host.deletions().deleteTopicsMissingIn(image, nowMs);
             }
         });
@@ -141,8 +137,6 @@ final class AssignedShards {
             leading.put(host.shardId(), now.leaderEpoch());
         }
     }
-
-    // ---- snapshots
 
     /** See {@link ShardReplication#finishInstall}. */
     void replaceLog(int shardId, SnapshotInstall install) throws IOException {

@@ -15,9 +15,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The empty topics that are about to be deleted. The shard's leader rejects writes for them until the owner of the
- * deletion, which may lead another shard, has decided. The attempt ends when the owner or this shard's leader loses its
- * epoch.
+ * The empty topics that are about to be deleted. While a topic is <em>closed</em>, the shard's leader rejects writes
+ * for it, until the {@link DeletionOwner}, which may lead another shard, has decided whether to delete it. The attempt
+ * also ends when the owner or this shard's leader loses its leadership.
  *
  * <p>Owned by the shard thread.
  */
@@ -25,7 +25,7 @@ final class ClosedTopics {
     /** The result of {@link #ends} for a topic that has records. */
     static final long NOT_EMPTY = -1;
 
-    /** An upper bound on how long a request can be delayed past a later one. */
+    /** An upper bound on how long a request can arrive after one that was sent later. */
     private static final long MAX_DELAY_MS = 300_000;
 
     private final TransactionParticipant.Host host;
@@ -91,9 +91,7 @@ final class ClosedTopics {
         return leaderEpoch;
     }
 
-    /**
-     * Reopens a topic that the owner has decided to keep. The owner's close request may still arrive after this call.
-     */
+    /** Accepts writes again for a topic that the owner keeps. The owner's close request may still arrive later. */
     void open(Uuid topic, DeletionOwner decider, long nowMs) {
         Closed now = closed.get(topic);
         if (now != null && decider.isNotBefore(now.decider())) {

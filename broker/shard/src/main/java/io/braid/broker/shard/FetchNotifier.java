@@ -11,15 +11,15 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Notifies waiting fetches when their partitions have new committed records, or when another change requires them to
- * check again. A row number identifies a partition only until the partition is removed or the log is truncated, so
- * interests are dropped then.
+ * check again. Interests are indexed by the partition's row in the partition table, which is valid only until the
+ * partition is removed or the log is truncated, so they are dropped then.
  *
  * <p>Owned by the shard thread. A batch that no fetch waits for costs one map lookup.
  */
 final class FetchNotifier implements CommitListener {
     private final SharedLog log;
     private final FetchInterests interests = new FetchInterests();
-    /** The interests in all partitions, with the views that they read. */
+    /** The interests of view fetchers, which cover all partitions, mapped to the id of the view. */
     private final Map<FetchInterest, Uuid> viewInterests = new HashMap<>();
 
     FetchNotifier(SharedLog log) {
@@ -31,7 +31,7 @@ final class FetchNotifier implements CommitListener {
         interests.add(topicId, partition, row, interest);
     }
 
-    /** Registers the interest of a view's fetcher in everything that is committed. */
+    /** Registers the interest of a view's fetcher in every committed batch. */
     void addForAll(Uuid viewId, FetchInterest interest) {
         viewInterests.put(interest, viewId);
     }
@@ -44,10 +44,7 @@ final class FetchNotifier implements CommitListener {
         interests.remove(topicId, partition, row, interest);
     }
 
-    /**
-     * Called when topics are deleted from the metadata. Their data may be removed later, because only the leader
-     * deletes it.
-     */
+    /** Called when topics are deleted from the metadata. Their data may remain until the leader deletes it. */
     void onTopicsDeleted(Set<Uuid> topics) {
         interests.topicsDeleted(topics, this::topicOf);
         viewInterests.entrySet().removeIf(each -> {

@@ -17,13 +17,11 @@ public interface FollowListener {
     void follow(int shardId, int leaderId, int leaderEpoch, boolean inSync);
 
     /**
-     * Reports that, since the last reported position, more of the log has become as durable as the {@code flush}
-     * setting requires, although no response was applied. Called on the shard thread; must not block.
+     * Reports that more of the log has become as durable as the {@code flush} setting requires, when that happens
+     * independently of applying a response. Called on the shard thread; must not block.
      */
     default void acked(FollowerPosition position) {}
 
-    /**
-     * Stops following the shard, because this broker leads it or is not a replica, or because the shard has no leader.
-     */
+    /** Stops following the shard, because it has no leader, or this broker leads it or is not a replica. */
     void unfollow(int shardId);
 }

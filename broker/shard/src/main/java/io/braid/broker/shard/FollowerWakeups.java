@@ -19,7 +19,6 @@ final class FollowerWakeups {
     private final Map<Integer, Long> acked = new ConcurrentHashMap<>();
     private volatile State state = NOT_LEADING;
 
-    /** Immutable. */
     private static final class State {
         final long nextLsn;
         final long commitLsn;

@@ -4,8 +4,8 @@ import io.braid.log.SharedLog;
 import io.braid.log.config.FlushMode;
 
 /**
- * Requests fsyncs of a shard's log with {@code flush=group}, and does nothing in other modes. One request is in flight
- * at a time, and another follows if more was appended meanwhile. Owned by the shard thread.
+ * Requests fsyncs of a shard's log if {@code flush=group}, and does nothing in other modes. One request is in flight at
+ * a time, and another follows if more was appended meanwhile. Owned by the shard thread.
  */
 final class GroupFlush {
     private final ShardHost host;

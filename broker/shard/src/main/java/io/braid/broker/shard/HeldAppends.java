@@ -8,16 +8,16 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Holds appends, in order, until the leader of the shard is known.
+ * Queues appends, in order, until the leader of the shard is known.
  *
  * <p>Some appends arrive before this broker learns that it leads: brokers learn of an election a few milliseconds
  * apart, and a producer that the former leader redirected is often faster. A second rejection would make the producer
  * back off, for 100 ms in the Java client. An in-sync follower therefore holds appends until it becomes leader, another
- * broker is elected, or the metadata update is overdue. The leader of the previous epoch does not hold them: clients
+ * broker is elected, or {@link #MAX_WAIT_MS} has passed. The leader of the previous epoch does not hold them: clients
  * that still write to it have stale metadata and are redirected immediately.
  *
- * <p>Other appends arrive at a leader that is about to transfer the shard. They would not be replicated in time and
- * would be truncated.
+ * <p>A leader that is about to hand over leadership also holds appends, because they would not be replicated in time
+ * and would be truncated.
  *
  * <p>Owned by the shard thread.
  */
@@ -36,7 +36,7 @@ final class HeldAppends {
         this.replica = replica;
     }
 
-    /** Records that this broker led the previous epoch, so appends in the current epoch are stale rather than early. */
+    /** Records that this broker led the previous epoch, so appends now come from stale clients and are not held. */
     void onLeadLost() {
         followedEpoch = replica.leaderEpoch();
     }
@@ -55,7 +55,7 @@ final class HeldAppends {
         return false;
     }
 
-    /** Also true while earlier appends are held, to preserve the order. */
+    /** Returns whether the leader is pausing appends, or still holds earlier ones, which must stay in order. */
     private boolean isQuiet(long nowMs) {
         return nowMs < quietUntilMs || !held.isEmpty();
     }

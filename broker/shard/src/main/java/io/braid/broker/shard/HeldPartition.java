@@ -3,7 +3,7 @@ package io.braid.broker.shard;
 import io.braid.log.read.PartitionView;
 
 /**
- * A partition in which an open transaction blocks read_committed consumers. Immutable.
+ * A partition in which an open transaction holds back read_committed consumers. Immutable.
  *
  * @param fromOffset the offset at which those consumers must stop
  */

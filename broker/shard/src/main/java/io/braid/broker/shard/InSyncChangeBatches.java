@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Submits the ISR changes of this broker's shards to the controllers in rounds: one command carries all pending
- * changes, and the next round starts only after its response. When a broker returns, every shard that it shares with
- * this one proposes a change at nearly the same time. Thread-safe.
+ * changes, and the next round starts only after its response. This matters when a broker restarts, because every shard
+ * that it shares with this one then proposes a change at nearly the same time. Thread-safe.
  */
 public final class InSyncChangeBatches implements InSyncProposer {
     /** Limits a command to a few hundred kilobytes. The remaining changes go in the next round. */

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Submits a shard's ISR changes to the controllers, and returns each result to its proposer: the leader, or a replica
- * that withdraws. Each of the two has at most one change in flight.
+ * that removes itself ({@link InSyncWithdrawal}). Each of the two has at most one change in flight.
  *
  * <p>Owned by the shard thread; results arrive on other threads and are passed to it.
  */

@@ -10,12 +10,13 @@ import java.util.Optional;
 /**
  * Removes an unreliable replica from the ISR of its shard, which also ends its leadership. A replica withdraws if its
  * log lost entries that it had acknowledged, if its log can no longer be written, or if the disk is full, because it
- * would otherwise block every write to the shard. The proposal is repeated until an image shows the replica outside the
- * ISR.
+ * would otherwise block every write to the shard. The proposal is repeated until a metadata image shows the replica
+ * outside the ISR.
  *
  * <p>A replica that lost entries does not lead until it has been outside the ISR. It can then return only through a
- * leader that saw it catch up, or through an unclean election that an operator requested. If it is the last member, it
- * leaves the ISR empty, so that no replica leads without such a request. Pure; owned by the shard thread.
+ * leader that saw it catch up, or through an unclean election that an operator requested. If it is the last member, its
+ * withdrawal makes the ISR empty, so that no replica leads without such a request. Does no I/O; owned by the shard
+ * thread.
  */
 public final class InSyncWithdrawal {
     private static final long RETRY_MS = 1000;

@@ -185,9 +185,7 @@ public final class LogDirectories {
         usable.values().forEach(directory -> directory.reconfigure(change));
     }
 
-    /**
-     * Sets the number of logs per directory that may be rewritten concurrently, and the read rate limit for rewriting.
-     */
+    /** Limits how many logs per directory are rewritten concurrently, and the rate at which they are read. */
     public void limitRewriting(int logsAtOnce, long bytesPerSecond) {
         usable.values().forEach(directory -> directory.limitRewriting(logsAtOnce, bytesPerSecond));
     }

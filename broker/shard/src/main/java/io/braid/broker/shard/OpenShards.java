@@ -46,7 +46,7 @@ final class OpenShards {
         /**
          * Runs the action.
          *
-         * @param nowMs the wall-clock time in milliseconds
+         * @param nowMs the {@link SteadyClock} time
          */
         void run(ShardHost host, long nowMs);
     }
@@ -130,19 +130,13 @@ final class OpenShards {
         return hosts.containsKey(shardId);
     }
 
-    /**
-     * Submits an action to the shard's thread. Returns false, and does not run it, if the shard is not open or the
-     * queue is full.
-     */
+    /** Submits an action to the shard's thread. Returns false if the shard is not open or the queue is full. */
     boolean submit(int shardId, HostAction action) {
         ShardHost host = hosts.get(shardId);
         return host != null && host.thread().submit(nowMs -> action.run(host, nowMs));
     }
 
-    /**
-     * Submits an action for a follower's fetch, and wakes an idle thread only if necessary. See
-     * {@link FollowerWakeups}.
-     */
+    /** Submits an action for a follower's fetch. Wakes an idle thread only if {@link FollowerWakeups} says so. */
     boolean submit(ReplicaFetch fetch, HostAction action) {
         ShardHost host = hosts.get(fetch.shardId());
         if (host == null || !host.thread().enqueue(nowMs -> action.run(host, nowMs))) {
@@ -218,8 +212,6 @@ final class OpenShards {
             }
         }
     }
-
-    // ---- inspection
 
     /** Returns all hosts in no particular order. */
     List<ShardHost> all() {

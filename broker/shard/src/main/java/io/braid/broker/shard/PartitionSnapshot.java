@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param settled whether the high watermark is at least as high as any that clients have seen (KIP-207); false on a
  *     follower, and on a new leader until the start of its epoch is committed
  * @param leads whether this broker leads the shard; a follower may not have the requested offset yet
- * @param view the stored batches; empty if the partition has never had any
+ * @param view read access to the stored batches, for ordinary topics too; empty if the partition has never had any
  */
 public record PartitionSnapshot(
         Errors error,
@@ -51,9 +51,7 @@ public record PartitionSnapshot(
         return committed ? lastStableOffset : highWatermark;
     }
 
-    /**
-     * Returns the exact last stable offset. For a view, the shard knows only an approximation, so this call may block.
-     */
+    /** Returns the exact last stable offset. May block for a view, where the shard knows only an approximation. */
     public long stableOffset() throws IOException {
         return view.isPresent() ? view.get().stableOffset(lastStableOffset) : lastStableOffset;
     }

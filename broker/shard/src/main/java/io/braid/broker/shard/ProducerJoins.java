@@ -17,10 +17,10 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Tracks the transactions that the leader of a shard has joined. Before the first batch of a transaction is appended,
  * the leader asks the coordinator to add the shard, and holds that producer's batches in order until the response
- * arrives.
+ * arrives. The response carries the transaction's <em>stamp</em>, a number that is higher for each later transaction.
  *
- * <p>Pure: it emits {@link Join} requests and receives their responses. The state is discarded on loss of leadership,
- * and a new leader joins again. Owned by the shard thread.
+ * <p>Does no I/O: it emits {@link Join} requests and receives their responses. The state is discarded on loss of
+ * leadership, and a new leader joins again. Owned by the shard thread.
  */
 final class ProducerJoins {
     private static final long NONE = -1;
@@ -45,7 +45,7 @@ final class ProducerJoins {
 
         private short epoch;
         private long stamp = NONE;
-        /** The highest stamp of the transaction ends that arrived while the join was in flight. */
+        /** The highest stamp among the transactions that ended while the join was in flight. */
         private long endedStamp = NONE;
 
         private final Queue<AppendTask> held = new ArrayDeque<>();
@@ -121,8 +121,8 @@ final class ProducerJoins {
     }
 
     /**
-     * Records the end of a transaction. Returns false if the producer has joined a later one, so that the end does not
-     * apply.
+     * Records the end of a transaction. Returns false if the shard has joined a later transaction of the producer, in
+     * which case the end must be ignored.
      */
     boolean onEnd(TransactionEnd end) {
         Member member = members.get(end.producerId());

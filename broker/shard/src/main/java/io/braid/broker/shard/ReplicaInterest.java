@@ -1,6 +1,6 @@
 package io.braid.broker.shard;
 
-/** The interest of a follower's session while it waits for the entries of a shard. */
+/** A follower session's subscription to a shard's commits while it waits for entries. */
 @FunctionalInterface
 public interface ReplicaInterest {
     /**

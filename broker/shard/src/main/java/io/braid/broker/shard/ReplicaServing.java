@@ -25,16 +25,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves the followers of a shard. Fetches are recorded on arrival and processed together at the end of the shard
  * thread's poll, after its appends and commits. A fetch that finds no entries waits, and the next append completes it
- * without further messages between the session and the shard. Owned by the shard thread; entries are read on other
- * threads.
+ * without further messages between the leader session and the shard. Owned by the shard thread; entries are read on
+ * other threads.
  */
 final class ReplicaServing {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaServing.class);
 
-    /**
-     * The maximum number of attempts for a read whose segment was deleted, or whose log was truncated, after it
-     * started.
-     */
+    /** The maximum number of attempts for a read that fails because of segment deletion or log truncation. */
     private static final int MAX_READ_ATTEMPTS = 3;
 
     private final int shardId;

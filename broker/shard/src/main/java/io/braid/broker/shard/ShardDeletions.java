@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes data from a shard: moves log start offsets, deletes topics and applies retention. The leader writes each
- * deletion as a log entry after the batches that preceded it, and it takes effect on every replica once it is
- * committed.
+ * Deletes data from a shard: advances log start offsets, deletes topics and applies retention. The leader appends each
+ * deletion as a log entry, in order with the batches, and it takes effect on every replica once it is committed.
  *
  * <p>Owned by the shard thread; retention scans run in the background.
  */
@@ -84,7 +83,7 @@ final class ShardDeletions {
         }
     }
 
-    /** Deletes a deleted topic's data from this shard, if it has any and this broker leads. */
+    /** Removes a deleted topic's data from this shard, if it has any and this broker leads. */
     void deleteTopic(Uuid topicId, long nowMs) {
         host.appendPending(nowMs);
         if (host.leaderEpoch() < 0 || replica.isDying(topicId) || !hasData(topicId)) {
@@ -145,7 +144,7 @@ final class ShardDeletions {
         });
     }
 
-    /** Caps the offset at the start of any open transaction, whose outcome could otherwise not be determined later. */
+    /** Caps the offset at the start of any open transaction, so that its outcome can still be determined later. */
     private long stableOffset(Uuid topicId, int partition, long offset) {
         int row = replica.find(topicId, partition);
         return row < 0 || !replica.settled() ? offset : Math.min(offset, replica.lastStableOffset(row));

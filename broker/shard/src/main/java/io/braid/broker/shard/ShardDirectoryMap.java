@@ -24,7 +24,6 @@ final class ShardDirectoryMap {
     private final Map<Uuid, String> paths = new LinkedHashMap<>();
     private long revision;
 
-    /** Creates an empty mapping. */
     ShardDirectoryMap() {}
 
     /**

@@ -5,6 +5,6 @@ package io.braid.broker.shard;
 public interface ShardEvents {
     ShardEvents NONE = (batches, records, bytes) -> {};
 
-    /** Called after a document with {@code batches} batches was appended. */
+    /** Called after one write to the log, which appended {@code batches} batches. */
     void appended(int batches, long records, long bytes);
 }

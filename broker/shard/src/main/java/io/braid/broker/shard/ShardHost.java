@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One shard on this broker: the replica core, its log, and the order in which a poll of the shard thread drives them.
- * The components around the core handle pending responses ({@link Acknowledgements}), client reads
- * ({@link ShardReads}), fetches from followers ({@link ReplicaServing}), following the leader
- * ({@link ReplicaFollowing}), deletions ({@link ShardDeletions}), ISR changes ({@link InSyncChanges}), fsyncs
- * ({@link GroupFlush}) and log maintenance ({@link LogMaintenance}).
+ * One shard on this broker. It holds the replica core ({@link ShardReplica}) and its log, and drives them in a fixed
+ * order during each poll of the shard thread. The components around the core handle pending responses
+ * ({@link Acknowledgements}), client reads ({@link ShardReads}), fetches from followers ({@link ReplicaServing}),
+ * following the leader ({@link ReplicaFollowing}), deletions ({@link ShardDeletions}), ISR changes
+ * ({@link InSyncChanges}), fsyncs ({@link GroupFlush}) and log maintenance ({@link LogMaintenance}).
  *
  * <p>The host and its components are owned by the shard thread; other threads use {@link Shards} and
  * {@link ShardReplication}. A log failure takes only this shard offline.
@@ -148,7 +148,7 @@ final class ShardHost implements TransactionParticipant.Host {
         return closed;
     }
 
-    /** Called when topics are deleted from the metadata. Ends their reads and, on the leader, deletes their data. */
+    /** Ends the fetches of topics that were deleted from the metadata and, on the leader, deletes their data. */
     void onTopicsDeleted(Set<Uuid> topics, long nowMs) {
         notifier.onTopicsDeleted(topics);
         topics.forEach(topic -> deletions.deleteTopic(topic, nowMs));
@@ -159,8 +159,6 @@ final class ShardHost implements TransactionParticipant.Host {
     public boolean offline() {
         return offline;
     }
-
-    // ---- role
 
     /** Applies a newer assignment. */
     void assign(ShardAssignment assignment, long nowMs) {
@@ -309,11 +307,7 @@ final class ShardHost implements TransactionParticipant.Host {
                 replica.appendedBytes());
     }
 
-    // ---- produce
-
-    /**
-     * Accepts a request's batches. They are appended at the end of this poll, together with all others for this shard.
-     */
+    /** Queues a request's batches, which are appended at the end of this poll with all others for this shard. */
     void append(AppendTask task, long nowMs) {
         if (offline) {
             take(task);
@@ -326,7 +320,7 @@ final class ShardHost implements TransactionParticipant.Host {
         }
     }
 
-    /** An append was rejected because the shard thread's queue was full. Any thread. */
+    /** Records that an append was rejected because the shard thread's queue was full. Any thread. */
     void onAppendDropped() {
         appendDropped = true;
     }
@@ -428,8 +422,6 @@ final class ShardHost implements TransactionParticipant.Host {
         return offline ? Optional.empty() : log.compactionScan();
     }
 
-    // ---- replication
-
     /** Responds to a follower at the end of this poll, or later if the fetch waits for entries. */
     void serveReplica(
             ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response, long nowMs) {
@@ -466,17 +458,12 @@ final class ShardHost implements TransactionParticipant.Host {
         inSync.withdraw(nowMs);
     }
 
-    // ---- durability
-
     /** Reports that the log is durable below {@code lsn}. Called on the flush thread. */
     void flushed(long lsn) {
         thread.submitBlocking(nowMs -> onFlushed(lsn));
     }
 
-    /**
-     * Takes the shard offline after a failed fsync, because the state of the disk is unknown. Called on the flush
-     * thread.
-     */
+    /** Takes the shard offline after a failed fsync, which leaves the disk state unknown. Flush thread. */
     void flushFailed(Exception e) {
         thread.submitBlocking(nowMs -> goOffline(e));
     }
@@ -492,8 +479,6 @@ final class ShardHost implements TransactionParticipant.Host {
         }
         markDirty();
     }
-
-    // ---- timers
 
     void tick(long nowMs) {
         inSync.withdraw(nowMs);
@@ -537,8 +522,6 @@ final class ShardHost implements TransactionParticipant.Host {
         transactions.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
         log.close();
     }
-
-    // ---- helpers
 
     /** Makes the thread call {@link #finish} at the end of this poll. */
     private void markDirty() {

@@ -6,7 +6,7 @@ interface ShardMessage {
     /**
      * Runs on the shard thread; must not block.
      *
-     * @param nowMs the wall-clock time in milliseconds
+     * @param nowMs the {@link SteadyClock} time
      */
     void run(long nowMs);
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The client read path of one shard. It takes partition snapshots, which other threads read from later, and registers
- * the interests of fetchers. An offline shard has resigned its roles and so rejects all reads.
+ * the interests of fetchers. An offline shard is neither leader nor follower and so rejects all reads.
  *
  * <p>Owned by the shard thread or by a thread that runs in its place ({@link ShardThread#runHere}), so it must not
  * access the disk. All offsets are partition offsets.
@@ -29,7 +29,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final ShardReplica replica;
     private final FetchNotifier notifier;
 
-    /** Held weakly, only while a reader uses it, because it may retain a second copy of the partition table. */
+    /** Weakly referenced, so kept only while a reader uses it, because it may retain a copy of the partition table. */
     private WeakReference<LogStarts> starts = new WeakReference<>(null);
 
     private long startsTakenBelow;
@@ -89,7 +89,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
                 Optional.of(reading.apply(sharedLog)));
     }
 
-    /** Starts over in every leader epoch, because the log may have been truncated in between. */
+    /** Returns the views' caches, which are reset in every leader epoch because the log may have been truncated. */
     private ViewMarks marks(EntryView entries) {
         if (marksEpoch != replica.leaderEpoch()) {
             marksEpoch = replica.leaderEpoch();

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The replication interface of this broker's shards. Led shards serve fetches, followed shards apply responses, and a
- * log can be replaced with a snapshot.
+ * The replication interface of this broker's shards: leaders serve fetches, followers apply responses, and a log can be
+ * replaced with a snapshot.
  *
  * <p>Thread-safe; all work runs on the thread of its shard.
  */
@@ -30,8 +30,6 @@ public final class ShardReplication {
         this.shards = shards;
         this.assigned = assigned;
     }
-
-    // ---- leader side
 
     /**
      * Responds to a follower as soon as there are entries, an error or a divergence. Any thread.
@@ -68,20 +66,12 @@ public final class ShardReplication {
         return shards.submit(fetch, (host, nowMs) -> host.acknowledge(fetch, nowMs));
     }
 
-    /**
-     * Cancels the waiting fetch with this interest. A response that is already in progress is still delivered. Any
-     * thread.
-     */
+    /** Cancels the waiting fetch with this interest. A response already in progress is still delivered. Any thread. */
     public void forget(int shardId, ReplicaInterest interest) {
         shards.submit(shardId, (host, nowMs) -> host.forget(interest));
     }
 
-    // ---- follower side
-
-    /**
-     * Reports this broker's fetch position for the shard. Any thread; {@code position} is called once, on the shard
-     * thread.
-     */
+    /** Reports this broker's fetch position for the shard. Any thread; the callback runs once, on the shard thread. */
     public void position(int shardId, Consumer<FollowerPosition> position) {
         if (!shards.submit(
                 shardId, (host, nowMs) -> position.accept(host.following().position()))) {
@@ -104,8 +94,6 @@ public final class ShardReplication {
             position.accept(FollowerPosition.failed(response.shardId(), Errors.NOT_LEADER_OR_FOLLOWER));
         }
     }
-
-    // ---- snapshots
 
     /**
      * Starts or resumes copying another replica's log. The shard's current log stays in use until

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The duty cycle of a set of shards: process messages, let the shards append their staged batches, and run timers.
+ * The thread that runs a set of shards. Each cycle (a <em>poll</em>) processes messages, lets the shards append their
+ * staged batches, and runs timers.
  *
- * <p>Other threads enter through {@link #submit}. {@link #poll} is one complete cycle, which a test can drive manually.
- * An idle thread parks rather than spins. While it is parked, another thread may briefly run in its place; see
- * {@link #runHere}.
+ * <p>Other threads enter through {@link #submit}. A test can call {@link #poll} manually. An idle thread parks rather
+ * than spins. While it is parked, another thread may briefly run in its place; see {@link #runHere}.
  */
 final class ShardThread implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardThread.class);
@@ -50,10 +50,7 @@ final class ShardThread implements Runnable {
         thread.start();
     }
 
-    /**
-     * Submits a message from any thread. Returns false, and does not run it, if the inbox is full or the thread has
-     * stopped.
-     */
+    /** Submits a message from any thread. Returns false if the inbox is full or the thread has stopped. */
     boolean submit(ShardMessage message) {
         if (!enqueue(message)) {
             return false;

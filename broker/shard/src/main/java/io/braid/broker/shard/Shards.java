@@ -98,8 +98,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_TXN_STATE));
     }
 
-    // ---- life cycle
-
     /**
      * Opens and recovers all shards on disk, up to {@code threads} at a time. Blocks until all are open.
      *
@@ -176,8 +174,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
         }
     }
 
-    // ---- empty topics
-
     /**
      * Returns, for each topic, the sum of the end offsets of its partitions in the shard, or -1 if one of them has
      * records. An unchanged sum means that nothing was written. The result is empty if the shard is not on this broker.
@@ -244,8 +240,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return CompletableFuture.allOf(left.toArray(CompletableFuture[]::new))
                 .thenApply(done -> left.stream().anyMatch(CompletableFuture::join));
     }
-
-    // ---- requests
 
     /** Returns whether this broker accepts writes for the shard in that leader epoch. Any thread. */
     public boolean acceptsWrites(int shardId, int leaderEpoch) {
@@ -340,9 +334,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         }
     }
 
-    /**
-     * Moves a partition's log start offset, for DeleteRecords or retention; -1 means the high watermark. Any thread.
-     */
+    /** Moves a partition's log start offset; -1 means the high watermark. Any thread. */
     public void moveLogStart(int shardId, Uuid topicId, int partition, long newLogStart, LogStartCallback response) {
         boolean submitted = open.submit(shardId, (host, nowMs) -> host.deletions()
                 .moveLogStart(topicId, partition, newLogStart, nowMs, response));
@@ -350,8 +342,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
             response.onComplete(Errors.NOT_LEADER_OR_FOLLOWER, -1);
         }
     }
-
-    // ---- inspection
 
     /** Reads the shard's log on its thread. Returns false if the shard is not on this broker. Any thread. */
     public boolean inspect(int shardId, Consumer<SharedLog> inspection) {
@@ -488,8 +478,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
     public interface LogStartCallback {
         void onComplete(Errors error, long logStartOffset);
     }
-
-    // ---- helpers
 
     private static void reject(AppendTask task, Errors error, String message) {
         task.appends().forEach(a -> a.fail(error, message));

@@ -9,8 +9,7 @@ import io.braid.log.table.EpochTable;
  * A snapshot of a shard's entire log, across all topics. Immutable and usable from any thread.
  *
  * @param epochs the start of each leader epoch
- * @param decided whether there were no open or aborted transactions, in which case all committed entries are
- *     visible
+ * @param decided true if there were no open or aborted transactions, so that all committed entries are visible
  * @param starts the log start offsets, below which records are not visible
  * @param marks the views' cached scan results; the only mutable component
  */
@@ -30,10 +29,7 @@ public record SharedLogSnapshot(
         return offsets().of(entries.nextLsn());
     }
 
-    /**
-     * Returns the leader epoch in which the record at an offset was appended, or the first record's epoch for an
-     * earlier offset.
-     */
+    /** Returns the leader epoch of the record at an offset, or that of the first record for an earlier offset. */
     public int epochAt(long offset) {
         return Math.max(0, epochs.epochAt(offsets().lsn(offset)));
     }

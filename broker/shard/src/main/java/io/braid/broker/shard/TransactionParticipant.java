@@ -28,8 +28,9 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A shard's participation in transactions. The leader joins a transaction before it accepts the transaction's first
- * batch, and writes the markers to all partitions together.
+ * A shard's side of the transaction protocol. The coordinator tracks shards (its <em>participants</em>) rather than
+ * partitions. The leader joins a transaction before it accepts the transaction's first batch, and writes the markers to
+ * all affected partitions together.
  *
  * <p>Owned by the shard thread; the coordinator responds on other threads.
  */
@@ -39,7 +40,7 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
     private final ShardReplica replica;
     private final TransactionJoins coordinator;
     private final ProducerJoins joins;
-    /** The topics, by producer, whose markers are in the log but not yet known to be on enough replicas. */
+    /** By producer id, the topics with transaction markers that are not yet known to be on enough replicas. */
     private final Map<Long, Set<Uuid>> unsafeEnds = new HashMap<>();
 
     /** The local replica of the shard. All methods except {@link #submit} are called on its thread. */
@@ -84,8 +85,6 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         this.joins = new ProducerJoins(host.shardId(), this::sendJoin, this);
     }
 
-    // ---- joining
-
     /** Stages a task with transactional batches as soon as the shard has joined their transaction. */
     public void add(AppendTask task) {
         joins.add(task);
@@ -123,8 +122,6 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
     public void tick(long nowMs) {
         joins.tick(nowMs);
     }
-
-    // ---- ending
 
     /** Implements {@link io.braid.broker.transaction.TransactionalShards#end}. */
     public void end(
@@ -238,7 +235,10 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         return topics;
     }
 
-    /** Reads the current settings, so that lowering {@code min.insync.replicas} or deleting a topic releases a waiting transaction. */
+    /**
+     * Uses the current settings, so that lowering {@code min.insync.replicas} or deleting a topic unblocks a waiting
+     * transaction.
+     */
     private boolean hasEnoughInSync(Set<Uuid> topics, ToIntFunction<Uuid> minInSyncReplicas) {
         int required = 0;
         for (Uuid topic : topics) {
@@ -257,8 +257,6 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         unsafeEnds.remove(producerId);
         return Errors.NONE;
     }
-
-    // ---- inspection
 
     /** Implements {@link io.braid.broker.transaction.TransactionalShards#open}. */
     void open(long producerId, BiConsumer<Errors, List<OpenPartition>> response) {

@@ -10,19 +10,20 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Caches the results of scanning the committed part of one shard's log for one view: the view's end offsets, ranges without its records, and record counts.
- * All readers of the view share it. Thread-safe; not for event loops or shard threads, because {@link End#advance} holds a lock while it reads the log.
+ * Caches the results of scanning the committed part of one shard's log for one view: the view's end offsets, the offset
+ * ranges that have none of its records (<em>gaps</em>), and record counts. All readers of the view share it.
+ * Thread-safe; not for event loops or shard threads, because {@link End#advance} holds a lock while it reads the log.
  */
 public final class ViewMark {
     private static final int MAX_GAPS = 32;
 
-    /** Scanning a shorter range is cheap. */
+    /** Shorter gaps are not recorded, because they are cheap to scan. */
     private static final int MIN_GAP_OFFSETS = 256;
 
-    /** A cached count misses deletions for at most this long. */
+    /** The lifetime of cached record counts, which do not reflect later deletions. */
     private static final long COUNTS_TTL_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The number of the view's records from some offset up to {@code endOffset}. */
+    /** The number of the view's records in the offset range that ends at {@code endOffset}. */
     public record Count(long endOffset, long records) {}
 
     /** Finds the end of the view's last record in a range of offsets. */
@@ -41,7 +42,7 @@ public final class ViewMark {
         private long searchedTo = -1;
         private volatile long offset;
 
-        /** Returns the end of the last record below a limit, searching only the offsets that earlier calls have not covered. */
+        /** Returns the end of the last record below a limit. Searches only the offsets that no earlier call covered. */
         public synchronized long advance(long limit, Search search) throws IOException {
             if (limit > searchedTo) {
                 offset = Math.max(offset, search.lastEnd(searchedTo, limit));
@@ -69,7 +70,7 @@ public final class ViewMark {
         this.unknownBelow = unknownBelow;
     }
 
-    /** Returns the highest end offset that clients may have received before the mark was created. */
+    /** Returns the highest end offset that clients may have received before this cache was created. */
     public long unknownBelow() {
         return unknownBelow;
     }
@@ -115,7 +116,10 @@ public final class ViewMark {
         return gap != null && gap.getValue() >= offset ? gap.getKey() : offset;
     }
 
-    /** Returns the recent counts by their first offset. Callers add to the map and bound its size. */
+    /**
+     * Returns the cached record counts of offset ranges, keyed by the start of the range. The cache is emptied every
+     * minute. Callers add to the map and bound its size.
+     */
     public synchronized ConcurrentSkipListMap<Long, Count> counts(long nowNs) {
         ConcurrentSkipListMap<Long, Count> recent = counts.get();
         if (recent == null || nowNs - countsSinceNs > COUNTS_TTL_NS) {

@@ -21,7 +21,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * @param keyAndValueBytes the size of the key and the value, including their lengths
  */
 record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int headerBytes) {
-    /** Records above this size are streamed. Each reader thread may hold one smaller record. */
+    /** Records above this size are streamed. Each reader thread may hold one smaller record on the heap. */
     static final int MIN_BYTES = (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 128);
 
     /** Measures the current record, because its new length depends on the header count at its end. */

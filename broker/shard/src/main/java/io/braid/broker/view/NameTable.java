@@ -36,10 +36,7 @@ final class NameTable {
     private static final int TAG_BITS = 8;
     private static final int TAG = (1 << TAG_BITS) - 1;
 
-    /**
-     * Open addressing, at most half full. A slot holds the position of an entry and a tag that avoids most false
-     * comparisons.
-     */
+    /** Open addressing, at most half full. A slot holds an entry's position and some hash bits, to skip mismatches. */
     private int[] slots = new int[16];
 
     private byte[] bytes = new byte[256];

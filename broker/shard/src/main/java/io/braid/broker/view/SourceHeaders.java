@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * The headers that a view appends to a record to identify its source, with string values. They are held in encoded
- * form, up to but excluding the value of the last header, which is the record's offset in its partition. The buffer is
- * rewritten for each batch; used by one thread.
+ * The string-valued headers that a view appends to a record to identify its source. They are held in encoded form, up
+ * to but excluding the value of the last header, which is the record's offset in its partition. The buffer is rewritten
+ * for each batch; used by one thread.
  */
 final class SourceHeaders {
     static final String TOPIC = "braid.topic";
@@ -48,10 +48,7 @@ final class SourceHeaders {
                 .array();
     }
 
-    /**
-     * Sets the source to a partition of the topic whose name is in the array. Before the first call, records get no
-     * headers.
-     */
+    /** Sets the source topic, whose name is in the array, and partition. Until then, records get no headers. */
     void set(byte[] topic, int from, int length, int partition) {
         int at = RecordNumbers.write(length, bytes, TOPIC_KEY.length);
         System.arraycopy(topic, from, bytes, at, length);

@@ -53,8 +53,8 @@ public final class TopicNames {
         }
 
         /**
-         * Publishes the image first, so that any insertion based on the previous image completes before the shard
-         * applies the deletion.
+         * Applies the topic deletions of a newer image. Publishes the image first, so that a name that was looked up in
+         * the previous image cannot be inserted after its deletion.
          */
         void follow(ClusterImage newer) {
             ClusterImage before = image;

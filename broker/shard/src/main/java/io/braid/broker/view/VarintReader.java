@@ -1,9 +1,6 @@
 package io.braid.broker.view;
 
-/**
- * Reads the varints of the record format: zigzag encoded, in groups of 7 bits, least significant first. Used by one
- * thread.
- */
+/** Reads the record format's zigzag varints, in groups of 7 bits, least significant first. Used by one thread. */
 final class VarintReader {
     private final byte[] bytes;
     private int position;

@@ -12,10 +12,10 @@ import org.apache.kafka.common.Uuid;
 
 /** Counts a view's records in a shard, and moves offsets by a number of records. Used by one thread for one request; blocks. */
 final class ViewCounts {
-    /** Entire segments are read until a count has read this much; the others are counted from their indexes. */
+    /** Once a count has read this many bytes, further whole segments are counted from their indexes instead. */
     private static final long EXACT_BYTES = 16 << 20;
 
-    /** The counts of ranges of this size are cached. */
+    /** Records are counted, and the counts cached, in ranges of this many bytes of the log. */
     private static final int PIECE_BYTES = 4 << 20;
 
     private static final int MAX_CACHED_COUNTS = 4096;
@@ -26,7 +26,7 @@ final class ViewCounts {
     private final ViewTransactions transactions;
     private final ViewScan scan;
 
-    /** Records that the current operation has counted or passed. */
+    /** The number of records that the current operation has counted or passed. */
     private long records;
 
     /**
@@ -90,7 +90,7 @@ final class ViewCounts {
         }
     }
 
-    /** Counts offsets, as the lag of an ordinary topic does, so transaction markers are included. */
+    /** Counts offsets instead of records, as the lag of an ordinary topic does, so transaction markers are included. */
     private long countInIndex(SegmentSpan span) throws IOException {
         long[] sum = {0};
         scan.forEachPartition(
@@ -152,7 +152,7 @@ final class ViewCounts {
         return found[0];
     }
 
-    /** Returns how many records between two offsets of a batch a consumer receives. They are the last ones in that range. */
+    /** Returns how many records of a batch in an offset range a consumer receives. They are the last of the range. */
     private long visibleRecords(OrderedBatch batch, long from, long to) throws IOException {
         long logStart = sharedLog.starts().of(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
         long firstKept = batch.offset() + logStart - BatchHeader.baseOffset(batch.bytes(), batch.at());

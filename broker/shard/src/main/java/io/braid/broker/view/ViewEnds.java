@@ -11,9 +11,10 @@ import java.util.function.Supplier;
 /**
  * Finds the offset after a view's last record in a shard.
  *
- * <p>A client may read until it reaches an end offset that it was given, so that offset must not decrease when the last record is deleted. Within a leader
- * epoch the {@link ViewMark} ensures this. A new leader has only the log and errs upwards: it counts older batches of deleted topics, whose names it cannot
- * know, and if it finds no batch at all, it returns the offset below which the log has lost entries.
+ * <p>A client may read until it reaches an end offset that it was given, so that offset must not decrease when the last
+ * record is deleted. Within a leader epoch the {@link ViewMark} ensures this. A new leader has only the log, so it
+ * overestimates: it includes older batches of deleted topics, whose names it cannot know, and if it finds no batch at
+ * all, it returns the offset below which entries have been removed from the log.
  *
  * <p>Used by one thread for one request; blocks.
  */
@@ -42,7 +43,7 @@ final class ViewEnds {
         return advance(mark.stableEnd(), firstHeld);
     }
 
-    /** Notes that no open transaction holds back a record below the view's high watermark. */
+    /** Returns the view's last stable offset when no open transaction holds back a record below its high watermark. */
     long stableUpTo(long highWatermark) throws IOException {
         return mark.stableEnd().advance(highWatermark, (from, limit) -> limit);
     }

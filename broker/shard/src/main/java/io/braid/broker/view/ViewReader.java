@@ -38,7 +38,7 @@ public final class ViewReader {
 
     /** The client's position. */
     private long fromOffset = -1;
-    /** The range from the client's position up to this offset has no records for the client. */
+    /** The client has no records between its position and this offset. */
     private long scannedTo = -1;
 
     private int scannedEpoch;
@@ -92,7 +92,7 @@ public final class ViewReader {
                 && view.configs().equals(topic.configs());
     }
 
-    /** Returns this client's view of a snapshot of the shard's log. */
+    /** Returns the view's records in a snapshot of the shard's log, as this client sees them. */
     public ViewedLog at(SharedLogSnapshot sharedLog) {
         return new ViewedLog(this, sharedLog);
     }
@@ -128,7 +128,7 @@ public final class ViewReader {
         return held;
     }
 
-    /** The last stable offset to report while {@link #isHeld}; never below the client's position. */
+    /** Returns the last stable offset to report while {@link #isHeld}; never below the client's position. */
     public long stableEnd() {
         return stableEnd;
     }

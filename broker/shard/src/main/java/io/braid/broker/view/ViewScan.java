@@ -14,8 +14,9 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Walks over a view's batches in a shard's log, forwards or backwards, within a budget. It skips known gaps and segments whose index has none of the view's
- * topics, and records the gaps that it finds. Used by one thread for one request; blocks.
+ * Iterates over a view's batches in a shard's log, forward or backward, within a budget of bytes to read. It works in
+ * <em>windows</em>, which are offset ranges within one segment. It skips known gaps and segments whose index has none
+ * of the view's topics, and records the gaps that it finds. Used by one thread for one request; blocks.
  */
 final class ViewScan {
     /** Bytes of the log that one request may read per partition. The last window can exceed the budget by up to one segment. */
@@ -134,10 +135,7 @@ final class ViewScan {
         return hasRecords;
     }
 
-    /**
-     * Returns whether compacted segments may hold the view's records in a span, in which case the span's own index is
-     * incomplete.
-     */
+    /** Returns whether compacted segments may hold the view's records in a span, so that its index is incomplete. */
     boolean hasCompactedRecords(SegmentSpan span) throws IOException {
         boolean[] found = {false};
         span.forEachCompactedPartition(ofView((msb, lsb, partition, first, end) -> found[0] = true));
@@ -166,7 +164,8 @@ final class ViewScan {
     /** Visits the batches in about {@code maxBytes} of a window, and returns the offset to continue from. */
     long read(long from, long to, int maxBytes, BatchVisitor visitor) throws IOException {
         LogOffsets offsets = sharedLog.offsets();
-        long entryEnd = offsets.of(offsets.lsn(to - 1) + 1); // an old entry spans many offsets
+        // In the older format, an entry has one LSN but spans many offsets.
+        long entryEnd = offsets.of(offsets.lsn(to - 1) + 1);
         long next = sharedLog.entries().read(log, from, entryEnd, maxBytes, topics, batch -> {
             if (BatchHeader.isControl(batch.bytes(), batch.at())) {
                 return true;

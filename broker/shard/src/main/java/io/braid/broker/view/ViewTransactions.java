@@ -36,7 +36,9 @@ final class ViewTransactions {
     enum Outcome {
         COMMITTED,
         ABORTED,
-        /** The log start has passed the batch, so the shard no longer knows whether its transaction was aborted. */
+        /**
+         * The batch is below the log start offset, so the shard no longer knows whether its transaction was aborted.
+         */
         DELETED,
         /** The transaction has not ended yet. */
         OPEN
@@ -68,8 +70,8 @@ final class ViewTransactions {
             load(key, expected);
             snapshot = known.get(key);
         }
-        // This snapshot is newer than the reader's, and its aborted transactions are complete only from its own log
-        // start.
+        // This snapshot is newer than the reader's, and lists aborted transactions only from its own log start offset
+        // on.
         if (BatchHeader.lastOffset(batch, at) < snapshot.logStartOffset()) {
             return Outcome.DELETED;
         }

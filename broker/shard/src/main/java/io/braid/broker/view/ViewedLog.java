@@ -81,7 +81,7 @@ public final class ViewedLog implements ReadableRecords {
         return reader.isUnfinished();
     }
 
-    /** Callers use this to find aborted transactions, and the records that a view returns contain none. */
+    /** Returns the log end offset. Callers use it only to find aborted transactions, which a view never returns. */
     @Override
     public long endOffsetOf(long sizeBytes, long offset) {
         return nextOffset();

@@ -15,8 +15,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The batches that a leader has validated and assigned offsets to, and that will be appended as one document. Owned by
- * the shard thread.
+ * The batches that a leader has validated and assigned offsets to, and that will be appended in one write to the log.
+ * Owned by the shard thread.
  */
 final class BatchStaging {
     private final ShardStore store;
@@ -108,8 +108,6 @@ final class BatchStaging {
         entriesDone();
     }
 
-    // ---- producer sequences
-
     /** While a producer has an open transaction, all its batches must be transactional. */
     private boolean checkTransactional(PartitionAppend append, int row, long producerId) {
         if (BatchHeader.isTransactional(append.batch(), append.batch().position())
@@ -197,7 +195,7 @@ final class BatchStaging {
         }
     }
 
-    /** The original may not be committed yet, so the response waits for everything appended so far. */
+    /** Completes a duplicate. The original may be uncommitted, so the response waits for all earlier appends. */
     private void duplicate(PartitionAppend append, int row, long baseOffset) {
         append.staged(row, baseOffset);
         append.appended(store.nextLsn());

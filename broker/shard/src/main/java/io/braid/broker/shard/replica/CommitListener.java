@@ -23,11 +23,11 @@ public interface CommitListener {
     void onAdvance(int partitionRow, int bytes);
 
     /**
-     * Called when all entries that were in the log at open time are committed. The high watermark of every partition
-     * has risen from its log start offset, even if nothing was appended since.
+     * Called when all entries that were in the log when it was opened are committed. The high watermark of every
+     * partition has risen from its log start offset, even if nothing was appended since.
      */
     void onHighWatermarksKnown();
 
-    /** Called when the partition's topic is deleted. The row may be reused for another partition. */
+    /** Called when the partition's topic is deleted. Its row in the partition table may then be reused. */
     void onRowRemoved(int partitionRow);
 }

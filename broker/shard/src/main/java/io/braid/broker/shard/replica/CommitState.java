@@ -13,8 +13,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * The commit LSN of a replica and the partition offsets that follow from it. Owned by the shard thread.
  *
- * <p>The entries that were in the log at open time may or may not be committed, and they are not tracked by partition.
- * The high watermarks are therefore unknown until the commit LSN has passed those entries.
+ * <p>The entries that were in the log when it was opened may or may not be committed, and they are not tracked by
+ * partition. The high watermarks are therefore unknown until the commit LSN has passed those entries.
  */
 final class CommitState {
     /** A topic deletion in the log, with the topic's batches that are not known to be committed. */
@@ -51,7 +51,7 @@ final class CommitState {
         return known() ? tail.highWatermark(row, store.partitions().nextOffset(row)) : logStartOffset(row);
     }
 
-    /** Returns the log start offset that consumers see. A move takes effect when it is committed. */
+    /** Returns the log start offset that consumers see. A change takes effect when it is committed. */
     long logStartOffset(int row) {
         return logStarts.visible(row, store.partitions().logStartOffset(row));
     }
@@ -64,8 +64,6 @@ final class CommitState {
     LogStarts logStarts() {
         return logStarts.all(store.partitions());
     }
-
-    // ---- uncommitted entries
 
     /** Returns whether there are uncommitted batches. */
     boolean hasTail() {
@@ -82,7 +80,7 @@ final class CommitState {
         listener.onAdvance(row, bytes);
     }
 
-    /** Records a move of a log start offset, just before or after it is applied. */
+    /** Records a change of a log start offset, just before or after it is applied. */
     void onLogStart(long lsn, int row, long from, long to) {
         logStarts.add(lsn, store.partitions(), row, from, to);
     }
@@ -111,8 +109,6 @@ final class CommitState {
     boolean isDying(Uuid topicId) {
         return !dying.isEmpty() && dying.contains(topicId);
     }
-
-    // ---- commit and truncation
 
     /** Commits the entries below {@code lsn}. Returns false if they were already committed. */
     boolean advance(long lsn) {

@@ -15,8 +15,8 @@ import org.apache.kafka.common.Uuid;
  * The interests of fetchers in the partitions of a shard.
  *
  * <p>An interest stays registered until it is removed, so the cost of a fetch depends on the partitions with new data
- * rather than on all subscribed partitions. Partitions with data are indexed by row, and the others by topic id and
- * partition. Owned by the shard thread.
+ * rather than on all subscribed partitions. Partitions with data are indexed by their row in the partition table, and
+ * the others by topic id and partition. Owned by the shard thread.
  */
 public final class FetchInterests {
     private record Key(Uuid topicId, int partition) {}

@@ -1,6 +1,6 @@
 package io.braid.broker.shard.replica;
 
-/** The progress of one follower incarnation, as the leader sees it in its current epoch. Owned by the shard thread. */
+/** The progress of one follower incarnation (broker epoch) in the current leader epoch. Owned by the shard thread. */
 final class FollowerProgress {
     private final int brokerId;
     private final long brokerEpoch;
@@ -36,17 +36,12 @@ final class FollowerProgress {
         return matched;
     }
 
-    /**
-     * Returns the LSN below which the follower's entries are as durable as the flush setting requires, or 0 if unknown.
-     */
+    /** Returns the LSN below which the follower's entries are as durable as {@code flush} requires, or 0 if unknown. */
     long ackLsn() {
         return ackLsn;
     }
 
-    /**
-     * Records a fetch whose position matches the leader's log. As in Kafka, it also determines when the follower last
-     * caught up.
-     */
+    /** Records a fetch that matches the leader's log and, as Kafka does, updates when the follower last caught up. */
     void onFetch(long ack, long leaderEndLsn, long nowMs) {
         matched = true;
         ackLsn = Math.max(ackLsn, ack);

@@ -6,9 +6,8 @@ import io.braid.log.table.EpochTable;
 /**
  * A follower's state in one leader epoch. Owned by the shard thread.
  *
- * <p>The log is unmatched until the leader has accepted its end position, and may be truncated until then. Afterward it
- * is never truncated in this epoch: all new entries come from this leader, so any divergence that still arrives is
- * stale.
+ * <p>The log is <em>matched</em> once the leader has accepted its end position, and may be truncated only until then.
+ * All later entries come from this leader, so any divergence that is still reported is stale.
  */
 final class FollowerState {
     private final int leaderId;

@@ -6,12 +6,13 @@ import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The ISR of a shard as its leader sees it: the committed members, plus those that may already have been added.
+ * The ISR of a shard as its leader sees it: the committed members, plus proposed members that the controllers may
+ * already have added.
  *
- * <p>A proposed member counts from the time of the proposal until the image shows a newer version of the shard, or
- * until the proposal is rejected and no other proposal can still be applied. A proposed removal takes effect only when
- * the image shows it. {@link #union} therefore covers every set from which a new leader can be elected. Owned by the
- * shard thread.
+ * <p>A proposed member counts from the time of the proposal until the metadata image shows a newer version of the
+ * shard, or until the proposal is rejected and no other proposal can still be applied. A proposed removal takes effect
+ * only when the image shows it. {@link #union} therefore covers every set from which a new leader can be elected. Owned
+ * by the shard thread.
  */
 final class InSyncSet {
     private int version;

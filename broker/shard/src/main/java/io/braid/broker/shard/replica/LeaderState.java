@@ -76,8 +76,6 @@ final class LeaderState {
         }
     }
 
-    // ---- commit
-
     /** Returns whether this broker is the only replica that a commit requires. */
     boolean alone() {
         int[] union = inSync.union();
@@ -101,8 +99,6 @@ final class LeaderState {
         return safe;
     }
 
-    // ---- followers
-
     /** Validates a fetch without regard to the log's contents, and returns the error or NONE. */
     Errors validate(ReplicaFetch fetch) {
         if (fetch.leaderEpoch() != leaderEpoch()) {
@@ -115,7 +111,7 @@ final class LeaderState {
         return fetch.brokerEpoch() < progress.brokerEpoch() ? Errors.STALE_BROKER_EPOCH : Errors.NONE;
     }
 
-    /** Returns whether the log of this exact incarnation has been matched with ours in this epoch. */
+    /** Returns whether the follower's log has been matched with the leader's, in this broker and leader epoch. */
     boolean matched(ReplicaFetch fetch) {
         FollowerProgress progress = followers.get(fetch.brokerId());
         return progress != null && progress.brokerEpoch() == fetch.brokerEpoch() && progress.matched();
@@ -131,8 +127,6 @@ final class LeaderState {
         }
         progress.onFetch(Math.min(fetch.ackLsn(), endLsn), endLsn, nowMs);
     }
-
-    // ---- ISR
 
     void tick(long endLsn, long nowMs) {
         for (FollowerProgress progress : followers.values()) {

@@ -15,8 +15,8 @@ public final class LogStarts {
     /**
      * Creates a snapshot.
      *
-     * @param uncommitted the visible log start offsets, by row, of partitions whose latest move is uncommitted and
-     *     may be truncated
+     * @param uncommitted the visible log start offsets, by row, of partitions whose latest change of that offset is
+     *     uncommitted and may be truncated
      */
     LogStarts(PartitionTableSnapshot partitions, Map<Long, Long> uncommitted) {
         this.partitions = partitions;

@@ -22,14 +22,15 @@ public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage
     }
 
     /**
-     * Whether the validation already knew of a later leader epoch. The leader of that epoch deletes the data of every topic that is missing from the
-     * image of its election, so an earlier epoch must not receive batches of topics that may be newer than that image.
+     * Returns whether validation saw a later leader epoch than {@code epoch}. The leader of that later epoch deletes
+     * the data of every topic that is missing from the metadata image of its election, so an earlier epoch must not
+     * receive batches of topics that may be newer than that image.
      */
     boolean fences(int epoch) {
         return epoch < leaderEpoch;
     }
 
-    /** Whether a topic that existed at validation has been deleted since. */
+    /** Returns whether a topic that existed at validation has been deleted since. */
     boolean isDeleted(Uuid topicId) {
         ClusterImage image = newest.get();
         return image.version() != version && image.topic(topicId).isEmpty();

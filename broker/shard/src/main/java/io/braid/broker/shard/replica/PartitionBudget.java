@@ -3,11 +3,14 @@ package io.braid.broker.shard.replica;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the number of partitions that hold data on this broker, because each has a row on the heap. Only a client's first
- * batch for a partition is checked; recovery and replication never are. Thread-safe.
+ * Limits the number of partitions that hold data on this broker, because each uses heap. Only a client's first batch
+ * for a partition is checked; recovery and replication never are. Thread-safe.
  */
 public final class PartitionBudget {
-    /** A partition's row, its hash table entries and its entry in the active index. */
+    /**
+     * The estimated heap usage of a partition: its entries in the partition table, in hash tables, and in the index of
+     * the active segment.
+     */
     private static final int PARTITION_BYTES = 100;
 
     private final AtomicLong partitions = new AtomicLong();
@@ -21,7 +24,7 @@ public final class PartitionBudget {
         return partitions.get() * PARTITION_BYTES;
     }
 
-    /** Replaces the running count, which misses replicated and deleted partitions, with a count of all shards. */
+    /** Replaces the running count, which misses replicated and deleted partitions, with a recount over all shards. */
     public void counted(long count) {
         partitions.set(count);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.agrona.collections.Long2LongHashMap;
 
-/** The uncommitted moves of log start offsets, which readers do not see yet. Owned by the shard thread. */
+/** The uncommitted changes (moves) of log start offsets, which readers do not see yet. Owned by the shard thread. */
 final class PendingLogStarts {
     private record Move(long lsn, long idMsb, long idLsb, int partition, long from, long to) {}
 

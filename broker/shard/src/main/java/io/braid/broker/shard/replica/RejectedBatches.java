@@ -19,15 +19,18 @@ import org.apache.kafka.common.Uuid;
  * <p>Owned by the shard thread.
  */
 final class RejectedBatches {
-    /** An entry lives for one to two generations; by default, clients give up on a batch after two minutes. */
+    /** An entry lives for one to two of these periods; by default, clients give up on a batch after two minutes. */
     static final long GENERATION_MS = 60_000;
 
-    /** Clients retry a request to a silent leader after 30 s. Until then a new leader accepts only sequence 0. */
+    /**
+     * Clients retry a request to an unresponsive leader after 30 s. For this long, a new leader accepts only sequence 0
+     * from an unknown producer.
+     */
     static final long AFTER_CHANGE_OF_LEADER_MS = 35_000;
 
     /**
-     * The limit per generation. Evicting entries to make room could starve every producer, so further batches are
-     * rejected without an entry.
+     * The maximum number of entries per generation. Evicting entries to make room could starve every producer, so
+     * further batches are rejected without being recorded.
      */
     static final int MAX_ENTRIES = 10_000;
 

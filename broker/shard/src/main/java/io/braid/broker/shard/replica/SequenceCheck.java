@@ -3,8 +3,8 @@ package io.braid.broker.shard.replica;
 /**
  * Kafka's rules for the sequence numbers of idempotent producers (KIP-98, KIP-360).
  *
- * <p>Pure. Sequences run from 0 to {@link Integer#MAX_VALUE} and wrap to 0. A batch is in order if its first sequence
- * follows the partition's last sequence from the same producer epoch.
+ * <p>Stateless. Sequences run from 0 to {@link Integer#MAX_VALUE} and wrap to 0. A batch is in order if its first
+ * sequence follows the partition's last sequence from the same producer epoch.
  */
 final class SequenceCheck {
     /** The result of checking a batch. */
@@ -13,9 +13,7 @@ final class SequenceCheck {
         IN_ORDER,
         /** The batch is a duplicate of the last appended one. */
         DUPLICATE_OF_LAST,
-        /**
-         * The batch does not follow the last one. It is a duplicate if the log contains it, and out of order otherwise.
-         */
+        /** The batch does not follow the last one. It is a duplicate if the log contains it, or else out of order. */
         MAYBE_EARLIER,
         OUT_OF_ORDER,
         /** A newer producer epoch has fenced the batch's epoch. */

@@ -88,7 +88,7 @@ public record ShardAssignment(
                 && replica(brokerId).isPresent();
     }
 
-    /** Returns whether two images have the same assignment for the shard. */
+    /** Returns whether both assignments are the same, ignoring the version of the metadata image. */
     public boolean sameAs(ShardAssignment other) {
         return leader == other.leader
                 && leaderEpoch == other.leaderEpoch

@@ -17,7 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The replica of one shard on one broker. As a leader, it validates batches, assigns offsets, appends, serves followers
- * and commits. As a follower, it appends the leader's entries. Without a role, it only keeps its log.
+ * and commits. As a follower, it appends the leader's entries. Without a role, it only keeps its log. A
+ * <em>document</em> is a group of entries that is appended to the log in one write, and a <em>row</em> is a partition's
+ * index in the shard's partition table.
  *
  * <p>This is a pure core without clocks, threads, sockets or files: time is a parameter, and responses are return
  * values. The caller invokes {@link #advanceCommit} after appends and fetches, as often as it wants to observe commits,
@@ -26,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class ShardReplica {
     static final int NO_EPOCH = -1;
-    /** The maximum number of control batches in one document, which is about 1 MiB. */
+    /** The maximum number of transaction markers in one document; together they take about 1 MiB. */
     private static final int MAX_ENDS = 1 << 13;
     /** The staged size at which a document is appended even if more batches are waiting. */
     private static final int MAX_DOCUMENT_BYTES = 1 << 20;
@@ -57,8 +59,6 @@ public final class ShardReplica {
         this.commit = new CommitState(store, listener);
         this.responder = new FetchResponder(shardId, store);
     }
-
-    // ---- role
 
     /**
      * Applies an assignment, unless it is older than the current one. A new leader of a replicated, non-empty shard
@@ -145,8 +145,6 @@ public final class ShardReplica {
     public int leaderEpoch() {
         return assignment == null ? NO_EPOCH : assignment.leaderEpoch();
     }
-
-    // ---- appends
 
     /**
      * Validates batches, sets their offsets and leader epoch in place, and appends them. They form one document unless
@@ -335,8 +333,6 @@ public final class ShardReplica {
         return commit.isDying(topicId);
     }
 
-    // ---- commit
-
     /**
      * Commits the entries that every committed or proposed ISR member has. The flush mode determines the leader's own
      * position.
@@ -386,7 +382,7 @@ public final class ShardReplica {
 
     /**
      * Returns the LSN below which entries may contain records that {@link #logStarts} hides. It increases whenever a
-     * move of a log start offset becomes visible.
+     * change of a log start offset becomes visible.
      */
     public long logStartsTakenBelow() {
         return commit.logStartsTakenBelow();
@@ -397,7 +393,7 @@ public final class ShardReplica {
         return commit.logStarts();
     }
 
-    /** Returns false until all entries that were in the log at open time are known to be committed or are truncated. */
+    /** Returns false until every entry found when the log was opened is known to be committed or is truncated. */
     public boolean highWatermarksKnown() {
         return commit.known();
     }
@@ -434,8 +430,6 @@ public final class ShardReplica {
     public long rewriteBelowLsn() {
         return leader == null ? commit.commitLsn() : Math.min(commit.commitLsn(), leader.safeLsn(store.nextLsn()));
     }
-
-    // ---- leader side
 
     /** Records a follower's position. A fetch that {@link #respond} rejects, or that diverges, is ignored. */
     public void onFetch(ReplicaFetch fetch, long nowMs) {
@@ -480,8 +474,6 @@ public final class ShardReplica {
             leader.onProposalResult(command, error, nowMs);
         }
     }
-
-    // ---- follower side
 
     /**
      * Returns this follower's fetch position. The error is OFFSET_OUT_OF_RANGE if the leader lacks committed entries,
@@ -564,8 +556,6 @@ public final class ShardReplica {
             commit.onDeletion(commit.deletion(lsn, new Uuid(topicIdMsb, topicIdLsb)));
         }
     }
-
-    // ---- helpers
 
     /** Appends the staged entries, which assigns their LSNs. */
     private void appendEntries(long nowMs) throws IOException {

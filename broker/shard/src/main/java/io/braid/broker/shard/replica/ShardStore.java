@@ -66,10 +66,7 @@ public interface ShardStore {
      */
     void truncateTo(long lsn, long nowMs) throws IOException;
 
-    /**
-     * Marks the entries below this LSN as committed. They are never truncated, and the data that they delete may be
-     * removed.
-     */
+    /** Marks the entries below this LSN as committed. They are never truncated, and data they delete may be removed. */
     void onCommitted(long lsn);
 
     /**
