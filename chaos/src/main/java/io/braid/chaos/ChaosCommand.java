@@ -340,7 +340,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 settings);
     }
 
-    /** The mix needs Braid's features, and it would distort the pauses that plans and scenarios measure. */
+    /** The feature mix needs Braid, and it would distort the pauses that plans and scenarios measure. */
     private boolean mixApplies(PlantedBug planted) {
         return planted == PlantedBug.NONE
                 && scenarios.kafkaHome.isEmpty()

@@ -251,8 +251,8 @@ final class ChaosRun {
     }
 
     /**
-     * Uses few shards and small segments, so that even a short run has many partitions per shard, segment rolls and
-     * checkpoints.
+     * Returns a setup with few shards and small segments, so that even a short run puts many partitions in each shard,
+     * rolls segments and writes checkpoints.
      */
     static BraidMachines.Setup setup(RunPlan plan, BraidMachines.Network cuttable, int smallDiskMib) {
         Map<String, String> settings = new LinkedHashMap<>();

@@ -57,7 +57,7 @@ final class GrowRun {
      *
      * @param plan the balancing plan, with the bytes to copy and their lower bound
      * @param arrivedBytes the bytes on the new broker after all moves, including concurrent writes
-     * @param balanceMs the time from the command to the end of the last move
+     * @param balanceMs the time from the balance command to the end of the last move
      */
     record Result(Balance.Plan plan, long arrivedBytes, long balanceMs) {}
 

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs a plan on a new cluster under load. Repeats rounds until the time is up, waiting for full recovery between them.
- * A node is started exactly once after each termination. Writes a history. Used by one thread.
+ * Runs a machine failure {@link Plan} on a new cluster under load. Repeats the failure in rounds until the time is up,
+ * and waits for full recovery between rounds. A node is started exactly once after each termination. Writes a history.
+ * Used by one thread.
  */
 final class PlanRun {
     private static final Duration RECOVERY = Duration.ofMinutes(3);
@@ -111,7 +112,7 @@ final class PlanRun {
         return new Result(rounds, recoveryMs);
     }
 
-    /** Alternates between the active controller's node and the next node. */
+    /** Picks the node to fail, alternating between the active controller's node and the next node. */
     private int victim(PlanExecutor executor, int round) throws InterruptedException {
         try (ClusterAdmin admin = new ClusterAdmin(machines.brokers())) {
             int leader = admin.controllerLeader()

@@ -31,7 +31,7 @@ final class PlanTable {
         runs.computeIfAbsent(run.plan(), p -> new TreeMap<>()).put(run.broker(), run);
     }
 
-    /** Whether all histories of a broker are valid. */
+    /** Whether all runs on a broker implementation, braid or kafka, are free of anomalies. */
     boolean valid(String broker) {
         return runs.values().stream()
                 .map(each -> each.get(broker))

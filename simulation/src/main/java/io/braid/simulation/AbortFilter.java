@@ -10,7 +10,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 
-/** Drops markers and aborted batches from one fetch response, as Kafka's consumer does with {@code read_committed}. */
+/** Drops markers and aborted batches from a fetch response, like Kafka's read_committed consumer. */
 final class AbortFilter {
     private final Queue<Aborted> upcoming = new PriorityQueue<>(Comparator.comparing(Aborted::firstOffset));
     private final Set<Long> abortedProducers = new HashSet<>();

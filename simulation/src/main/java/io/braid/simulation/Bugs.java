@@ -137,7 +137,7 @@ final class Bugs {
         return fetch;
     }
 
-    /** Called after a leader has processed a fetch. */
+    /** Called after a leader has processed a fetch. May forge the same fetch from all other replicas. */
     void forge(ReplicaFetch fetch, SimShard shard, long nowMs) {
         if (bug != Bug.COMMIT_WITHOUT_WHOLE_ISR || shard.assignment() == null) {
             return;

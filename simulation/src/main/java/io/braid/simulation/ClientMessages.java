@@ -24,7 +24,7 @@ final class ClientMessages {
     }
 
     /**
-     * @param baseOffset the batch's base offset, or the log end offset if the condition was rejected
+     * @param baseOffset the batch's base offset, or the log end offset if a conditional append was rejected
      * @param hint the leader according to the broker's metadata
      */
     record Produced(Errors error, long baseOffset, Route hint) {}
@@ -53,7 +53,7 @@ final class ClientMessages {
         }
     }
 
-    /** @param value null on error */
+    /** A coordinator's response. Its value is null on error. */
     record Coordinated<A>(Errors error, A value) {}
 
     /** The leader of a partition. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** The results of compaction on one replica's disk. The log keeps the original entries for replication, and consumers read through this overlay. */
 final class CompactedBatches {
-    /** Empty for a batch that was removed. */
+    /** The compacted payload of each changed batch; empty if the batch was removed. */
     private final IdentityHashMap<LogEntry, Optional<ByteBuffer>> replaced = new IdentityHashMap<>();
 
     private final Map<Partition, Long> ends = new LinkedHashMap<>();

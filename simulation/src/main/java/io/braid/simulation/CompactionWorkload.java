@@ -19,12 +19,12 @@ import java.util.function.Function;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Offers a compacted topic to all producers, and compacts it on every replica with the shipped {@link LatestRecordSelector}. A {@link
- * CompactedConsumer} reads and checks it.
+ * Lets all producers write to a compacted topic, and compacts it on every replica with the production
+ * {@link LatestRecordSelector}. A {@link CompactedConsumer} reads and checks it.
  */
 final class CompactionWorkload implements Workload {
     private static final long DELETE_RETENTION_MS = 500;
-    /** Room for four of the five keys, so that some passes are partial. */
+    /** Fits only four of the five keys, so that some compaction passes cover only part of the log. */
     private static final int MAP_BYTES = 8 * OffsetMap.ENTRY_BYTES;
 
     private final SimCluster cluster;

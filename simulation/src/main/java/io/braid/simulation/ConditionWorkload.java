@@ -15,7 +15,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Appends with an expected end offset, in competition with all other producers. Each record holds the offset that its batch expects. */
+/**
+ * Sends conditional appends, which require a given log end offset, in competition with all other producers. Each
+ * record's value is the offset that its batch expects.
+ */
 final class ConditionWorkload implements Workload {
     private static final String INVARIANT = "append conditions hold";
     private static final int MAX_CONFLICTS = 3;
@@ -83,8 +86,6 @@ final class ConditionWorkload implements Workload {
                     retry);
         }
     }
-
-    // ---- checks
 
     private void onRejected(Partition partition, long producerId, long expected, long end) {
         cluster.tally.count("conditions rejected");

@@ -13,10 +13,7 @@ final class Convergence {
         this.cluster = cluster;
     }
 
-    /**
-     * Whether no replica is guaranteed to have the acknowledged records, so that only an operator can restore the
-     * shard.
-     */
+    /** Whether the ISR is empty, so that only an operator's unclean election can restore the shard. */
     static boolean offline(ShardImage shard) {
         return shard.isr().isEmpty();
     }

@@ -20,8 +20,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Deletes the empty topics of {@link TopicWorkload} while producers write to them, and checks that no acknowledged record is lost. The
- * shipped {@code ClosedTopics} and controller make the decisions. The order of the steps is modeled on {@code EmptyTopics}, which blocks its thread.
+ * Deletes the empty topics of {@link TopicWorkload} while producers write to them, and checks that no acknowledged
+ * record is lost. The production {@code ClosedTopics} and controller make the decisions. The order of the steps is
+ * modeled on {@code EmptyTopics}, which cannot run here because it blocks its thread.
  */
 final class EmptyTopicWorkload implements Workload {
     private static final long TIMEOUT_MS = 2_500;
@@ -37,7 +38,7 @@ final class EmptyTopicWorkload implements Workload {
         this.cluster = cluster;
     }
 
-    /** The brokers act in {@link #tick}. */
+    /** Does nothing, because the brokers act in {@link #tick}. */
     @Override
     public void start() {}
 
@@ -65,7 +66,7 @@ final class EmptyTopicWorkload implements Workload {
         }
     }
 
-    /** One attempt to close a topic in all of its shards and delete it. */
+    /** One attempt to close a topic to writes in all of its shards, and then to delete it. */
     private final class Attempt {
         private final SimBroker broker;
         private final TopicImage topic;
@@ -171,8 +172,6 @@ final class EmptyTopicWorkload implements Workload {
                     () -> onResult.accept(-1));
         }
     }
-
-    // ---- checks
 
     @Override
     public void onMetadata(Command command, MetadataRecord record) {

@@ -120,7 +120,7 @@ final class Faults {
         });
     }
 
-    /** Isolates a broker from all machines except clients, so that it cannot commit the writes that it accepts. */
+    /** Isolates a broker from all machines except clients, so that it accepts writes but cannot commit them. */
     private void isolateFromCluster(int id) {
         cluster.trace.log("machine %d is isolated from all machines except clients", id);
         for (int other = 0; other < cluster.settings.firstClient(); other++) {
@@ -186,8 +186,8 @@ final class Faults {
     }
 
     /**
-     * Moves a replica off a follower and immediately back, while the follower's last messages about its old log are in
-     * flight.
+     * Moves a replica off a follower and immediately back, while the follower's last messages about its old log are
+     * still in flight.
      */
     private void moveAwayAndBack() {
         List<ShardImage> shards = cluster.oracle.newestImage().shards();
@@ -226,7 +226,7 @@ final class Faults {
         });
     }
 
-    /** Temporarily cordons a broker, or increases the replication factor of the pools. */
+    /** Temporarily cordons a broker (it gets no new replicas), or raises the pools' replication factor. */
     private void alterPlacement() {
         int broker = cluster.settings.firstBroker() + chance.below(cluster.settings.brokers());
         if (chance.percent(70)) {

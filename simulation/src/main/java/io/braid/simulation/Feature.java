@@ -20,7 +20,7 @@ public enum Feature {
     GATEWAYS(GatewayWorkload::new),
     CLOCK_JUMPS(ClockJumps::new);
 
-    @SuppressWarnings("ImmutableEnumChecker") // constructor references have no state
+    @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
     private final Function<SimCluster, Workload> workload;
 
     Feature(Function<SimCluster, Workload> workload) {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * One entry of a shard's log, on disk or in flight to another replica. Immutable.
  *
- * @param counts whether a batch occupies one LSN per record
+ * @param counts whether a batch occupies one LSN per record, rather than a single LSN
  * @param offset the base offset of a batch, or the new log start offset of a log-start entry
  * @param payload the record batch, or null for other entry types
  */

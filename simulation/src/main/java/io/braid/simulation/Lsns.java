@@ -29,7 +29,7 @@ final class Lsns {
         return entries.isEmpty() ? 0 : entries.get(entries.size() - 1).nextLsn();
     }
 
-    /** Returns the view offsets of a log. */
+    /** Returns the mapping between a log's LSNs and the offsets at which a view presents its records. */
     static LogOffsets offsets(List<LogEntry> log) {
         return new LogOffsets(log.stream()
                 .filter(LogEntry::counts)
@@ -38,7 +38,7 @@ final class Lsns {
                 .orElse(LogTables.NEVER));
     }
 
-    /** Returns the batches that have a record between two view offsets, the second one exclusive. */
+    /** Returns the batches that have a record at a view offset from {@code from} to {@code to}, exclusive. */
     static List<LogEntry> batches(List<LogEntry> log, LogOffsets offsets, long from, long to) {
         List<LogEntry> batches = new ArrayList<>();
         for (int i = Math.max(0, index(log, offsets.lsn(from)) - 1);

@@ -21,7 +21,7 @@ final class ModelConsumer {
     private final Partition partition;
     private final boolean committed;
     private long position;
-    /** The position was moved by a seek or to the log start offset, and may be within a batch. */
+    /** Whether the position may be within a batch, after a seek or a reset to the log start offset. */
     private boolean skipped;
 
     ModelConsumer(SimCluster cluster, SimClient client, Partition partition, boolean committed) {

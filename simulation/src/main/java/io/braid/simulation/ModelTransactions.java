@@ -74,8 +74,8 @@ final class ModelTransactions {
     }
 
     /**
-     * @param as the current producer id and epoch, when resuming after a transaction that may still have requests
-     *     in flight
+     * @param as the current producer id and epoch, if the previous transaction may still have requests in flight;
+     *     otherwise empty
      */
     private void init(Optional<Producer> as) {
         producer = null;
@@ -267,7 +267,8 @@ final class ModelTransactions {
                 coordinator -> coordinator.end(id.name(), as, commit, id.epochs()),
                 next -> {
                     cluster.oracle.transactions().onEnded(now.number, commit);
-                    // With the older protocol, only a new epoch keeps a delayed request out of the next transaction.
+                    // Without KIP-890 epoch bumps, only a new epoch keeps a delayed request out of the next
+                    // transaction.
                     if (id.epochs() || (now.open == 0 && !now.withOffsets)) {
                         resume(next);
                     } else {

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 
 /**
  * The network between machines, which delays, reorders, duplicates and drops messages. Messages are immutable. A
- * request reaches the process that serves the address on arrival; a response reaches only the process that sent the
- * request.
+ * request reaches whichever process serves the address when it arrives; a response reaches only the process that sent
+ * the request.
  */
 final class Network {
     private static final int LOCAL_US = 20;
@@ -54,7 +54,7 @@ final class Network {
         Arrays.fill(lagUs, 0);
     }
 
-    /** Whether the link is not cut. */
+    /** Whether messages can pass in this direction. */
     boolean reaches(int from, int to) {
         return !cut[from][to];
     }

@@ -10,12 +10,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Checks that a group's stable offset is that of its newest committed transaction. The offset is the number of the transaction. */
+/**
+ * Checks that a group's stable offset is the one from its newest committed transaction. Each transaction commits its
+ * own number as the offset.
+ */
 final class OffsetOracle {
     private static final String INVARIANT = "offsets follow their transaction";
 
     private final SimCluster cluster;
-    /** By group: the transactions whose offset the coordinator has acknowledged. */
+    /** By group: the transactions whose offset commit the coordinator has acknowledged. */
     private final Map<String, TreeSet<Integer>> added = new TreeMap<>();
     /** By group: the last stable offset that was fetched. */
     private final Map<String, Long> fetched = new HashMap<>();
@@ -28,7 +31,7 @@ final class OffsetOracle {
         added.computeIfAbsent(group, any -> new TreeSet<>()).add(transaction);
     }
 
-    /** Returns the newest transaction that has an offset and is known to be committed, or -1. */
+    /** Returns the newest transaction that committed an offset for the group and is known to have succeeded, or -1. */
     long newestCommitted(String group) {
         return added.getOrDefault(group, new TreeSet<>()).descendingSet().stream()
                 .filter(number ->
@@ -38,8 +41,8 @@ final class OffsetOracle {
     }
 
     /**
-     * Checks a stable offset. As in Kafka, a coordinator that has not yet noticed its replacement may return a stale
-     * one.
+     * Checks a stable offset. Ignores a coordinator that has been replaced but does not know it yet, because it may
+     * return a stale offset, as in Kafka.
      *
      * @param expected the result of {@link #newestCommitted} when the request arrived
      */

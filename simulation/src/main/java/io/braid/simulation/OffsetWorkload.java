@@ -17,8 +17,9 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Commits offsets in transactions through the shipped group coordinator, and reads them back. Each transactional id has a group of the
- * same name, and commits the number of the transaction as the offset. {@link OffsetOracle} checks the results.
+ * Commits offsets in transactions through the production group coordinator, and reads them back. Each transactional id
+ * has a group of the same name, and commits the number of the transaction as the offset. {@link OffsetOracle} checks
+ * the results.
  */
 final class OffsetWorkload implements Workload {
     static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
@@ -36,7 +37,7 @@ final class OffsetWorkload implements Workload {
         this.oracle = new OffsetOracle(cluster);
     }
 
-    /** A group starts to read its offset after its first commit. */
+    /** Does nothing, because each group starts to fetch its offset after its first commit. */
     @Override
     public void start() {}
 

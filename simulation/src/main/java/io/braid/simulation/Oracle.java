@@ -59,8 +59,6 @@ final class Oracle {
         return new Violation(invariant, String.format(format, arguments));
     }
 
-    // ---- metadata
-
     /** Called when a controller has applied an entry. */
     void onApplied(SimController controller, int index, MetadataState.Applied applied) {
         ClusterImage image = applied.state().image();
@@ -131,7 +129,7 @@ final class Oracle {
     }
 
     /**
-     * Checks that a move removes an original replica only after all added replicas are in sync. It may remove added
+     * Checks that a move removes an original replica only after all added replicas are in sync. A move may remove added
      * replicas at any time.
      */
     private void checkMove(ShardImage shard, ClusterImage before, ClusterImage after) {
@@ -184,7 +182,7 @@ final class Oracle {
 
     /**
      * Whether a broker's disk must contain everything that its registered incarnation acknowledged. That holds if the
-     * disk was not replaced and, unless acknowledgments wait for fsync, the machine has not lost power.
+     * disk was not replaced, and either acknowledgments wait for fsync or the machine has not lost power.
      */
     boolean intact(int brokerId) {
         BrokerImage broker = newestImage().broker(brokerId).orElseThrow();
@@ -193,8 +191,6 @@ final class Oracle {
                 && (cluster.settings.flush() == FlushMode.GROUP
                         || broker.bootId().equals(machine.bootId()));
     }
-
-    // ---- clients
 
     /** Called when a broker attaches a leader hint to an error response. */
     void onHint(SimBroker broker, ShardImage shard) {

@@ -23,7 +23,7 @@ final class PipelinedProducer {
     private final boolean viaGateway;
     private final long producerId;
     private final long paceMs;
-    /** By first sequence. */
+    /** The unacknowledged batches by base sequence. */
     private final TreeMap<Integer, ByteBuffer> unacknowledged = new TreeMap<>();
 
     private int batchesLeft;
@@ -56,7 +56,7 @@ final class PipelinedProducer {
         }
     }
 
-    /** Returns whether every batch is acknowledged, or nothing is guaranteed for the partition anymore. */
+    /** Whether all batches are acknowledged, the topic was deleted or an unclean election lost data. */
     boolean done() {
         return (batchesLeft == 0 && unacknowledged.isEmpty())
                 || cluster.oracle.deleted(partition.topicId())

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Models only the guarantees that Raft gives the metadata state machine. There is one committed log and one leader per
- * term, which commits while it reaches a majority. A deposed leader may not know it yet, its pending entries may or may
- * not commit, and controllers learn of commits at different times.
+ * Models only the guarantees that Raft gives the metadata state machine. There is one committed log, and one leader per
+ * term that commits as long as it can reach a majority. A deposed leader may not know that it was deposed, and its
+ * pending entries may or may not commit. Controllers learn of commits at different times.
  */
 final class QuorumModel {
     private static final long TICK_US = 100_000;

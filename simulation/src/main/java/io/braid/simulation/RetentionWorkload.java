@@ -16,15 +16,16 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Expires records by their timestamps. A model replaces the scan of segment indexes; the shipped {@code ShardDeletions} decides how far the
- * log start offset really moves. Checks that retention deletes only expired batches, and none of an open transaction.
+ * Expires records by their timestamps. A model replaces the scan of segment indexes; the production
+ * {@code ShardDeletions} decides how far the log start offset really moves. Checks that retention deletes only expired
+ * batches, and never a batch of an open transaction.
  */
 final class RetentionWorkload implements Workload {
     private static final long SHORT_LIVED_MS = 500;
 
     private final SimCluster cluster;
     private final long retentionMs;
-    /** The batches that a scan has found expired. Replicas share the objects. */
+    /** The batches that a scan found expired, by identity. All replicas share the same entry objects. */
     private final Set<LogEntry> expired = Collections.newSetFromMap(new IdentityHashMap<>());
 
     RetentionWorkload(SimCluster cluster) {
@@ -32,7 +33,7 @@ final class RetentionWorkload implements Workload {
         this.retentionMs = cluster.chance.between(1_000, 30_000);
     }
 
-    /** The brokers act in {@link #tick}. */
+    /** Does nothing, because the brokers act in {@link #tick}. */
     @Override
     public void start() {}
 

@@ -72,7 +72,7 @@ record Settings(
         return Math.max(controllers, firstBroker() + brokers) + clients;
     }
 
-    /** Machine of the first client. */
+    /** The machine number of the first client. */
     int firstClient() {
         return machines() - clients;
     }

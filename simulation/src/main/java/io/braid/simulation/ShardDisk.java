@@ -14,7 +14,7 @@ final class ShardDisk {
 
     /**
      * @param lsn the LSN below which all entries are reflected in the tables
-     * @param written the number of entries in the file at the checkpoint; recovery replays from there
+     * @param written the number of entries in the file at the checkpoint; recovery replays the later ones
      */
     record Checkpoint(long lsn, int written, SimTables tables) {}
 
@@ -92,7 +92,7 @@ final class ShardDisk {
     }
 
     /**
-     * Simulates a power failure, which only a prefix of the unsynced entries survives.
+     * Simulates a power failure: only a prefix of the unsynced entries survives.
      *
      * @param chance chooses the prefix; null drops all unsynced entries
      */
@@ -117,7 +117,7 @@ final class ShardDisk {
         corrupted = true;
     }
 
-    /** Whether entries are missing that the replica is still assumed to have. */
+    /** Whether the disk lost entries that the cluster still assumes this replica to have. */
     boolean corrupted() {
         return corrupted;
     }

@@ -52,8 +52,8 @@ final class ShardOracle {
     }
 
     /**
-     * Called when an out-of-sync replica is elected. If its log is incomplete, the shard's contents are no longer
-     * checked.
+     * Called when an out-of-sync replica is elected. If its log lacks committed entries, the checks of the shard's
+     * contents stop.
      */
     void onUncleanLeader(int brokerId) {
         List<LogEntry> log = cluster.machine(brokerId).disk(shardId).live();

@@ -3,7 +3,7 @@ package io.braid.simulation;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
-/** Builds valid record batches. Every record has the same size: a one-byte key and an int value. */
+/** Builds valid record batches. Every record has the same size, with a one-byte key and an int value. */
 final class SimBatches {
     private static final int KEYS = 5;
     private static final int RECORD_BYTES = 12;
@@ -12,12 +12,12 @@ final class SimBatches {
 
     private SimBatches() {}
 
-    /** Builds a batch whose values are the sequences of its records. */
+    /** Builds a batch in which each record's value is its sequence number. */
     static ByteBuffer build(long producerId, int firstSequence, int count, long timestampMs) {
         return build(producerId, (short) 0, firstSequence, count, timestampMs, (short) 0, firstSequence);
     }
 
-    /** Builds a transactional batch whose values are the number of the transaction. */
+    /** Builds a transactional batch in which each record's value is the number of the transaction. */
     static ByteBuffer build(
             long producerId, short epoch, int firstSequence, int count, long timestampMs, int transaction) {
         return build(
@@ -70,7 +70,7 @@ final class SimBatches {
             batch.put(new byte[] {2 * (RECORD_BYTES - 1), 0, 0, (byte) (2 * i), 2});
             batch.put((byte) ((producerId + value + i) % KEYS));
             batch.put((byte) (2 * Integer.BYTES)).putInt(attributes == 0 ? value + i : value);
-            batch.put((byte) 0); // no headers
+            batch.put((byte) 0); // No headers.
         }
         batch.flip();
         batch.putInt(BatchHeader.CRC_COVERED_FROM - Integer.BYTES, BatchHeader.computeCrc(batch, 0, size));

@@ -42,7 +42,10 @@ final class SimBroker extends SimProcess {
     private final Map<Integer, SimShard> shards = new TreeMap<>();
     private final Map<Integer, ReplicaLoop> loops = new TreeMap<>();
     private final SimTransactions transactions;
-    /** Tasks for the shard threads, which are modeled as one thread. Each runs as a separate event after its sender. */
+    /**
+     * Tasks for the shard threads, which are modeled as one thread. A task runs in a later event than the one that
+     * submitted it.
+     */
     private final Deque<Runnable> messages = new ArrayDeque<>();
 
     private ClusterImage imageBefore = ClusterImage.EMPTY;
@@ -114,8 +117,6 @@ final class SimBroker extends SimProcess {
         }
     }
 
-    // ---- metadata
-
     /** Called once the broker's image shows its registration, so that later images refer to this incarnation. */
     void onReady() {
         long recoveryMs = cluster.chance.percent(75)
@@ -176,8 +177,6 @@ final class SimBroker extends SimProcess {
         return shard.map(known -> new Route(known.leader(), known.leaderEpoch()))
                 .orElse(Route.UNKNOWN);
     }
-
-    // ---- requests
 
     void metadata(Consumer<ClusterImage> response) {
         ClusterImage image = cluster.bugs.is(Bug.METADATA_BEHIND_EPOCH) ? imageBefore : session.image();

@@ -26,7 +26,7 @@ final class SimClient extends SimProcess {
     private final SimCluster cluster;
     private final List<Integer> bootstrap;
     private final int number;
-    /** By shard id. */
+    /** The cached leader of each shard, by shard id. */
     private final Map<Integer, Route> routes = new HashMap<>();
 
     private final List<ModelProducer> producers = new ArrayList<>();
@@ -142,7 +142,7 @@ final class SimClient extends SimProcess {
                 onFailure);
     }
 
-    /** Sends a request to the cached coordinator of a key in an internal topic. */
+    /** Sends a request to a key's coordinator: the cached leader of the key's partition in an internal topic. */
     <A> void coordinate(
             String topicName,
             String key,
@@ -162,7 +162,7 @@ final class SimClient extends SimProcess {
                 this, leader, () -> cluster.broker(leader), request, REQUEST_MS, onResponse, onFailure);
     }
 
-    /** Returns the most batches that the next fetch response may contain. */
+    /** Returns the maximum number of batches for the next fetch response. */
     int fetchLimit() {
         return cluster.chance.percent(30) ? (int) cluster.chance.between(1, 3) : MAX_BATCHES;
     }

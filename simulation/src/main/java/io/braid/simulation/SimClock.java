@@ -10,7 +10,7 @@ final class SimClock {
     private final double rate;
     private long wallErrorMs;
 
-    /** @param rate the clock's microseconds per true microsecond */
+    /** @param rate the speed of this clock relative to simulated time */
     SimClock(Timeline timeline, long offsetUs, double rate) {
         this.timeline = timeline;
         this.offsetUs = offsetUs;
@@ -35,7 +35,7 @@ final class SimClock {
         wallErrorMs = ms;
     }
 
-    /** Returns the true microseconds in which this clock advances by {@code ms}. */
+    /** Converts a duration on this clock to microseconds of simulated time. */
     long toTrueUs(long ms) {
         return (long) (ms * 1000 / rate);
     }

@@ -21,12 +21,11 @@ import org.apache.kafka.common.internals.Topic;
 /** Holds all machines and processes of a run, and starts and stops them. */
 final class SimCluster {
     static final String TOPIC = "orders";
-    /** The transaction state topic. */
     static final String TRANSACTION_STATE_TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
 
     private static final long TOPIC_RETRY_MS = 300;
     private static final long MAX_UPGRADE_MS = 5_000;
-    /** Above the ids that the controllers assign. */
+    /** Greater than any producer id that the controllers assign. */
     private static final long FIRST_PRODUCER_ID = 1_000_000_000_000L;
 
     final Settings settings;
@@ -102,7 +101,7 @@ final class SimCluster {
         return workloads.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
-    /** Returns the partitions that a client may write to: those of the main topic, and those that workloads offer. */
+    /** Returns the partitions that a client may write to: those of the main topic and of the workloads. */
     List<Partition> writable(SimClient client) {
         List<Partition> all = new ArrayList<>();
         for (int i = 0; i < settings.partitions(); i++) {
@@ -116,8 +115,6 @@ final class SimCluster {
     List<SimClient> clients() {
         return clients;
     }
-
-    // ---- accessors
 
     SimClock clock(int machine) {
         return machines[machine].clock;
@@ -171,8 +168,6 @@ final class SimCluster {
         return connections.computeIfAbsent(
                 broker.instance() << 32 | controller.instance(), key -> (long) connections.size());
     }
-
-    // ---- process life cycle
 
     /** Marks the end of fault injection. */
     void markHealed() {
@@ -263,8 +258,6 @@ final class SimCluster {
     void quiet(boolean now) {
         quiet = now;
     }
-
-    // ---- bootstrap
 
     /**
      * Called when a controller becomes active. Creates the cluster, and creates the topics once all brokers are

@@ -23,7 +23,7 @@ final class SimConnection {
     private boolean closed;
     private Runnable onClosed = () -> {};
 
-    // The broker's end.
+    // The state at the broker's end of the connection.
     private final Map<Integer, Runnable> early = new HashMap<>();
     private SimBroker server;
     private int served;
@@ -52,7 +52,7 @@ final class SimConnection {
         return closed;
     }
 
-    /** Sets what the broker does when it notices that the connection has closed. */
+    /** Sets the task that the broker runs when it notices that the connection has closed. */
     void onClosed(Runnable task) {
         onClosed = task;
     }

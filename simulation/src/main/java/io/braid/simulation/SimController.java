@@ -31,8 +31,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A controller: the shipped metadata state machine, liveness tracker and feed, wired together as ControllerService does
- * on its thread.
+ * A controller: the production metadata state machine, liveness tracker and metadata feed, wired together as in
+ * {@code ControllerService}.
  */
 final class SimController extends SimProcess {
     private static final long TICK_MS = 100;
@@ -254,8 +254,6 @@ final class SimController extends SimProcess {
             }
         }
     }
-
-    // ---- helpers
 
     /** Proposes a command that originates on this controller. */
     void propose(Command command) {

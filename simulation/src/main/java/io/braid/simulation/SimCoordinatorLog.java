@@ -92,7 +92,7 @@ final class SimCoordinatorLog implements CoordinatorLog {
         }
     }
 
-    /** Does nothing, because a run is too short to need it. */
+    /** Does nothing, because a run is too short for the log to need trimming. */
     @Override
     public void deleteBefore(int partition, long offset) {}
 }

@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The gateway's end of one client connection. The shipped lane decides when to forward, hold and retry each produce request. */
+/**
+ * The gateway's end of one client connection. The production {@code RequestPipeline} decides when to forward, delay and
+ * retry each produce request.
+ */
 final class SimGateway implements SimulatedLane.Host {
     private static final long POLL_MS = 100;
 
@@ -84,7 +87,8 @@ final class SimGateway implements SimulatedLane.Host {
                     (id, known) -> known == null || known.closed() ? new SimConnection(cluster, gateway, id) : known);
             link.<Produced>call(
                     (leader, reply) -> {
-                        if (!link.closed()) { // a lane requires that a lost request never arrives after a later one
+                        // The pipeline requires that an abandoned request is not delivered after a later one.
+                        if (!link.closed()) {
                             leader.produce(request, reply);
                         }
                     },

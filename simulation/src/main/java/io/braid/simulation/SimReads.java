@@ -26,7 +26,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Takes the snapshots of a simulated shard that the shipped fetch and view code reads. Modeled on {@code ShardReads}. */
+/** Takes snapshots of a simulated shard for the production fetch and view code. Modeled on {@code ShardReads}. */
 final class SimReads implements Shards.Snapshots {
     private final SimShard shard;
     private final ShardReplica replica;
@@ -164,7 +164,7 @@ final class SimReads implements Shards.Snapshots {
             return offset > 0 ? spanFrom(offset - 1) : Optional.empty();
         }
 
-        /** The topics of the simulated view are never compacted. */
+        /** Does nothing, because the topics of the simulated view are never compacted. */
         @Override
         public void checkNotCompacted() {}
 

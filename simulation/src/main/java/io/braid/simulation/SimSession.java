@@ -137,8 +137,6 @@ final class SimSession {
         sendCommands();
     }
 
-    // ---- registration
-
     private void register() {
         registering = true;
         CommandSender.Pending pending = new CommandSender.Pending(registration, broker.clock.nowNs() + COMMAND_NS);
@@ -200,8 +198,6 @@ final class SimSession {
         }
     }
 
-    // ---- heartbeats
-
     private void heartbeatEvery(long round) {
         if (round == heartbeatRound) {
             sendHeartbeats();
@@ -234,8 +230,6 @@ final class SimSession {
                     () -> {});
         }
     }
-
-    // ---- metadata
 
     private void poll() {
         int from = polled;

@@ -38,8 +38,8 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One shard in a broker process: the shipped replica core on a {@link SimStore}, and a model of its shell, which
- * handles acknowledgments that wait for the commit, follower long polls, fsyncs and ISR proposals.
+ * One shard in a broker process. Runs the production {@link ShardReplica} on a {@link SimStore}, and models the code
+ * around it: acknowledgments that wait for the commit, follower long polls, fsyncs and ISR proposals.
  */
 final class SimShard implements TransactionParticipant.Host {
     private static final long LAG_MS = 1_500;
@@ -47,10 +47,7 @@ final class SimShard implements TransactionParticipant.Host {
     private static final long REQUEST_MS = 2_500;
     private static final int MAX_ENTRIES = 24;
 
-    /**
-     * A leader's response to a follower: the shipped response, and the entries, which the simulation carries
-     * separately.
-     */
+    /** A leader's response to a follower's fetch. The simulation carries the entries separately. */
     record Response(FetchResult response, List<LogEntry> entries) {}
 
     /** @param onResult receives NONE when the entries below the LSN are committed */
@@ -124,8 +121,6 @@ final class SimShard implements TransactionParticipant.Host {
         return deletions;
     }
 
-    // ---- role
-
     void assign(ClusterImage image, ShardImage shard) {
         assign(ShardAssignment.of(image, shard));
         if (replica.leads() && replica.leaderEpoch() != leadingEpoch) {
@@ -174,8 +169,6 @@ final class SimShard implements TransactionParticipant.Host {
         return broker.route(shardId);
     }
 
-    // ---- clients
-
     void produce(Produce request, Consumer<Produced> response) {
 
         PartitionAppend append = new PartitionAppend(
@@ -202,7 +195,7 @@ final class SimShard implements TransactionParticipant.Host {
         }
     }
 
-    /** Appends a task's one batch. */
+    /** Appends the task's only batch. */
     @Override
     public void take(AppendTask task) {
         PartitionAppend append = task.appends().get(0);
@@ -221,8 +214,6 @@ final class SimShard implements TransactionParticipant.Host {
         }
         afterChange();
     }
-
-    // ---- transactions
 
     TransactionParticipant participation() {
         return participation;
@@ -269,8 +260,6 @@ final class SimShard implements TransactionParticipant.Host {
     public void goOffline(Exception e) {
         throw new IllegalStateException(e);
     }
-
-    // ---- reads
 
     void fetch(Fetch request, Consumer<Fetched> response) {
         Optional<Errors> leadershipError = leadershipError(request.leaderEpoch());
@@ -438,8 +427,6 @@ final class SimShard implements TransactionParticipant.Host {
         storage(() -> replica.apply(response.response(), broker.clock.wallMs()));
         afterChange();
     }
-
-    // ---- time
 
     void tick() {
         long now = broker.clock.wallMs();

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Copies a snapshot file by file to a follower that is below its leader's rewrite horizon. Copied files survive a
- * restart, and none is used until the copy is complete.
+ * Copies a snapshot file by file to a follower that needs entries from the rewritten part of its leader's log, which
+ * cannot be fetched. Copied files survive a restart, and none is used until the copy is complete.
  */
 final class SimSnapshotCopy {
     private static final int ENTRIES_PER_FILE = 12;

@@ -121,7 +121,7 @@ final class SimStore implements ShardStore {
         return first;
     }
 
-    /** Sets the entries for the next {@link #appendReplicated} call, because a simulated entry run carries no bytes. */
+    /** Sets the entries for the next {@link #appendReplicated}, because a simulated {@link EntryRun} has no bytes. */
     void arriving(List<LogEntry> run) {
         arriving = run;
     }

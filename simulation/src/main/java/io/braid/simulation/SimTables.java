@@ -7,7 +7,7 @@ import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
 import io.braid.log.table.TransactionTable;
 
-/** The shipped tables of a log, updated entry by entry. */
+/** The production partition, producer, transaction and epoch tables of a log, updated entry by entry. */
 final class SimTables {
     private static final long PRODUCER_BYTES = 1 << 20;
 

@@ -36,7 +36,10 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Runs the shipped transaction and group coordinators in a broker's process, on the simulated network, shards and clock. */
+/**
+ * Runs the production transaction and group coordinators in a broker's process, on the simulated network, shards and
+ * clock.
+ */
 final class SimTransactions {
     private static final ConfigValues CONFIG = config();
 
@@ -121,8 +124,6 @@ final class SimTransactions {
     void tick() {
         timer.poll();
     }
-
-    // ---- other brokers
 
     /** Handles another broker's request. Unsupported requests get no response. */
     void handlePeerRequest(short apiKey, ApiMessage request, Consumer<ApiMessage> response) {

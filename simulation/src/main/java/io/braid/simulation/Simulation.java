@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * One run of a cluster, its clients and its faults. The cluster starts, suffers faults for a number of steps, and must
- * recover after they are healed. The run is deterministic: the same seed, steps, features and bug give the same run.
+ * recover after the faults are healed. The run is deterministic: the same seed, steps, features and bug give the same
+ * run.
  */
 public final class Simulation {
     /** The default number of events during fault injection. */
@@ -157,7 +158,7 @@ public final class Simulation {
         }
     }
 
-    /** Runs until no condition is unmet or the time limit expires, and returns the unmet conditions. */
+    /** Runs until all conditions are met or the time limit expires, and returns the unmet conditions. */
     private static List<String> until(SimCluster cluster, Supplier<List<String>> missing, long limitUs) {
         Timeline timeline = cluster.timeline;
         long deadlineUs = timeline.nowUs() + limitUs;

@@ -3,7 +3,7 @@ package io.braid.simulation;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts notable events, which shows whether the seeds reach the cases that they should test. */
+/** Counts notable events, to show whether the seeds reach the cases that they should test. */
 final class Tally {
     private final Map<String, Long> counts = new TreeMap<>();
 

@@ -30,7 +30,7 @@ public final class Timeline {
         afterUnless(delayUs, null, task);
     }
 
-    /** Like {@link #after}, but skips the task if {@code over} is true by then, as for a timeout after a response. */
+    /** Like {@link #after}, but skips the task if {@code over} is true by then, e.g. to cancel a timeout. */
     void afterUnless(long delayUs, BooleanSupplier over, Runnable task) {
         events.add(new Event(nowUs + Math.max(0, delayUs), added++, over, task));
     }
@@ -54,7 +54,7 @@ public final class Timeline {
         return true;
     }
 
-    /** Runs a task for a caller that would swallow exceptions. {@link #step} rethrows the first one. */
+    /** Runs a task whose caller would swallow exceptions. {@link #step} rethrows the first exception. */
     void guarded(Runnable task) {
         try {
             task.run();

@@ -73,7 +73,10 @@ final class TopicWorkload implements Workload {
         });
     }
 
-    /** Sends a command to any broker. The client then has that broker's metadata, which other brokers may still lack. */
+    /**
+     * Sends a command to a random broker. The client then has that broker's metadata, which other brokers may still
+     * lack.
+     */
     private void submit(SimClient client, Supplier<Command> command, Runnable then) {
         int to = cluster.chance.pick(cluster.brokerIds());
         cluster.network.<SimBroker, ClusterImage>call(

@@ -51,9 +51,9 @@ final class TransactionOracle {
     }
 
     /**
-     * Whether the guarantees apply to a transactional id. They do not after an unclean election lost entries of its
-     * coordinator's log, because the coordinator may have lost the transaction or its outcome. Losses in a data shard
-     * affect only that shard.
+     * Whether the transactional guarantees apply to a transactional id. They do not apply after an unclean election
+     * lost entries of its coordinator's log, because the coordinator may have lost the transaction or its outcome.
+     * Losses in a data shard affect only that shard.
      */
     boolean guaranteed(String transactionalId) {
         TopicImage coordinators = cluster.oracle
@@ -165,7 +165,7 @@ final class TransactionOracle {
         }
     }
 
-    /** Returns whether the marker of a transactional batch is a commit; empty until the marker is replicated. */
+    /** Whether a transactional batch's marker is a commit; empty until the marker is replicated. */
     Optional<Boolean> outcome(LogEntry batch) {
         return Optional.ofNullable(partitions.get(batch.topicPartition())).map(of -> of.ended.get(batch.offset()));
     }

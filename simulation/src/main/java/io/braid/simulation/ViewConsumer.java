@@ -13,11 +13,17 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Reads all partitions of the view in fetch sessions of the shipped fetch code, often with small limits, and sometimes seeks back. */
+/**
+ * Reads all partitions of the view through the production fetch sessions, often with small size limits, and sometimes
+ * seeks back.
+ */
 final class ViewConsumer {
     private static final int LARGE_BYTES = 16 << 10;
     private static final int SEEK_PERCENT = 12;
-    /** After a skip, the broker holds scan progress that a seek must invalidate. */
+    /**
+     * Seeks more often after a response without records, when the broker has cached scan progress that a seek must
+     * invalidate.
+     */
     private static final int SEEK_AFTER_SKIP_PERCENT = 50;
 
     private final SimCluster cluster;
@@ -27,7 +33,7 @@ final class ViewConsumer {
     private final ViewOracle oracle;
     /** By partition: the positions so far in ascending order. The last one is the fetch offset. */
     private final Map<Integer, List<Long>> positions = new TreeMap<>();
-    /** By broker id. */
+    /** The fetch session with each broker, by broker id. */
     private final Map<Integer, Session> sessions = new HashMap<>();
 
     private int inFlight;
@@ -81,7 +87,7 @@ final class ViewConsumer {
                     .put(partition.index(), position(partition.index()));
         }
         if (byLeader.remove(ShardImage.NO_LEADER) != null || byLeader.isEmpty() || cluster.chance.oneIn(8)) {
-            client.refresh(); // also finds partitions that were added
+            client.refresh(); // Also finds partitions that were added.
         }
         inFlight = byLeader.size();
         byLeader.forEach((leader, offsets) -> fetch(view.orElseThrow(), leader, offsets, limit(seeks ? 80 : 40)));

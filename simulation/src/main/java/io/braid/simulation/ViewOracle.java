@@ -14,8 +14,9 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Compares the responses of a view with the committed log. A response must contain every record between the fetch offset and the next
- * position once and in order, unless the record was deleted. With {@code read_committed} it must contain committed transactions only.
+ * Compares the responses of a view with the committed log. A response must contain each record between the fetch offset
+ * and the next position exactly once and in order, unless the record was deleted. With {@code read_committed}, it must
+ * contain no aborted or open transactions.
  */
 final class ViewOracle {
     private static final String COMPLETE = "a view returns every record once";
@@ -23,13 +24,13 @@ final class ViewOracle {
     private final SimCluster cluster;
     private final boolean committed;
 
-    /** The required treatment of a record by the view. */
+    /** The way in which the view must treat a record. */
     private enum Expected {
         RETURN,
         /** The record was deleted, perhaps after the read. */
         RETURN_OR_SKIP,
         SKIP,
-        /** The record's transaction is open. */
+        /** The record's transaction is open, so the view must not advance past it. */
         STOP
     }
 

@@ -6,8 +6,8 @@ import io.braid.image.MetadataRecord;
 import java.util.List;
 
 /**
- * The load and the checks of one {@link Feature} in one run. The {@code on} methods report what really happened in the cluster, and
- * throw a {@link Violation} if that breaks a guarantee of the feature.
+ * The load and the checks of one {@link Feature} in one run. The {@code on...} callbacks report what really happened in
+ * the cluster, and throw a {@link Violation} if that breaks a guarantee of the feature.
  */
 interface Workload {
     /** Schedules the first actions. The cluster is not up yet. */
@@ -18,7 +18,7 @@ interface Workload {
         return List.of();
     }
 
-    /** Returns the partitions that the producers of other workloads on this client may also write to. */
+    /** Returns this workload's partitions to which the client's other producers may also write. */
     default List<Partition> writable(SimClient client) {
         return List.of();
     }
@@ -35,7 +35,7 @@ interface Workload {
     /** Reports that a producer received the acknowledgment of the batch at an offset. */
     default void onAcknowledged(Partition partition, long offset) {}
 
-    /** Lists the conditions that must hold after the faults have ended and do not hold yet. */
+    /** Lists the conditions that do not hold yet, but must eventually hold after the faults have ended. */
     default List<String> missing() {
         return List.of();
     }

@@ -3,8 +3,8 @@ package io.braid.chaos.check;
 import java.util.Locale;
 
 /**
- * A kind of error in a history. The first constants use the names of Jepsen's Kafka checker (jepsen.tests.kafka and the
- * analysis of Redpanda 21.10.1, jepsen.io).
+ * A kind of error in a history. The first constants are named after the anomalies of Jepsen's Kafka checker
+ * (jepsen.tests.kafka and the analysis of Redpanda 21.10.1, jepsen.io).
  */
 public enum Anomaly {
     /** An acknowledged or consumed value is missing, although the log was read past its offset or to the end. */
@@ -13,15 +13,15 @@ public enum Anomaly {
     UNSEEN,
     /** A value appears at two offsets. */
     DUPLICATE,
-    /** An offset held two values. */
+    /** Two different values were observed at the same offset. */
     INCONSISTENT_OFFSETS,
     /** A value was read although its send definitely failed. */
     ABORTED_READ,
-    /** A poll started before the end of the previous poll, without a new assignment. */
+    /** A poll started at an offset that the previous poll had passed, without a new assignment or seek. */
     NONMONOTONIC_POLL,
     /** Offsets went backward within one poll. */
     INT_NONMONOTONIC_POLL,
-    /** A poll started after the end of the previous poll and skipped existing values. */
+    /** Existing values were skipped between two consecutive polls. */
     POLL_SKIP,
     /** Existing values were skipped within one poll. */
     INT_POLL_SKIP,
@@ -29,9 +29,9 @@ public enum Anomaly {
     NONMONOTONIC_SEND,
     /** A reader returned malformed bytes, or a value that was never sent to that partition. */
     FABRICATED,
-    /** A member started before its group's committed offset. */
+    /** A group member started reading below its group's committed offset. */
     LOST_COMMIT,
-    /** A member started past the highest offset that its group had read. */
+    /** A group member started reading beyond the highest offset that its group had read, skipping values. */
     GROUP_SKIP,
     /** Only some of a transaction's partitions contain its record. */
     TORN_TRANSACTION,
@@ -47,11 +47,14 @@ public enum Anomaly {
     NOT_RECOVERED,
     /** A read_committed reader returned a record before the producer requested the commit. */
     UNCOMMITTED_READ,
-    /** A record was acknowledged while an earlier record of its producer and partition, which is not stored, was in flight. */
+    /**
+     * A record was acknowledged while an earlier record from the same producer to the same partition was in flight, and
+     * the earlier record was never stored.
+     */
     SEND_GAP,
-    /** A key of a compacted topic ends with a value that a committed record or tombstone replaced. */
+    /** The last value of a key in a compacted topic is one that a committed record or tombstone replaced. */
     STALE_KEY,
-    /** A conditional append was stored at another offset than it required, or two of them won the same offset. */
+    /** A conditional append was not stored at its required offset, or two appends won the same offset. */
     IGNORED_CONDITION,
     /** The final read returned a record of a deleted topic. */
     DELETED_READ;

@@ -21,7 +21,7 @@ public final class Checker implements OpVisitor {
 
     private record Group(String group, int partition) {}
 
-    /** Offsets that a reader skipped. */
+    /** The offsets between {@code after} and {@code before}, both exclusive, which a reader skipped. */
     private record Gap(Anomaly anomaly, String process, int partition, long after, long before, long atMs) {}
 
     /** The offset at which a member started to read an assigned partition. */
@@ -163,7 +163,7 @@ public final class Checker implements OpVisitor {
         }
     }
 
-    /** Call once, after the last line. */
+    /** Runs the checks that need the complete history. Call once, after the last line. */
     public CheckReport finish() {
         gaps.forEach(this::check);
         starts.forEach(this::check);
@@ -192,8 +192,6 @@ public final class Checker implements OpVisitor {
                 anomalies.counts(),
                 anomalies.examples());
     }
-
-    // ---- checks per line
 
     private void seen(int partition, long offset, long value, Op by) {
         PartitionLog log = logs.computeIfAbsent(partition, p -> new PartitionLog());
@@ -260,8 +258,6 @@ public final class Checker implements OpVisitor {
                     poll.atMs()));
         }
     }
-
-    // ---- checks on the complete history
 
     private void check(Gap gap) {
         PartitionLog log = logs.get(gap.partition());

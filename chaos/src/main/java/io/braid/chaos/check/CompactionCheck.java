@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks that no key of a compacted topic ends with a value that a committed record or tombstone replaced. Compaction
- * may remove a tombstone while a reader is between the old value and the tombstone, so the key must be stale in every
- * final read.
+ * Checks that the last value of each key in a compacted topic was not replaced by a committed record or tombstone.
+ * Compaction may remove a tombstone while a reader is between the old value and the tombstone, so a key is reported
+ * only if it is stale in every final read.
  */
 final class CompactionCheck implements MixCheck {
 
@@ -37,7 +37,7 @@ final class CompactionCheck implements MixCheck {
         return last != null && last.value() < newest.value();
     }
 
-    /** Returns the last record of each key, for each final reading of the topic. */
+    /** Returns the last record of each key, for each final read of the topic. */
     private static List<Map<String, MixWrite>> tables(MixHistory history, String topic) {
         return history.finalReads().stream()
                 .filter(reading -> reading.source().equals(topic))

@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks that a conditional append is stored only at the offset that it names, and that only one rival wins an offset. */
+/**
+ * Checks that a conditional append is stored only at its required offset, and that at most one append succeeds per
+ * offset.
+ */
 final class ConditionCheck implements MixCheck {
 
     @Override

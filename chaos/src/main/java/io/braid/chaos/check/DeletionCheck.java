@@ -2,7 +2,7 @@ package io.braid.chaos.check;
 
 import io.braid.chaos.history.Outcome;
 
-/** Checks that the records of a deleted topic are absent from the final reading, even if the topic was re-created. */
+/** Checks that no final read returns a record of a deleted topic, even if the topic was re-created. */
 final class DeletionCheck implements MixCheck {
 
     @Override

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Checks that no committed record vanished before retention, compaction or a topic deletion was allowed to remove it. A permanent
- * record must be in the final reading. An expiring record that no reader returned is lost if, while it had to exist, one reader got
- * a later record from every partition of the view.
+ * Checks that no committed record vanished before retention, compaction or a topic deletion was allowed to remove it. A
+ * permanent record must be in the final read. An expiring record that no reader returned is lost if, before it could
+ * expire, one reader received a later record from every partition of the view.
  */
 final class DurabilityCheck implements MixCheck {
 
@@ -56,7 +56,7 @@ final class DurabilityCheck implements MixCheck {
     /** The progress of a reader that starts at offset 0 and never seeks beyond the offsets that it has read. */
     private static final class Progress {
         private final int partitions;
-        /** By partition: the send time of each record that was the newest so far, and the time at which it was read. */
+        /** Per partition, maps the send time of each record that was the newest so far to the time it was read. */
         private final Map<Integer, TreeMap<Long, Long>> newest = new HashMap<>();
 
         Progress(int partitions) {

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /** The commits and reads of one group in one partition. */
 final class GroupHistory {
-    /** The highest acknowledged commit so far, by acknowledgment time. */
+    /** Maps an acknowledgment time to the highest offset committed up to that time. */
     private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
 
     private final Set<Long> indeterminate = new HashSet<>();
@@ -35,8 +35,8 @@ final class GroupHistory {
     }
 
     /**
-     * Returns the commit that was lost if a member assigned at {@code atMs} started at {@code offset}, or -1 if that
-     * start is valid.
+     * Returns the committed offset that was lost if a member assigned at {@code atMs} started at {@code offset}, or -1
+     * if that start is valid.
      */
     long lostCommit(long atMs, long offset) {
         Map.Entry<Long, Long> known = acknowledged.lowerEntry(atMs);

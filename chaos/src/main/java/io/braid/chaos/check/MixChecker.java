@@ -24,7 +24,7 @@ final class MixChecker {
         history.add(event);
     }
 
-    /** Returns the number of events by kind, and of the records that retention and compaction removed. */
+    /** Runs all checks. Returns the event counts by kind and the numbers of expired and compacted records. */
     Map<String, Long> check(Anomalies anomalies) {
         history.complete();
         CHECKS.forEach(check -> check.check(history, anomalies));

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The events of the feature mix, indexed for the checks. Retention, compaction and topic deletion may remove records, so every
- * write has a time before which none of them can have done so: {@link #keptUntilMs}.
+ * The events of the feature mix, indexed for the checks. Retention, compaction and topic deletion may remove records,
+ * so a record is required to exist only until {@link #keptUntilMs}.
  */
 final class MixHistory {
     static final long FOREVER = Long.MAX_VALUE;
@@ -52,13 +52,13 @@ final class MixHistory {
      * A complete {@code read_committed} read after the faults.
      *
      * @param prefix the prefix of the topics whose records the source returns
-     * @param values the values in read order, each with its partition of the source
+     * @param values maps each value, in read order, to the source partition that returned it
      */
     record FinalRead(String source, String prefix, int partitions, long atMs, Map<Long, Integer> values) {}
 
     private final Map<Long, MixWrite> writes = new TreeMap<>();
     private final List<Read> reads = new ArrayList<>();
-    /** By value: its sightings, each with the time of the first. */
+    /** Per value, maps each sighting to the time at which it first occurred. */
     private final Map<Long, Map<Sighting, Long>> sightings = new TreeMap<>();
 
     private final Map<Long, Read> firstCommittedReads = new HashMap<>();
@@ -205,7 +205,7 @@ final class MixHistory {
                 .isPresent();
     }
 
-    /** The deletion request that may have removed the write with its topic. A workload deletes a topic name at most once. */
+    /** The topic deletion that may have removed the record. A workload deletes each topic name at most once. */
     Optional<Op.Event> deletion(MixWrite write) {
         return Optional.ofNullable(deletions.get(write.topic()))
                 .filter(deletion ->

@@ -10,7 +10,7 @@ import io.braid.chaos.history.Value;
  * @param offset the acknowledged offset, or -1
  * @param transaction empty outside a transaction
  * @param key empty unless the topic is compacted
- * @param ifEnd the condition of a conditional append, or -1
+ * @param ifEnd the log end offset that a conditional append requires, or -1
  * @param keptMs the minimum retention time, or -1 for no limit; 0 for a tombstone
  */
 record MixWrite(

@@ -5,7 +5,10 @@ import io.braid.chaos.history.Value;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Checks each record that a reader returned: a client wrote it there, it is stored once, and the isolation level allows it. */
+/**
+ * Checks each record that a reader returned: a client sent it to that partition, it is stored only once, and the
+ * reader's isolation level makes it visible.
+ */
 final class RecordCheck implements MixCheck {
 
     @Override
@@ -22,7 +25,7 @@ final class RecordCheck implements MixCheck {
 
     private static void checkOrigin(
             MixHistory history, MixWrite write, Map<MixHistory.Sighting, Long> sightings, Anomalies anomalies) {
-        // After a topic is deleted with the record, a retry may store the record again in the re-created topic.
+        // If the record's topic was deleted, a retry may store the record again in the re-created topic.
         long keptUntilMs = history.keptUntilMs(write);
         Map<String, MixHistory.Sighting> bySource = new HashMap<>();
         sightings.forEach((sighting, atMs) -> {

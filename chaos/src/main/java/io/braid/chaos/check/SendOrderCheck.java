@@ -28,7 +28,7 @@ final class SendOrderCheck implements MixCheck {
                 }));
     }
 
-    /** Finds a record that was acknowledged while its predecessor, which is not stored, was still in flight. */
+    /** Reports each record that was acknowledged while an earlier, never stored record was in flight. */
     private static void checkGaps(MixHistory history, Anomalies anomalies) {
         Map<List<String>, MixWrite> missing = new HashMap<>();
         for (MixWrite write : history.writes()) {

@@ -30,7 +30,7 @@ final class TransactionHistory {
                 .add(part.partition()));
     }
 
-    /** Call once, after the last line of the history. */
+    /** Reports the anomalies. Call once, after the last line of the history. */
     void check(Anomalies anomalies) {
         transactions.forEach((value, transaction) -> check(transaction, anomalies));
         found.forEach((value, partitions) -> {

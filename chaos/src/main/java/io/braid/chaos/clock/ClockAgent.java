@@ -26,7 +26,7 @@ public final class ClockAgent implements ClassFileTransformer {
     private static final byte DOUBLE = 6;
     private static final byte CLASS = 7;
     private static final byte METHOD_REF = 10;
-    /** Bytes that follow the tag of a constant, by tag. A UTF-8 constant also has its characters. */
+    /** The number of bytes after a constant's tag, indexed by tag. Excludes a UTF-8 constant's characters. */
     private static final int[] CONSTANT_BYTES = {0, 2, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4, 2, 2};
 
     private ClockAgent() {}

@@ -15,7 +15,9 @@ import java.util.jar.Manifest;
 
 /** Sets the wall clocks of the nodes. An offset applies immediately and survives a restart of the node. Used by one thread. */
 public final class NodeClocks {
-    /** No clock is further ahead of the clients' clock, so retention deletes a record at most this much too early. */
+    /**
+     * The maximum lead of a node's clock over the clients' clock. Retention can delete a record this much too early.
+     */
     public static final long MAX_AHEAD_MS = 1_000;
 
     /** The maximum difference between two clocks. */

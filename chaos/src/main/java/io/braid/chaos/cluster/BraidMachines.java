@@ -109,8 +109,6 @@ public final class BraidMachines extends LocalCluster implements Machines {
         return SocketOwners.available() && System.getProperty("os.name").equals("Linux");
     }
 
-    // ---- faults
-
     /** Returns the links between nodes. Changes have no effect unless the network can be cut. */
     @Override
     public Links links() {
@@ -149,7 +147,10 @@ public final class BraidMachines extends LocalCluster implements Machines {
         launch(node, addedControllerArguments(node));
     }
 
-    /** Uses {@code quorum remove}, {@code quorum add}, {@code shards drain} and {@code brokers remove}. */
+    /**
+     * Replaces the node by running {@code quorum remove}, {@code quorum add}, {@code shards drain} and {@code brokers
+     * remove}.
+     */
     @Override
     public void replace(int removed, int successor) throws IOException, InterruptedException {
         retryQuorumChange("quorum", "remove", Integer.toString(removed));

@@ -42,7 +42,10 @@ public final class ClusterAdmin implements AutoCloseable {
         admin = Admin.create(settings);
     }
 
-    /** Excludes topics from {@link #awaitInSync} that may be deleted at any moment. Other topics must cover their shards. */
+    /**
+     * Makes {@link #awaitInSync} ignore the topics with this prefix, which may be deleted at any moment. Their shards
+     * are checked only if they also hold other topics.
+     */
     public void ignoreTopics(String prefix) {
         ignoredPrefixes.add(prefix);
     }

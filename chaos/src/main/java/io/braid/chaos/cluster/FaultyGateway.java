@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A deliberately broken proxy in front of all gateways. It resends any batch without a timely response to the current
- * leader. Each connection uses two threads.
+ * A deliberately broken proxy in front of all gateways. If a batch gets no timely response, the proxy sends it again
+ * directly to the brokers, and the current leader stores it. Each connection uses two threads.
  */
 final class FaultyGateway implements AutoCloseable {
     /** A healthy leader responds within this time. */
@@ -139,8 +139,6 @@ final class FaultyGateway implements AutoCloseable {
                 .array());
         out.flush();
     }
-
-    // ---- the fault
 
     private void sendAgain() {
         while (!closed) {

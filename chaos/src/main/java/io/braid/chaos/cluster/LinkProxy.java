@@ -15,8 +15,8 @@ import java.util.function.IntBinaryOperator;
  * to {@link Links}. Each connection uses two threads. A close is forwarded like data, so a cut delays it too.
  *
  * <p>Once a direction has lost bytes, it carries no more data for the life of the connection, as after a power failure
- * or a firewall that dropped its state. If one end closes, the other end finds out only when it next sends bytes that
- * arrive. New connections wait until the link is restored.
+ * or a firewall that dropped its state. If one end closes, the other end finds out only when it next sends bytes over a
+ * working link. New connections wait until the link is restored.
  */
 final class LinkProxy implements AutoCloseable {
     private static final int CHUNK = 64 << 10;
@@ -122,7 +122,7 @@ final class LinkProxy implements AutoCloseable {
             while ((bytes = read(source, chunk)) >= 0 && !pair.oneLeft().get()) {
                 arrives = links.pass(from, to, lane) && arrives;
                 if (arrives) {
-                    // Not obtained in advance: the other pump may close that socket before this one starts.
+                    // Get the stream only now: the other pump may close that socket before this pump starts.
                     out.getOutputStream().write(chunk, 0, bytes);
                 }
             }

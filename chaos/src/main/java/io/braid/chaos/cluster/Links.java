@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state of each directed link between two nodes, which forwards, holds, drops or delays bytes. Held bytes arrive in
- * order after the cut heals, as on a TCP connection that survives a partition. Thread-safe.
+ * The state of each directed link between two nodes. A link forwards, drops or delays bytes, or it is cut. A cut link
+ * holds the bytes back and delivers them in order when it heals, like a TCP connection that survives a network
+ * partition. Thread-safe.
  */
 public final class Links {
     /** The id for clients and for connections whose owner is unknown. */
@@ -19,7 +20,7 @@ public final class Links {
     private final Map<Direction, Long> delayMs = new HashMap<>();
     private final Set<Direction> silent = new HashSet<>();
 
-    /** The kind of traffic on a connection. */
+    /** The kind of traffic on a connection, named after the listener that accepts it. */
     public enum Lane {
         CONTROLLER,
         RAFT,
@@ -28,7 +29,7 @@ public final class Links {
         KAFKA
     }
 
-    /** Holds all bytes in this direction, in all lanes. */
+    /** Holds back all bytes in this direction, in all lanes, until the link heals. */
     public void cut(int from, int to) {
         for (Lane lane : Lane.values()) {
             cut(from, to, lane);
@@ -71,7 +72,7 @@ public final class Links {
         notifyAll();
     }
 
-    /** Whether bytes of this direction are lost. */
+    /** Whether bytes in this direction are dropped. */
     public synchronized boolean isSilent(int from, int to, Lane lane) {
         return silent.contains(new Direction(from, to, lane));
     }

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Moves shards through the command line, if it has the command. If every node holds a replica, a move changes only the
- * preferred leader; otherwise it may copy data. Used by one thread.
+ * Moves shards with {@code bin/braid shards move}, if that command exists. If every node holds a replica, a move
+ * changes only the preferred leader; otherwise it may copy data. Used by one thread.
  */
 public final class ShardMoves {
     private static final Pattern SHARD = Pattern.compile("\"shard\":\\s*(\\d+)");
@@ -22,7 +22,7 @@ public final class ShardMoves {
     private final int replicas;
     private Boolean available;
 
-    /** @param replicas the replication factor */
+    /** Creates a mover for shards whose replication factor is {@code replicas}. */
     public ShardMoves(BraidMachines cluster, int replicas) {
         this.cluster = cluster;
         this.replicas = replicas;

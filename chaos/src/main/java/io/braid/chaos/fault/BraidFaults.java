@@ -22,7 +22,7 @@ public final class BraidFaults {
     private final Optional<NodeClocks> clocks;
     private final FaultLog log;
 
-    /** @param clocks required if the schedule has clock jumps */
+    /** Creates the injector. {@code clocks} is required if the schedule has clock jumps. */
     public BraidFaults(
             BraidMachines cluster, ClusterAdmin admin, ShardMoves moves, Optional<NodeClocks> clocks, FaultLog log) {
         this.cluster = cluster;
@@ -104,7 +104,7 @@ public final class BraidFaults {
         }
     }
 
-    /** Closes the cut connections half of the time; otherwise the held bytes arrive late. */
+    /** Heals the links. Half of the time, closes their connections so that the held-back bytes never arrive. */
     private void healNetwork(Step step) {
         boolean drop = step.chance() % 2 == 0 && step.fault() != Fault.DELAY;
         List<Integer> others = step.fault() == Fault.ISOLATE ? others(step.node()) : List.of(step.other());
@@ -119,7 +119,7 @@ public final class BraidFaults {
         }
     }
 
-    /** Prefers small offsets, because retention stalls on a node whose clock is far behind. */
+    /** Shifts a node's clock. Prefers small offsets, because retention stalls if the clock is far behind. */
     private void shiftClock(Step step) {
         double share = step.chance() / (double) Integer.MAX_VALUE;
         long offsetMs = NodeClocks.MAX_AHEAD_MS - (long) (share * share * NodeClocks.MAX_SKEW_MS);

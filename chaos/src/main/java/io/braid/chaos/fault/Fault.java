@@ -48,7 +48,6 @@ public enum Fault {
         return maxDurationMs;
     }
 
-    /** Returns a one-line description. */
     public String description() {
         return description;
     }
@@ -73,7 +72,7 @@ public enum Fault {
                 || this == ELECT;
     }
 
-    /** Whether the fault must not overlap with others, because no system could avoid data loss then. */
+    /** Whether the fault must run alone, because no system could avoid data loss if another overlapped it. */
     boolean isExclusive() {
         return this == WIPE || this == DISK;
     }

@@ -12,7 +12,7 @@ public final class FaultLog {
     private final Consumer<String> log;
     private final Map<Fault, Integer> done = new EnumMap<>(Fault.class);
 
-    /** @param log receives one line per fault */
+    /** Creates a fault log that passes one line per fault to {@code log}. */
     public FaultLog(HistoryFile history, Consumer<String> log) {
         this.history = history;
         this.log = log;

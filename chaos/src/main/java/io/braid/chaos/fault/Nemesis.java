@@ -22,7 +22,7 @@ public final class Nemesis {
 
     private record Event(long atMs, boolean begins, Step step) {}
 
-    /** @param braidFaults injects the Braid-specific faults; empty for other clusters */
+    /** Creates a nemesis. {@code braidFaults} is empty unless the cluster runs Braid. */
     public Nemesis(LocalCluster cluster, ClusterAdmin admin, Optional<BraidFaults> braidFaults, FaultLog log) {
         this.cluster = cluster;
         this.admin = admin;
@@ -70,8 +70,6 @@ public final class Nemesis {
             cluster.launch(node);
         }
     }
-
-    // ---- one step
 
     private void begin(Step step) throws IOException, InterruptedException {
         switch (step.fault()) {

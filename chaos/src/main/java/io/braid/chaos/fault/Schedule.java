@@ -39,7 +39,7 @@ public record Schedule(List<Step> steps, long lengthMs) {
         return new Schedule(steps, lengthMs);
     }
 
-    /** Uses a separate generator, so that a seed gives the same bouts with and without clock jumps. */
+    /** Generates clock jumps from a separate random source, so that they do not change a seed's bouts. */
     private static List<Step> clockJumps(long seed, int nodes, long lengthMs) {
         Random random = new Random(~seed);
         List<Step> steps = new ArrayList<>();

@@ -129,7 +129,8 @@ public sealed interface Op {
     }
 
     /**
-     * An operation of the feature mix. The workload that records a kind of event and the check that reads it agree on its fields.
+     * An operation of the feature mix. The fields of each kind of event are a contract between the workload that
+     * records it and the check that reads it.
      *
      * @param fields strings, integers and lists of them; the names f, t, p and e are reserved
      */
@@ -178,7 +179,6 @@ public sealed interface Op {
     /** An event that is not an operation on a partition. */
     record Note(long atMs, Kind kind, String process, String text) implements Op {
 
-        /** The subject of a note. */
         public enum Kind {
             /** The parameters and seed of the run. */
             RUN,

@@ -132,8 +132,6 @@ public final class Load implements AutoCloseable {
         stopTails();
     }
 
-    // ---- clients
-
     private void addWriter() {
         int number = ++writersCreated;
         Writer writer = new Writer(plan, history, number, clients.producer(plan, "w" + number), plan.seed() + number);
@@ -177,7 +175,7 @@ public final class Load implements AutoCloseable {
                     } catch (KafkaException e) {
                         history.note(Op.Note.Kind.ERROR, name, "ended: " + Errors.text(e));
                     } catch (RuntimeException | Error e) {
-                        // No client may throw this, and a run without clients would prove nothing.
+                        // Clients must not throw anything else. Fail the run, which would prove nothing without them.
                         history.note(Op.Note.Kind.STUCK, name, "ended: " + Errors.text(e));
                     }
                 },
@@ -200,8 +198,6 @@ public final class Load implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
-
-    // ---- final read
 
     private Map<TopicPartition, Long> ends(long deadlineNs) {
         List<TopicPartition> all = IntStream.range(0, plan.partitions())

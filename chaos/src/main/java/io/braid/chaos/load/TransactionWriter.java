@@ -87,7 +87,7 @@ public final class TransactionWriter implements Runnable {
             ended(value, sentMs, partitions, commits ? Outcome.OK : Outcome.FAIL, "");
             return true;
         } catch (KafkaException e) {
-            // Only this producer could have committed the transaction.
+            // Without a commit request from this producer, the transaction cannot have committed.
             ended(value, sentMs, partitions, commitRequested ? Outcome.INFO : Outcome.FAIL, Errors.text(e));
             return false;
         }

@@ -29,7 +29,7 @@ public final class TransactionalLoad implements AutoCloseable {
     static final int PARTITIONS = 6;
     static final String GROUP = "group-transactions";
     private static final int CLIENTS = 2;
-    /** Greater than the numbers of the non-transactional producers. */
+    /** The first transactional producer's number; greater than those of all non-transactional producers. */
     private static final int FIRST_NUMBER = 60_000;
 
     private final String bootstrap;
@@ -39,10 +39,10 @@ public final class TransactionalLoad implements AutoCloseable {
     private final List<Transformer> transformers = new ArrayList<>();
     private final List<Thread> writing = new ArrayList<>();
     private final List<Thread> transforming = new ArrayList<>();
-    /** The offset of the last record per partition in the final read. */
+    /** The offset of the last record that the final read returned from each partition. */
     private final Map<TopicPartition, Long> lastRecord = new HashMap<>();
 
-    /** @param topic the prefix of the topic names */
+    /** Creates a load whose topic names start with {@code topic}. */
     public TransactionalLoad(String bootstrap, String topic, HistoryFile history, long seed) {
         this.bootstrap = bootstrap;
         this.topic = topic;
@@ -177,8 +177,6 @@ public final class TransactionalLoad implements AutoCloseable {
         writing.forEach(TransactionalLoad::join);
         transforming.forEach(TransactionalLoad::join);
     }
-
-    // ---- clients
 
     KafkaProducer<byte[], byte[]> producer(String transactionalId) {
         Map<String, Object> settings = common(transactionalId);

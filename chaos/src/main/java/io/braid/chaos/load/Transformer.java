@@ -17,8 +17,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A consume-transform-produce loop: reads committed records as a group member, and writes one result per record and the
- * offsets in a single transaction. Occasionally abandons a transaction and restarts with new clients.
+ * A consume-transform-produce loop: reads committed records as a group member, then writes one result per record and
+ * commits the offsets in the same transaction. Occasionally abandons a transaction and restarts with new clients.
  */
 final class Transformer implements Runnable {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -62,7 +62,7 @@ final class Transformer implements Runnable {
         }
     }
 
-    /** Returns false if it abandoned the transaction. */
+    /** Transforms the records in one transaction. Returns false if it abandoned the transaction. */
     private boolean transform(
             ConsumerRecords<byte[], byte[]> records,
             KafkaConsumer<byte[], byte[]> consumer,

@@ -17,11 +17,12 @@ import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Lets two of Braid's producers race for each offset of a topic, then deletes the topic, re-creates it and races again.
+ * Lets two of Braid's producers race for each offset of a topic, then deletes the topic, re-creates it and repeats the
+ * race.
  *
- * <p>A broker with stale metadata may still accept records for the deleted topic. The second round therefore uses only offsets
- * below the end of the first round: the deleted topic rejects them, so an acknowledged record is in the new topic. The deletion
- * names the topic id, so a delayed request cannot delete the new topic.
+ * <p>A broker with stale metadata may still accept records for the deleted topic. The second round therefore appends
+ * only at offsets that the first round filled. The deleted topic rejects these appends, so an acknowledged record must
+ * be in the new topic. The topic is deleted by id, so a delayed request cannot delete the new topic.
  */
 final class ConditionalAppends implements Workload {
     private static final int FIRST_ROUND_END = 5;
@@ -62,7 +63,7 @@ final class ConditionalAppends implements Workload {
         }
     }
 
-    /** Returns whether an append at the last offset before {@code end} was acknowledged. */
+    /** Races for each offset below {@code end}. Returns whether an append at the last one was acknowledged. */
     private boolean fill(List<Producer<byte[], byte[]>> rivals, String topic, int end) throws InterruptedException {
         long next = 0;
         for (int race = 0; race < MAX_RACES && next < end && !clients.stopping(); race++) {

@@ -16,7 +16,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Reads all committed records of the mix after the faults and the workloads have ended. Used by one thread. */
+/** Reads all committed records of the feature mix after the faults and the workloads have ended. Used by one thread. */
 final class FinalRead {
     private static final String BARRIER = "mix-barrier";
     private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
@@ -39,7 +39,7 @@ final class FinalRead {
                 clients.consumer(Op.FINAL_READER, MixClients.Route.DIRECT, Map.of())) {
             retry(() -> awaitMetadata(offsets.partitionsFor(MixTopics.ALL_VIEW).size()));
             retry(() -> read(offsets, MixTopics.ALL_VIEW, MixTopics.PREFIX));
-            // Compaction can remove a tombstone during one pass, after the reader has seen the older value.
+            // Read twice: compaction can remove a tombstone during a pass, after the reader saw the older value.
             retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
             retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
             for (Workload workload : workloads) {

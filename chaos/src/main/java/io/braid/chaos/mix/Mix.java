@@ -60,7 +60,7 @@ public final class Mix implements AutoCloseable {
         return all;
     }
 
-    /** Creates the rules, views and topics, and starts the workloads. */
+    /** Creates the topics, views and prefix configuration rules, and starts the workloads. */
     public void start(long seed, boolean transactions) throws InterruptedException {
         MixTopics.create(clients.admin());
         for (Workload workload : workloads(new Random(seed), transactions)) {
@@ -88,7 +88,7 @@ public final class Mix implements AutoCloseable {
         }
     }
 
-    /** Tells the workloads to finish their current operations. */
+    /** Asks the workloads to stop after their current operations. */
     public void stop() {
         clients.stop();
     }

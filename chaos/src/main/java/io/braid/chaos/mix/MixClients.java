@@ -14,7 +14,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Gives the workloads their clients, unique values and the history. Thread-safe. */
+/** Provides clients, unique record values and the history to the workloads. Thread-safe. */
 final class MixClients implements AutoCloseable {
     /** Distinguishes the values of the mix from the other values in a history. */
     private static final int PRODUCER_NUMBER = 61_000;

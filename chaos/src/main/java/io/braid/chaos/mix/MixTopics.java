@@ -15,7 +15,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
 
-/** The rules, views and topics that the workloads share. */
+/** The topics, views and rules (topic settings for a name prefix) that the workloads share. */
 final class MixTopics {
     /** Topics with this prefix are created automatically, and deleted when they stay empty. */
     static final String PREFIX = "mix.";
@@ -31,7 +31,7 @@ final class MixTopics {
     /** A compacted topic. It is outside the prefix, because views reject compacted topics. */
     static final String TABLE = "mix-table";
 
-    /** A topic without records, for whose partitions the transactions commit offsets. */
+    /** A topic without records. The transactions commit consumer offsets for its partitions. */
     static final String INPUT = PREFIX + "input";
 
     static final int INPUT_PARTITIONS = 1_000;
@@ -40,7 +40,8 @@ final class MixTopics {
     static final long RETENTION_MS = 5_000;
 
     /**
-     * The minimum time for which an expiring record is readable, with a margin for drift between the tool's two clocks.
+     * The minimum time for which an expiring record is readable. Allows for drift between this process's wall clock and
+     * monotonic clock.
      */
     static final long KEPT_MS = RETENTION_MS - NodeClocks.MAX_AHEAD_MS - 500;
 

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 
 /**
- * Starts one new topic after another with several batches in flight, as an application with a topic per order does. Short
- * backoffs let the first batches reach a leader that has not yet learned of the topic.
+ * Writes to one new topic after another with several batches in flight, like an application with a topic per order.
+ * Short retry backoffs let the first batches reach a leader that does not know the topic yet.
  */
 final class NewTopics implements Workload {
     private static final int RECORDS = 6;

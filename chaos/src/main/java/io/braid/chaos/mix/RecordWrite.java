@@ -12,9 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** One record with a new value. Adds a {@code write} event to the history when the outcome is known, on any thread. */
+/**
+ * The write of one record with a unique value. Adds a {@code write} event to the history when the outcome is known, on
+ * any thread.
+ */
 final class RecordWrite {
-    /** Carries the value of a tombstone, which has no payload. */
+    /** The header that carries a tombstone's unique value, because a tombstone has no payload. */
     static final String TOMBSTONE_HEADER = "tombstone";
 
     /** Size of every fourth record. It exceeds the smallest fetch limit of the readers. */

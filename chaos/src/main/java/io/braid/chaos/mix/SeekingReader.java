@@ -7,8 +7,8 @@ import java.util.Random;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Follows the end of a view or topic, seeks back in all partitions, reads a few polls there, and resumes. It never seeks beyond
- * the offsets that it has read, which the checker relies on.
+ * Tails a view or topic, then seeks back in all partitions, polls a few times and resumes tailing. The checker relies
+ * on it never seeking beyond the offsets that it has read.
  */
 final class SeekingReader implements Workload {
 

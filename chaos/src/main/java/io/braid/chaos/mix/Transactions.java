@@ -24,18 +24,19 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Runs transactions that each span a permanent topic, expiring topics, topics that are about to be deleted as empty, and a
- * compacted topic, and commit offsets. The producer is idle most of the time, so a fault usually hits the first batches of a transaction, which wait
- * for the coordinator.
+ * Runs transactions that each commit offsets and write to a permanent topic, expiring topics, a compacted topic and
+ * empty topics that are about to be deleted. The producer is idle most of the time, so a fault usually hits the first
+ * batches of a transaction, which wait for the coordinator.
  */
 final class Transactions implements Workload {
     private static final int KEYS = 12;
-    /** With this many names, a topic often expires and is deleted between two writes. */
+    /** The number of rarely written topics. With this many, a topic is often deleted between two writes. */
     private static final int RARE_TOPICS = 40;
 
     /**
-     * Each transaction commits its offset for this many partitions, in a window that advances by one. A partition is overwritten a
-     * few times and then left alone, so the final offsets reveal a commit that was dropped long before.
+     * The number of partitions for which each transaction commits its offset. The window advances by one partition per
+     * transaction, so each partition's offset is overwritten a few times and then left alone. The final offsets
+     * therefore reveal a commit that was lost long before.
      */
     private static final int OFFSET_PARTITIONS = 3;
 
@@ -84,7 +85,7 @@ final class Transactions implements Workload {
         }
     }
 
-    /** Also fetches the metadata of all topics, so that the batches of the transaction leave together. */
+    /** Picks a transaction's records and fetches their topics' metadata, so that the batches leave together. */
     private List<RecordWrite> chooseWrites(KafkaProducer<byte[], byte[]> producer) {
         List<RecordWrite> writes = new ArrayList<>();
         writes.add(write(producer, MixTopics.KEPT_LOG));
@@ -149,7 +150,10 @@ final class Transactions implements Workload {
         producer.sendOffsetsToTransaction(offsets, new ConsumerGroupMetadata(name));
     }
 
-    /** The consumer asks for stable offsets, so it waits for transactions that are still ending. */
+    /**
+     * Records the group's final offsets. The consumer requests stable offsets, so it waits for transactions that are
+     * still completing.
+     */
     @Override
     public void readFinalState() {
         Set<TopicPartition> all = IntStream.range(0, MixTopics.INPUT_PARTITIONS)
@@ -170,7 +174,7 @@ final class Transactions implements Workload {
         clients.history().add(new Op.Event(clients.history().nowMs(), name, "group-offsets", fields));
     }
 
-    /** Does not wait for the result: if the request fails, the producer creates the topics later. */
+    /** Requests two new topics without waiting. If the request fails, the producer creates them later. */
     private void createEmptyTopics() {
         List<String> names = List.of(nextTopic(), nextTopic());
         clients.admin()

@@ -12,8 +12,8 @@ interface Workload {
     String name();
 
     /**
-     * Works until {@link MixClients#stopping}. After a {@code KafkaException}, the mix records the error and calls this method
-     * again.
+     * Runs until {@link MixClients#stopping} returns true. After a {@code KafkaException}, the mix records the error
+     * and calls this method again.
      */
     void run() throws InterruptedException;
 

@@ -28,7 +28,6 @@ public enum Plan {
         this.description = description;
     }
 
-    /** Returns a one-line description. */
     public String description() {
         return description;
     }

@@ -130,8 +130,6 @@ public final class PlanExecutor {
         machines.launch(node);
     }
 
-    // ---- the network
-
     private record Direction(int from, int to) {}
 
     private void power(int victim) throws IOException, InterruptedException {
@@ -178,8 +176,6 @@ public final class PlanExecutor {
                 .next());
     }
 
-    // ---- disks
-
     private boolean fillDisk() throws IOException, InterruptedException {
         String how = machines.fillDisk();
         if (how.isEmpty()) {
@@ -209,7 +205,7 @@ public final class PlanExecutor {
         endFault("starting node " + victim + " with the old copy");
         machines.launch(victim);
         if (!machines.awaitReady(victim, START) && !machines.runs(victim)) {
-            machines.unexpectedExits(); // Rejecting the copy with an explanation is as valid as accepting it.
+            machines.unexpectedExits(); // Not an anomaly: a node may reject the copy if it says why.
             notes.accept("node " + victim + " rejected the copy: " + lastLine(machines.log(victim)));
             machines.startEmpty(victim);
         }

@@ -37,7 +37,7 @@ final class BenchmarkRunner {
      * @param heap the heap size per node
      * @param quick whether to mark the results as a quick run
      * @param patience the maximum wait for the machine to become idle
-     * @param brokers the brokers to run
+     * @param brokers braid, kafka or both, in order
      */
     record Setup(Path braid, Path kafkaHome, String heap, boolean quick, Duration patience, List<String> brokers) {}
 

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Describes the machine for the report. Files in /proc/sys are read by line, because they return their contents only to
- * the first read, which a single-byte read would waste. Stateless; blocks.
+ * Describes the machine for the report. Files in /proc/sys are read by line: they return data only to the first read
+ * call, so a reader that starts with a single byte loses the rest. Stateless; blocks.
  */
 final class MachineFacts {
     private static final Duration QUICK = Duration.ofSeconds(20);

@@ -22,8 +22,6 @@ final class PerfProcess {
     private final PrintWriter progress;
 
     /**
-     * Creates a runner.
-     *
      * @param heap the heap size of the process
      * @param progress receives the standard error of the process
      */
@@ -48,7 +46,7 @@ final class PerfProcess {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("BRAID_BUILD", "off");
         builder.environment().put("BRAID_HEAP", heap);
-        builder.environment().remove("BRAID_CLIENT_CONFIG"); // The file is meant for a different cluster.
+        builder.environment().remove("BRAID_CLIENT_CONFIG"); // That file configures another cluster.
         Process process = builder.start();
         Thread hook = new Thread(process::destroy);
         Runtime.getRuntime().addShutdownHook(hook);

@@ -20,7 +20,7 @@ final class Workloads {
 
     private static final int SPREAD_TOPIC = 1_000;
 
-    /** The timeout of a step in Apache Kafka's series. The last step never finishes if the open file limit is low. */
+    /** The step timeout for Apache Kafka's partition series, whose last step hangs at a low open file limit. */
     private static final String LIMIT = " --limit 180";
 
     private static final String KAFKA_CLIENTS = "kafka";
@@ -310,8 +310,8 @@ final class Workloads {
     }
 
     /**
-     * Uses each library's default batch and buffer sizes, because kafka-clients allocates a full batch for each active
-     * partition.
+     * Returns the arguments of a spread workload. kafka-clients gets its smaller default batch and buffer sizes,
+     * because it allocates a full batch for each active partition.
      */
     private String[] spread(int partitions, String client) {
         String memory = client.equals(KAFKA_CLIENTS) ? " --batch 16384 --buffer 33554432" : "";

@@ -36,9 +36,7 @@ final class AssignmentTracker {
         notifyAll();
     }
 
-    /**
-     * Returns whether every partition has exactly one owner and, if there are enough partitions, every member owns one.
-     */
+    /** Whether each partition has exactly one owner and, given enough partitions, every member owns some. */
     synchronized boolean settled() {
         BitSet taken = new BitSet(partitions);
         for (BitSet share : shares.values()) {
@@ -50,11 +48,7 @@ final class AssignmentTracker {
         return taken.cardinality() == partitions;
     }
 
-    /**
-     * Waits until the assignment is complete.
-     *
-     * @return false on timeout
-     */
+    /** Waits until the assignment is {@link #settled}. Returns false on timeout. */
     synchronized boolean awaitSettled(long limitMs) throws InterruptedException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
         while (!settled()) {

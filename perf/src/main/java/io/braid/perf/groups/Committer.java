@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  */
 final class Committer implements Callable<Long> {
     /**
-     * The commit schedule, in {@link System#nanoTime} time.
+     * The commit schedule, as {@link System#nanoTime} values.
      *
      * @param countFromNs the end of the warm-up
      * @param intervalNs the time between the starts of two commits, or 0 to commit back to back
@@ -32,8 +32,6 @@ final class Committer implements Callable<Long> {
     private final LatencyRecorder took;
 
     /**
-     * Creates a committer.
-     *
      * @param client the consumer configuration, including the group id
      * @param took receives the latency of each commit after the warm-up
      */
@@ -60,8 +58,8 @@ final class Committer implements Callable<Long> {
             for (long offset = 1; System.nanoTime() - times.endNs() < 0; offset++) {
                 OffsetAndMetadata now = new OffsetAndMetadata(offset);
                 offsets.replaceAll((partition, before) -> now);
-                // At a fixed rate, measure from the scheduled time, so that a slow commit also counts against those
-                // that it delays.
+                // At a fixed rate, measure from the scheduled time, so that a slow commit also raises the latency of
+                // the commits that it delays.
                 long sinceNs = times.intervalNs() > 0 ? await(nextNs) : System.nanoTime();
                 nextNs += times.intervalNs();
                 try {

@@ -100,7 +100,7 @@ final class HeartbeatLoad implements AutoCloseable {
         return count;
     }
 
-    /** Sends one heartbeat, and returns whether a response received meanwhile had a retriable error. */
+    /** Sends one heartbeat. Returns whether it first had to read a response, and that had a retriable error. */
     private boolean send(HeartbeatMember member, LatencyRecorder took) throws IOException {
         boolean again = sent.size() == IN_FLIGHT && receive(took);
         connection.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, HEARTBEAT, member.next());

@@ -71,7 +71,7 @@ final class HeartbeatMember {
         return error;
     }
 
-    /** The response to a full heartbeat contains the assignment even if it has not changed. */
+    /** Applies a successful response. After a full heartbeat, it contains the assignment even if unchanged. */
     private void accept(ConsumerGroupHeartbeatResponseData response) {
         sendFullRequest = epoch == 0;
         epoch = response.memberEpoch();

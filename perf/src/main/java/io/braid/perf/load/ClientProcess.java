@@ -21,9 +21,9 @@ final class ClientProcess implements AutoCloseable {
     private static final String READY = "ready";
 
     /**
-     * Runs a command at the lowest priority. With sched_autogroup_enabled, Linux divides CPU time among sessions first,
-     * so a nice value has no effect relative to a broker in another session. The command therefore gets a new session
-     * with an equally low priority.
+     * A shell script that runs a command at the lowest priority. With sched_autogroup_enabled, Linux divides CPU time
+     * among sessions first, so a nice value has no effect relative to a broker in another session. The script therefore
+     * starts a new session and lowers that session's priority too.
      */
     private static final String IN_BACKGROUND =
             """

@@ -47,7 +47,7 @@ public final class ConsumeLoadCommand extends LoadCommand {
         require(gb * GB >= load().size(), "--gb must be at least one record");
     }
 
-    /** All repetitions read the same topics. */
+    /** Returns 1, because {@link #measure} runs all repetitions on the same topics. */
     @Override
     int measurementCount() {
         return 1;

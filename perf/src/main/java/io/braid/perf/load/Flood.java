@@ -36,7 +36,7 @@ final class Flood implements AutoCloseable {
         }
     }
 
-    /** Returns the number of acknowledged records, in multiples of the sampling interval. */
+    /** Returns the number of acknowledged records, estimated from the sampled records. */
     long acknowledged() {
         return times.acknowledged().count() * Feed.SAMPLED;
     }

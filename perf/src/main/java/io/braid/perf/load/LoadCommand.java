@@ -58,7 +58,8 @@ abstract class LoadCommand extends PerfCommand {
     abstract void validate();
 
     /**
-     * Runs one measurement and prints its result lines. The topics contain only readiness probe records.
+     * Runs one measurement and prints its result lines. The topics initially contain only the probe records of
+     * {@code PartitionReadiness}.
      *
      * @return whether all records were sent and verified successfully
      */

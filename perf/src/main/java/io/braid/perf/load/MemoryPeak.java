@@ -13,11 +13,7 @@ final class MemoryPeak implements AutoCloseable {
     private volatile long bufferedBytes;
     private volatile ClientMemory most = new ClientMemory(0, 0, 0, 0);
 
-    /**
-     * Starts sampling.
-     *
-     * @param buffered supplies the bytes buffered in the producer; must be thread-safe
-     */
+    /** @param buffered supplies the bytes buffered in the producer; must be thread-safe */
     MemoryPeak(LongSupplier buffered) {
         this.buffered = buffered;
         thread = new Thread(this::watch, "perf-memory");
@@ -46,7 +42,6 @@ final class MemoryPeak implements AutoCloseable {
                 Math.max(most.threads(), now.threads()));
     }
 
-    /** Returns the peak of the bytes buffered in the producer. */
     long bufferedBytes() {
         return bufferedBytes;
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-/** Memory samples of an idle client, and their growth. Owned by one thread. */
+/** Samples of the client's memory usage between soak rounds, and their growth. Owned by one thread. */
 final class SoakSamples {
     private static final int MOST_PRINTED = 100;
     private static final double MIB = 1 << 20;
@@ -63,7 +63,7 @@ final class SoakSamples {
         return Trend.of(seconds, values).growth();
     }
 
-    /** Adds the growth figures and the series, downsampling long ones. */
+    /** Adds the growth of each metric and its samples, downsampling long series. */
     void putInto(ResultLine line) {
         line.put("samples", samples.size());
         put(line, "heapBytes", ClientMemory::heapBytes);

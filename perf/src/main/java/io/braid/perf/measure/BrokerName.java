@@ -7,10 +7,7 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** Detects whether a cluster runs Braid or Apache Kafka. Stateless; blocks. */
 public final class BrokerName {
-    /**
-     * A KIP-584 feature that Apache Kafka in KRaft mode has reported since 3.9. Braid has a different quorum and does
-     * not report it.
-     */
+    /** A KIP-584 feature that Apache Kafka reports in KRaft mode since 3.9, and Braid never reports. */
     private static final String FEATURE_OF_KAFKA = "kraft.version";
 
     private static final int TIMEOUT_SECONDS = 30;

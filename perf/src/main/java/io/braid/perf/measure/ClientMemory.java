@@ -49,7 +49,7 @@ public record ClientMemory(long heapBytes, long directBytes, long rssBytes, int 
                 .filter(pool -> pool.getName().equals("direct"))
                 .mapToLong(BufferPoolMXBean::getMemoryUsed)
                 .sum();
-        // Netty counts only memory that bypasses the JDK's accounting, and returns -1 if it allocates none that way.
+        // Netty counts only memory that bypasses the JDK's accounting, and returns -1 if it does not use any.
         return jdk + Math.max(0, PlatformDependent.usedDirectMemory());
     }
 }

@@ -19,10 +19,7 @@ public final class Feed {
     private final SendFailures failures;
     private final AtomicLong sent = new AtomicLong();
 
-    /**
-     * Returns a feed that leaves partitioning to the library for a single topic, and uses round-robin for several
-     * topics.
-     */
+    /** Returns a feed that uses the library's partitioner for a single topic, and round-robin for several. */
     public static Feed even(LoadProducer producer, LoadTopics topics, int size, SendFailures failures) {
         int[] turn = {0};
         IntSupplier choice = topics.topics() == 1
@@ -34,8 +31,8 @@ public final class Feed {
     /**
      * Creates a feed.
      *
-     * @param choice supplies a global partition index, or {@link LoadProducer#ANY_PARTITION} for any partition of
-     *     the first topic
+     * @param choice supplies each record's global partition index (see {@link LoadTopics}), or
+     *     {@link LoadProducer#ANY_PARTITION} for any partition of the first topic
      */
     public Feed(LoadProducer producer, LoadTopics topics, int size, IntSupplier choice, SendFailures failures) {
         this.producer = producer;

@@ -4,10 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The send schedule of an open-loop workload: a fixed rate, regardless of earlier records. Measuring latency from the
- * scheduled time rather than the send avoids coordinated omission (Gil Tene). Immutable.
+ * The send schedule of an open-loop workload: records are due at a fixed rate, however long earlier records take.
+ * Measuring latency from the scheduled time rather than the send avoids coordinated omission (Gil Tene). Immutable.
  *
- * @param startNs the time of the first record, in {@link System#nanoTime} time
+ * @param startNs the {@link System#nanoTime} at which the first record is due
  * @param recordsPerSecond the rate, at least 1
  */
 public record FixedSchedule(long startNs, long recordsPerSecond) {
@@ -25,7 +25,7 @@ public record FixedSchedule(long startNs, long recordsPerSecond) {
         return startNs + seconds * SECOND_NS + number % recordsPerSecond * SECOND_NS / recordsPerSecond;
     }
 
-    /** Waits until a record is due and returns its scheduled time. On Linux, the wait overshoots by about 50 us. */
+    /** Waits until a record is due and returns its scheduled time. Overshoots by about 50 us on Linux. */
     public long await(long number) {
         long dueNs = dueNs(number);
         for (long left = dueNs - System.nanoTime(); left > 0; left = dueNs - System.nanoTime()) {

@@ -43,7 +43,7 @@ public interface LoadConsumer extends AutoCloseable {
     void subscribe(String topic, Assignments assignments);
 
     /**
-     * Waits for records and passes them to the visitor in partition order.
+     * Waits for records and passes them to the visitor, in offset order within each partition.
      *
      * @param timeout the maximum wait if no records are available
      * @return the number of records

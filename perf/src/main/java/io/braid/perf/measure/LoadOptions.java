@@ -109,7 +109,6 @@ public final class LoadOptions {
         return ClientKind.parse(client);
     }
 
-    /** Returns the options that identify the cluster. */
     BrokerOptions cluster() {
         return cluster;
     }
@@ -152,7 +151,7 @@ public final class LoadOptions {
         return rate;
     }
 
-    /** Sets the rate if none was given, for workloads that need one. Must be called before the rate is read. */
+    /** Sets the rate if the user gave none, for workloads that need one. Call before {@link #rate}. */
     public void setDefaultRate(int recordsPerSecond) {
         rate = rate == 0 ? recordsPerSecond : rate;
     }
@@ -161,7 +160,7 @@ public final class LoadOptions {
         return topic;
     }
 
-    /** Returns the arguments that pass the client library, the record size and existing topics to a child process. */
+    /** Returns the arguments that tell a child process the client library, record size and topics to use. */
     public List<String> childArguments(LoadTopics topics) {
         return List.of(
                 "--client",

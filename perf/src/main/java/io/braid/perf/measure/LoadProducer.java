@@ -38,10 +38,7 @@ public interface LoadProducer extends AutoCloseable {
     /** Waits until all sent records have completed. */
     void flush();
 
-    /**
-     * Returns the partition count of a topic. Fetches its metadata if necessary, so that later sends do not wait for
-     * it.
-     */
+    /** Returns a topic's partition count. Also caches its metadata, so that later sends do not wait for it. */
     int partitionCount(String topic);
 
     /** Returns the bytes of buffer memory in use. */

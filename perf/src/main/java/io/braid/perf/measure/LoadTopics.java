@@ -13,8 +13,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The topics of one workload, named {@code PREFIX-0}, {@code PREFIX-1} and so on. A global index from 0 identifies each
- * partition. Immutable; admin calls block for up to five minutes per request.
+ * The topics of one workload, named {@code PREFIX-0}, {@code PREFIX-1} and so on. The global index of a partition
+ * numbers it across all these topics, starting at 0. Immutable; admin calls block for up to five minutes per request.
  *
  * @param prefix the topic name prefix
  * @param partitions the total partition count
@@ -22,10 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param replicas the replication factor
  */
 public record LoadTopics(String prefix, int partitions, int perTopic, int replicas) {
-    /**
-     * The maximum number of partitions per request. Apache Kafka's controller writes at most 10,000 records for one
-     * request.
-     */
+    /** Apache Kafka's controller writes at most 10,000 metadata records for one request. */
     private static final int MAX_PARTITIONS_PER_REQUEST = 2_000;
 
     private static final long CALL_SECONDS = 300;
@@ -99,7 +96,6 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
         }
     }
 
-    /** Deletes the topics. */
     public void delete(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
         for (List<Integer> request : requests()) {
             admin.deleteTopics(request.stream().map(this::topic).toList()).all().get(CALL_SECONDS, TimeUnit.SECONDS);

@@ -4,8 +4,9 @@ import java.util.Map;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Waits until new partitions accept writes, by sending a one-byte probe record to each without idempotence. With more
- * than 10,000 partitions, it probes an even sample of the last topic, because brokers learn of topics in order.
+ * Waits until new partitions accept writes, by sending a one-byte probe record to each, with idempotence disabled. With
+ * more than 10,000 partitions, it probes only evenly spaced partitions of the last topic, because brokers learn of
+ * topics in order.
  *
  * <p>Apache Kafka reports a leader before the leader accepts writes (KAFKA-15591). An idempotent producer that starts
  * in this window can lose its first batch and then fail permanently with an out-of-order sequence. Stateless; blocks.
@@ -40,7 +41,7 @@ public final class PartitionReadiness {
         return (System.nanoTime() - startedNs) / 1e9;
     }
 
-    /** Uses Braid's producer for very large topics, because kafka-clients needs several hundred bytes per partition. */
+    /** Uses Braid's producer for huge topics, as kafka-clients needs several hundred bytes per partition. */
     private static LoadProducer producer(Brokers brokers, LoadTopics topics) {
         ProducerSettings settings = ProducerSettings.of(brokers);
         if (topics.perTopic() >= MANY_IN_A_TOPIC) {

@@ -24,7 +24,7 @@ public final class ReceivedSequences {
      */
     public void onRecord(String ofTopic, int partition, long sequence) {
         long[] lastHere = last(ofTopic, partition);
-        if (sequence < lastHere[partition]) { // Stored plus one, so that zero means no record yet.
+        if (sequence < lastHere[partition]) { // Stores the sequence plus one; zero means no record yet.
             outOfOrder++;
         }
         lastHere[partition] = Math.max(lastHere[partition], sequence + 1);
@@ -65,7 +65,7 @@ public final class ReceivedSequences {
         if (received != sent) {
             return received + " records read of " + sent;
         }
-        // Both sums overflow in the same way.
+        // Any overflow affects both sums equally.
         long expected = sent % 2 == 0 ? sent / 2 * (sent - 1) : (sent - 1) / 2 * sent;
         return sum == expected ? "" : "the records read differ from those sent";
     }

@@ -34,7 +34,7 @@ public record Sample(double median, double min, double max, int count) {
         return count == 1 ? number(median) : number(median) + " (" + number(min) + "-" + number(max) + ")";
     }
 
-    /** Formats a number with three significant digits, or as an integer if it is larger. */
+    /** Formats a number with three significant digits, or as an integer if it has more digits than that. */
     public static String number(double value) {
         double size = Math.abs(value);
         if (value == Math.rint(value) && size < 1e15) {

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Creates local Braid clusters whose nodes run {@code bin/braid start}. Up to the first three nodes are also
- * controllers. Stateless.
+ * Creates local Braid clusters whose nodes run {@code bin/braid start}. The first three nodes are also controllers.
+ * Stateless.
  */
 public final class BraidNodes {
     private static final int MAX_CONTROLLERS = 3;

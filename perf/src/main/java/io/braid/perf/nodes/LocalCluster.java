@@ -26,8 +26,6 @@ public class LocalCluster implements NodeCluster {
     private final TreeMap<Integer, NodeProcess> nodes;
 
     /**
-     * Creates a cluster.
-     *
      * @param directory contains a data directory and a log file per node
      * @param stopTimeout the time that a node has to shut down before it is killed
      * @param nodes the processes by node id, starting at 1
@@ -142,7 +140,7 @@ public class LocalCluster implements NodeCluster {
         return nodes.get(node).paused();
     }
 
-    /** Returns the pid of a node, or -1 if it is not running. The launcher execs the JVM, so the pid is the JVM's. */
+    /** Returns the pid of a node's JVM, which the launcher execs, or -1 if the node is not running. */
     public long pid(int node) {
         return nodes.get(node).pid();
     }
@@ -160,7 +158,6 @@ public class LocalCluster implements NodeCluster {
         return nodes.get(node).exitStatus();
     }
 
-    /** Returns the data directory of a node. */
     public Path data(int node) {
         return data(directory, node);
     }
@@ -191,7 +188,7 @@ public class LocalCluster implements NodeCluster {
         });
     }
 
-    /** Registers a shutdown hook that kills the nodes if this process is interrupted, and returns this cluster. */
+    /** Registers a shutdown hook that kills the nodes when this JVM exits, and returns this cluster. */
     public LocalCluster killOnExit() {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         return this;

@@ -139,7 +139,7 @@ final class NodeProcess {
         return false;
     }
 
-    /** Searches new output for the ready text. Consecutive reads overlap, because the text may span them. */
+    /** Searches new output for the ready text. Reads overlap, because the text may span two of them. */
     private boolean ready() {
         if (ready) {
             return true;

@@ -7,7 +7,7 @@ import java.net.ServerSocket;
 
 /**
  * The ports of local nodes. Node I uses {@code base + 10 * I} for clients, plus 1 for the controller, 2 for Raft, 3 for
- * other brokers, 4 for the admin listener and 5 for the gateway. They are below the ephemeral range, so that an
+ * other brokers, 4 for the admin listener and 5 for the gateway. The ports are below the ephemeral range, so that an
  * outgoing connection cannot take the port of a stopped node.
  *
  * @param base the first port of the range, which is not validated

@@ -69,7 +69,7 @@ public record TlsFiles(Path keys, Path certificate, Path client) {
         }
     }
 
-    /** Returns the settings that enable TLS 1.3 on the client listener of {@link BraidNodes} and {@link KafkaNodes}. */
+    /** Returns the settings that enable TLS 1.3 on the client listener of a Braid or Apache Kafka node. */
     public Map<String, String> nodeSettings() {
         return Map.of(
                 "listener.security.protocol.map",

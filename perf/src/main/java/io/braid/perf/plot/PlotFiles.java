@@ -97,7 +97,7 @@ public final class PlotFiles {
                 .build();
         style(chart.getStyler());
         chart.getStyler().setYAxisLogarithmic(plot.log());
-        if (plot.log()) { // Bars start at zero by default.
+        if (plot.log()) { // Bars start at zero by default, which a logarithmic axis cannot show.
             chart.getStyler().setYAxisMin(plot.floor());
             chart.getStyler().setYAxisDecimalPattern("#,###.###");
         }

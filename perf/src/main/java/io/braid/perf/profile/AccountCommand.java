@@ -150,7 +150,7 @@ public final class AccountCommand extends PerfCommand {
                 .toList();
     }
 
-    /** Creates the class data archive now, so that the first node does not create it during a measurement. */
+    /** Creates the JVM's class data sharing archive now, so that no node creates it during a measurement. */
     private static void archiveClasses() throws IOException, InterruptedException {
         if (!"off".equals(System.getenv("BRAID_CDS"))) {
             Commands.run(
@@ -177,7 +177,7 @@ public final class AccountCommand extends PerfCommand {
 
     private LocalCluster cluster(String broker, Path data, int nodes) throws IOException, InterruptedException {
         if (broker.equals("kafka")) {
-            // By default, Kafka removes the files of deleted topics after a minute, when the measurement is over.
+            // Kafka's default delay of a minute would delete a topic's files only after the measurement.
             return KafkaNodes.cluster(new KafkaNodes.Setup(
                     kafkaHome.orElseThrow(),
                     data,

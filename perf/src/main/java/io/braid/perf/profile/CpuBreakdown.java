@@ -36,8 +36,7 @@ final class CpuBreakdown {
             byThread.computeIfAbsent(thread, id -> new ArrayList<>()).add(stack);
             samples += stack.samples();
         }
-        // If kernel frames are hidden, stacks end at the system call, so user and kernel time are spread over all
-        // stacks.
+        // Without kernel frames, stacks end at the system call, so spread user and kernel time over all stacks.
         boolean kernelSeen = stacks.stream().anyMatch(SampledStack::inKernel);
         Times ended = used.ended();
         double counted = ended.seconds()

@@ -15,7 +15,7 @@ final class CpuBreakdownText {
     private static final String LABEL = "%-28s";
     private static final String CELL = "%22s";
 
-    /** All rounds of one broker in one state. */
+    /** All rounds of one broker, either fresh or warm. */
     private record Column(String broker, boolean warm, List<Measurement> rounds) {
         String title() {
             return (broker.equals("braid") ? "Braid" : "Kafka") + (warm ? ", warm" : ", fresh");
@@ -44,7 +44,7 @@ final class CpuBreakdownText {
         return String.format(Locale.ROOT, "%." + decimals + "f", value);
     }
 
-    /** Returns one table per workload, each followed by the call sites of Braid's most expensive parts. */
+    /** Returns one table per workload, followed by the call sites of Braid's most expensive parts. */
     static String of(List<Measurement> all) {
         return Stream.of(Load.values())
                 .map(load -> all.stream().filter(one -> one.load() == load).toList())

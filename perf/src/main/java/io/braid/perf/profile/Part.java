@@ -1,6 +1,6 @@
 package io.braid.perf.profile;
 
-/** The categories of broker CPU time, in table order. */
+/** A category of broker CPU time, called a part in this package. The constants are in table order. */
 enum Part {
     RECEIVE("receive"),
     CHECK("check"),

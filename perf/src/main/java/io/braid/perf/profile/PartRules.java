@@ -36,8 +36,8 @@ final class PartRules {
             rule(Part.GC, "GC Thread", "G1 ", "VM Thread", "ZWorker", "ZDriver", "ZDirector", "XWorker", "Shenandoah"));
 
     /**
-     * Linux kernel functions. Functions common to all parts (page allocation, copying, context switches) are omitted so
-     * that their callers determine the part: allocating a page for a socket counts as sending.
+     * Rules for Linux kernel functions. Functions common to all parts (page allocation, copying, context switches) are
+     * omitted so that their callers determine the part: allocating a page for a socket counts as sending.
      */
     private static final List<Rule> KERNEL = List.of(
             rule(
@@ -114,8 +114,8 @@ final class PartRules {
                     "__arm64_sys_epoll"));
 
     /**
-     * User-space code. The last rule stops the search at unclassified broker code, because its callers (a thread's loop
-     * or a socket read) do not indicate its purpose.
+     * Rules for user-space code. The last rule stops the search at unclassified broker code, because its callers (a
+     * thread's loop or a socket read) do not indicate its purpose.
      */
     private static final List<Rule> CODE = List.of(
             rule(
@@ -250,7 +250,7 @@ final class PartRules {
         return rest(stack);
     }
 
-    /** Returns the part of a thread whose name alone determines it. */
+    /** Returns the part for a compiler or GC thread, or empty for any other thread. */
     static Optional<Part> byThread(String thread) {
         return part(THREADS, thread);
     }

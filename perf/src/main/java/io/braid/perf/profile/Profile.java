@@ -45,7 +45,6 @@ final class Profile {
         locks.add(lock + " at " + stack.ours().orElse(stack.top()), ns / NANOS_PER_MS);
     }
 
-    /** Adds a GC pause. */
     void collected(String name, long pausedNs) {
         pauses.add(name, pausedNs / NANOS_PER_MS);
     }

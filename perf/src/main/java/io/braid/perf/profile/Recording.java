@@ -17,12 +17,12 @@ import jdk.jfr.consumer.RecordingFile;
 final class Recording {
     private static final String NAME = "braid-perf-profile";
     private static final String SETTINGS = "profile.jfc";
-    /** The class name prefix that distinguishes lock contention from idle waiting. */
+    /** The class name prefix of locks. A thread that is parked on any other class counts as idle. */
     private static final String LOCK_CLASS = "java.util.concurrent.locks.Reentrant";
 
     private Recording() {}
 
-    /** Starts recording. The target process must be able to read the settings file written to the directory. */
+    /** Starts recording. Writes a settings file to the directory, which the target JVM must be able to read. */
     static void begin(Jcmd jcmd, Path directory) throws IOException, InterruptedException {
         Path settings = directory.resolve(SETTINGS);
         try (InputStream in = Recording.class.getResourceAsStream(SETTINGS)) {

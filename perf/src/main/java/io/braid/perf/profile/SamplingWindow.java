@@ -38,7 +38,7 @@ final class SamplingWindow {
      *
      * @param account the CPU breakdown of the sampled processes
      * @param usage the usage of this process and the machine
-     * @param kernelThreadSeconds the CPU time of kernel threads, which serve all writes on this machine
+     * @param kernelThreadSeconds the CPU time of kernel threads, which write back data for all processes
      * @param counters the kernel counters of the processes and the machine
      */
     record Used(CpuBreakdown account, UsageWindow.Usage usage, double kernelThreadSeconds, KernelCounters counters) {}

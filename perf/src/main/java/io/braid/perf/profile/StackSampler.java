@@ -49,10 +49,7 @@ final class StackSampler {
         return new StackSampler(directory, library, kernelIsShown() ? "cpu" : "ctimer");
     }
 
-    /**
-     * Returns whether kernel symbol addresses are visible. If not, they all read as zero and kernel stacks cannot be
-     * resolved.
-     */
+    /** Whether kernel symbol addresses, which are needed to resolve kernel frames, are visible (nonzero). */
     private static boolean kernelIsShown() {
         try (Stream<String> symbols = Files.lines(Path.of("/proc/kallsyms"), StandardCharsets.ISO_8859_1)) {
             return symbols.limit(100).anyMatch(line -> !line.startsWith("0000000000000000"));

@@ -22,7 +22,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Produces 1 KB records to one topic once, and consumes them, using kafka-clients with acks=all. Failures are thrown as
+ * Fills one topic with 1 KB records and consumes them, using kafka-clients with acks=all. Failures are thrown as
  * KafkaException. Owned by one thread; blocks.
  */
 final class TopicWorkload implements AutoCloseable {

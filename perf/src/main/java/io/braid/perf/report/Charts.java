@@ -35,7 +35,7 @@ final class Charts {
         this.results = List.copyOf(results);
     }
 
-    /** Returns the line charts over partition counts. */
+    /** Returns the line charts, which have the partition count on the x axis. */
     List<Plot> lines() {
         List<Plot> plots = new ArrayList<>();
         plots.add(new Plot(
@@ -73,7 +73,6 @@ final class Charts {
                 .toList();
     }
 
-    /** Returns the bar charts. */
     List<BarPlot> bars() {
         List<BarPlot> plots = new ArrayList<>();
         List<String> cases = results.stream()

@@ -9,7 +9,8 @@ import java.util.OptionalDouble;
 import java.util.function.Predicate;
 
 /**
- * One metric of one case, for the candidate and the baseline. Immutable.
+ * One metric of one benchmark case, for the candidate (such as Braid) and the baseline (such as Apache Kafka).
+ * Immutable.
  *
  * @param title the title of the case
  * @param ours the candidate's sample, if measured

@@ -96,7 +96,7 @@ record PartitionSeriesLines(List<Result> lines) {
         return head;
     }
 
-    /** Returns the lines that explain why a broker stopped. */
+    /** Returns the lines that explain why a broker did not reach a partition count. */
     List<Result> stops() {
         return lines.stream().filter(line -> !line.text("stopped").isEmpty()).toList();
     }

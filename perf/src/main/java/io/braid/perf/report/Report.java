@@ -16,8 +16,6 @@ final class Report {
     private final String made;
 
     /**
-     * Creates a report.
-     *
      * @param results the results in measurement order
      * @param pictures the chart file names without extensions
      * @param link the link prefix for charts: empty, or a directory with a trailing slash

@@ -47,7 +47,7 @@ record Result(Map<String, Object> members) {
         return text("workload");
     }
 
-    /** Returns the case name from the comparison, or the workload name for a manual run. */
+    /** Returns the case name that {@code braid perf compare} assigned, or else the workload name. */
     String caseName() {
         return members.get("case") == null ? workload() : text("case");
     }

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Measures the strategies on a healthy cluster. It alternates between them over several turns, because JIT compilation
- * continues for minutes and would favor the one measured last. Used by one thread; blocks.
+ * Measures the routing strategies on a healthy cluster. It alternates between them over several rounds, because JIT
+ * compilation continues for minutes and would favor the one measured last. Used by one thread; blocks.
  */
 final class HealthyClusterRun {
     private final RoutingCluster cluster;
@@ -22,7 +22,10 @@ final class HealthyClusterRun {
     private final int seconds;
     private final int turns;
 
-    /** Measures each strategy in each turn for {@code seconds} with large batches, and as long with single records. */
+    /**
+     * @param seconds the duration of each measurement, once with large batches and once with single records
+     * @param turns the number of rounds, each of which measures every strategy
+     */
     HealthyClusterRun(RoutingCluster cluster, Load load, int seconds, int turns) {
         this.cluster = cluster;
         this.load = load;
@@ -30,7 +33,7 @@ final class HealthyClusterRun {
         this.turns = turns;
     }
 
-    /** Returns the medians of all turns except the first, which is a warm-up. */
+    /** Returns the medians of all rounds except the first, which is a warm-up. */
     Map<RoutingMode, Quiet> measure(List<RoutingMode> strategies)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         Map<RoutingMode, List<Quiet>> all = new EnumMap<>(RoutingMode.class);

@@ -5,10 +5,7 @@ interface Latencies {
     /** Returns the latencies of all acknowledged records in milliseconds. */
     double[] ascendingMs();
 
-    /**
-     * Returns the maximum latency of a partition's records scheduled between two wall-clock times, or 0 if there are
-     * none.
-     */
+    /** Returns the maximum latency of a partition's records that were due in a wall-clock interval, or 0. */
     double longestMs(int partition, long fromMs, long toMs);
 
     /** Returns the number of records that failed permanently. */

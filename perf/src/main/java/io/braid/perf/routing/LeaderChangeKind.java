@@ -21,7 +21,7 @@ enum LeaderChangeKind {
         this.aroundMs = aroundMs;
     }
 
-    /** Returns the window before and after a change in which records may be delayed by it. */
+    /** Returns how long before and after a leader change delays are attributed to that change. */
     long aroundMs() {
         return aroundMs;
     }
@@ -34,8 +34,8 @@ enum LeaderChangeKind {
      * Changes leaders.
      *
      * @param wanted the number of elections or node restarts
-     * @param firstTurn varies between runs, so that a run starts with different leaders than the previous one ended
-     *     with
+     * @param firstTurn selects the first node to elect or stop; it varies so that a run does not start with the
+     *     leaders that the previous run ended with
      * @param pauseMs the pause after each change
      */
     void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)

@@ -17,8 +17,6 @@ final class RoutingComparison {
     private final double[] latencyMs;
 
     /**
-     * Computes the statistics.
-     *
      * @param changes the leader changes during the workload
      * @param aroundMs the window before and after a change in which delays are attributed to it
      * @param rejectedBatches the number of batches retried after an error or a missing response

@@ -3,8 +3,8 @@ package io.braid.perf.scaling;
 import java.util.Arrays;
 
 /**
- * Tracks, per partition, the longest gap between acknowledgments that ends after a given time or is still open. Times
- * are in {@link System#nanoTime} time. Thread-safe.
+ * Tracks the longest gap between acknowledgments for each partition. Only gaps that end after {@link #countFrom}, or
+ * are still open, are considered. Times are {@link System#nanoTime} values. Thread-safe.
  */
 final class AckGaps {
     private static final long NEVER = Long.MIN_VALUE;

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Measures the disk usage of a directory. Both brokers create files that are longer than their contents. Stateless;
- * blocks.
+ * Measures the disk usage of a directory. Reports allocated blocks as well as file sizes, because both brokers create
+ * files that are longer than their contents. Stateless; blocks.
  */
 final class DiskUse {
     private static final Duration LIMIT = Duration.ofMinutes(5);

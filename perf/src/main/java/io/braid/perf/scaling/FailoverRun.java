@@ -127,7 +127,7 @@ final class FailoverRun {
     }
 
     /**
-     * Returns the node that leads the most partitions, excluding the active controller, whose failure is a different
+     * Returns the node that leads the most partitions. Skips the active controller, whose failure would be a different
      * experiment.
      */
     static int victim(Map<Integer, Integer> leaders, int controller) {

@@ -2,10 +2,7 @@ package io.braid.perf.scaling;
 
 import java.util.Arrays;
 
-/**
- * Tracks, per partition, the first acknowledgment after {@link #begin}. Times are in {@link System#nanoTime} time.
- * Thread-safe.
- */
+/** Tracks each partition's first acknowledgment after {@link #begin}, as a nanoTime value. Thread-safe. */
 final class FirstWrites {
     private final long[] first;
     private final boolean[] written;

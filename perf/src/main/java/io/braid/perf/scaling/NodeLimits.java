@@ -25,11 +25,7 @@ final class NodeLimits implements AutoCloseable {
     private final Thread thread;
     private Seen seen = new Seen(0, 0, 0, 0);
 
-    /**
-     * Starts sampling.
-     *
-     * @param pid supplies the current pid, or -1 if the process is not running; must be thread-safe
-     */
+    /** @param pid supplies the current pid, or -1 if the process is not running; must be thread-safe */
     NodeLimits(LongSupplier pid) {
         this.pid = pid;
         thread = new Thread(this::watch, "node-limits");
@@ -52,7 +48,6 @@ final class NodeLimits implements AutoCloseable {
         }
     }
 
-    /** Takes a sample now. */
     void sample() {
         long now = pid.getAsLong();
         if (now < 0) {

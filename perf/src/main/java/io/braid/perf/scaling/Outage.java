@@ -58,7 +58,7 @@ final class Outage implements AutoCloseable {
         return new Served(serves, System.nanoTime(), ProcessStats.cpuMs(nodes.pid(node)));
     }
 
-    /** Adds the time until the last node was ready, and the further time until every partition accepted a write. */
+    /** Adds the time until the last node was ready, and from then until every partition accepted a write. */
     void report(FirstWrites writes, ResultLine line) throws InterruptedException {
         long lastNs = launchedNs;
         long cpuMs = 0;

@@ -168,7 +168,7 @@ final class PartitionSeries {
         return null;
     }
 
-    /** Writes one record to every partition, and reports the successful attempt. */
+    /** Writes one record to every partition, and reports the timing of the attempt that succeeded. */
     private Void fill(FillPlan fill, ResultLine line) throws IOException, InterruptedException {
         NodeTimer timer = new NodeTimer(node.pid(NODE));
         AtomicInteger attempts = new AtomicInteger(1);

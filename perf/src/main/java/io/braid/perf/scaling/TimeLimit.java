@@ -21,11 +21,7 @@ final class TimeLimit implements AutoCloseable {
     private final long seconds;
     private final BooleanSupplier nodesDied;
 
-    /**
-     * Creates a limit.
-     *
-     * @param nodesDied returns whether a node exited unexpectedly, which aborts the step; polled twice per second
-     */
+    /** @param nodesDied whether a node exited unexpectedly, which aborts the step; polled twice per second */
     TimeLimit(long seconds, BooleanSupplier nodesDied) {
         this.seconds = seconds;
         this.nodesDied = nodesDied;

@@ -40,8 +40,6 @@ final class GroupConsumption {
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
 
     /**
-     * Creates the group.
-     *
      * @param subscription subscribes one member
      * @param wanted the number of records in the topics
      */

@@ -27,7 +27,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Used once, by one thread; a second thread consumes.
  */
 final class ViewLatency {
-    /** The number of topics to write to. It is limited because the producer first fetches the metadata of each. */
+    /** The number of topics to write to, limited because the producer first fetches the metadata of each. */
     private static final int TOPICS = 200;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -56,7 +56,7 @@ public final class ViewsCommand extends PerfCommand {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int QUIET_SECONDS = 10;
 
-    /** The settings that sort segments as soon as they are sealed. */
+    /** Node settings that sort a segment's batches by partition as soon as the segment is sealed. */
     private static final Map<String, String> SORTING = Map.of(
             "log.rewrite.sort.after.ms", "1",
             "log.rewrite.interval.ms", "1000",

@@ -11,7 +11,7 @@ import io.braid.perf.measure.LoadTopics;
  * @param connections the number of concurrent connections
  * @param inFlight the in-flight requests per connection
  * @param idempotent whether each partition gets its own producer id
- * @param alone whether this is the only writer, in which case each offset must equal its round
+ * @param alone whether this is the only writer, so that the record of round N must get offset N
  */
 public record FillPlan(
         LoadTopics topics,

@@ -16,7 +16,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Reads and verifies every record that a {@link Filler} wrote. Owned by one thread; blocks. */
 public final class FillVerifier {
-    /** The last version that uses topic names. */
+    /** The last Fetch version that uses topic names. */
     private static final short VERSION = 12;
 
     private static final int MAX_BYTES = 16 << 20;
@@ -29,7 +29,7 @@ public final class FillVerifier {
     private final List<String> problems = new ArrayList<>();
     private long records;
 
-    /** Creates a reader for the broker that leads all the partitions. */
+    /** Creates a verifier for the broker that leads all the partitions. */
     public FillVerifier(InetSocketAddress address, FillPlan plan) {
         this.address = address;
         this.plan = plan;

@@ -19,11 +19,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Writes rounds of one record per partition, with one batch per record and many batches per request. Each partition
- * always uses the same connection, which preserves its order. Blocks; uses one thread per connection.
+ * Writes in rounds, each of which adds one record to every partition. Uses one batch per record and many batches per
+ * request. Each partition always uses the same connection, which preserves its order. Blocks; uses one thread per
+ * connection.
  */
 public final class Filler {
-    /** The last version that uses topic names. */
+    /** The last Produce version that uses topic names. */
     private static final short VERSION = 12;
 
     private static final int TIMEOUT_MS = 60_000;

@@ -60,7 +60,7 @@ final class RecordPattern {
         target.putInt(start + CRC, crcOf(target, start));
     }
 
-    /** Describes how the batch at an index differs from the expected one, or returns null if it matches. */
+    /** Describes how the batch at {@code start} differs from the expected one; returns null if it matches. */
     String problem(ByteBuffer records, int start, int partition, long offset) {
         if (records.limit() - start < template.length) {
             return "has " + (records.limit() - start) + " bytes instead of " + template.length;

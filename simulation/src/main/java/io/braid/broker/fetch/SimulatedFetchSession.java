@@ -28,7 +28,7 @@ public final class SimulatedFetchSession {
     /** The response for one partition. */
     public record Result(int partition, Errors error, MemoryRecords records) {}
 
-    /** @param readers runs the reads, some time after the shard has taken its snapshot */
+    /** Creates a session. {@code readers} runs each read some time after the shard has taken its snapshot. */
     public SimulatedFetchSession(
             int brokerId, ShardAccess shards, MetadataSource metadata, TopicNames names, Executor readers) {
         this.service = new FetchService(

@@ -13,7 +13,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Runs the package-private {@link RequestPipeline} for the produce requests of one connection, in place of {@link GatewayClient}. */
+/**
+ * Runs the package-private {@link RequestPipeline} for the produce requests of one client connection, called a lane.
+ * Takes the place of {@link GatewayClient}.
+ */
 public final class SimulatedLane {
     private static final short VERSION = 13;
     private static final long HOLD_MS = 1_500;
@@ -61,7 +64,7 @@ public final class SimulatedLane {
                 request, ROUTING, VERSION, body, request.batch().remaining(), host.nowMs()));
     }
 
-    /** The client's connection has closed. */
+    /** Called when the client's connection has closed. */
     public void close() {
         lane.onClosed();
     }

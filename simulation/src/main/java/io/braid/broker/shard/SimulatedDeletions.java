@@ -13,7 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
-/** Gives the simulation access to the package-private {@link ClosedTopics} and {@link ShardDeletions} of one shard. Decides nothing itself. */
+/**
+ * Gives the simulation access to the package-private {@link ClosedTopics} and {@link ShardDeletions} of one shard. Has
+ * no logic itself.
+ */
 public final class SimulatedDeletions {
     private final ShardStore store;
     private final ClosedTopics closed;
@@ -34,7 +37,7 @@ public final class SimulatedDeletions {
         return ClosedTopics.ends(store.partitions(), topic) != ClosedTopics.NOT_EMPTY;
     }
 
-    /** Returns the leader epoch in which the topic was closed, or -1. */
+    /** Closes an empty topic to writes. Returns the leader epoch in which it was closed, or -1. */
     public int close(Uuid topic, DeletionOwner decider, Supplier<ClusterImage> image, long nowMs) {
         return closed.close(topic, decider, ends -> true, image, nowMs);
     }

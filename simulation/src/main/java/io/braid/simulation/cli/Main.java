@@ -76,7 +76,7 @@ public final class Main implements Callable<Integer> {
     private Main() {}
 
     public static void main(String[] arguments) {
-        // Simulated faults make the shipped code log thousands of warnings.
+        // Simulated faults make the production code log thousands of warnings.
         System.getProperties().putIfAbsent("braid.log.level", "ERROR");
         System.exit(new CommandLine(new Main()).execute(arguments));
     }

@@ -26,7 +26,7 @@ final class Bounds {
 
     private Bounds() {}
 
-    /** Returns the limits for the results of one size, closest first. */
+    /** Returns the limits for the results of one cluster size, ordered by descending share used. */
     static List<Bound> of(ResultLines lines) {
         ResultLines happenings = lines.where("experiment", "happening");
         ResultLines spreads = lines.where("experiment", "spreading").where("way", "pull");

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /**
  * The metadata changes that one cluster event caused.
  *
- * @param before the image that all participants start with
+ * @param before the image that all brokers and clients start with
  * @param changes at least one change, in order
  * @param dead the brokers that are down during propagation
  */

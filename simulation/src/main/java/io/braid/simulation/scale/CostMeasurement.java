@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Measures the {@link Costs} of the shipped code at a cluster size, using a one-record change and a broker loss as data
- * points.
+ * Measures the {@link Costs} of the production code at a cluster size, using a change of one metadata record and a
+ * broker loss as data points.
  */
 final class CostMeasurement {
     private static final int REPETITIONS = 31;

@@ -3,12 +3,12 @@ package io.braid.simulation.scale;
 import java.util.Map;
 
 /**
- * CPU costs in nanoseconds. {@link CostMeasurement} measures the shipped code in the same run where possible. The remaining
- * costs are constants, as are all costs in a reproducible run.
+ * CPU costs in nanoseconds. Where possible, {@link CostMeasurement} measures them on the production code in the same
+ * run. The remaining costs are constants, as are all costs in a reproducible run.
  *
  * @param messageNs sending or receiving a message, including system call, framing and dispatch; a constant
  * @param raftEntryNs the active controller's time per pipelined Raft entry; a constant
- * @param command deciding a command and building the next image, by record count
+ * @param command applying a command and building the next image, by record count
  * @param feedNs finding the changes after a version on the controller's thread
  * @param encode encoding a delta response, by size
  * @param apply decoding and applying a delta on a broker, by record count
@@ -46,7 +46,7 @@ record Costs(
         }
     }
 
-    /** Constant costs of the magnitude measured on two shared cores in 2024. */
+    /** Constant costs that approximate measurements on two shared cores in 2024. */
     static final Costs STATED = new Costs(
             5_000,
             20_000,

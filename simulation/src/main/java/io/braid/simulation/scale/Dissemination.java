@@ -7,7 +7,7 @@ interface Dissemination {
     /** The name in result lines. */
     String name();
 
-    /** Called when the leader's state machine has applied a change. */
+    /** Called when the active controller's state machine has applied a change. */
     void onCommitted(Change change);
 
     /** Adds strategy-specific fields to a result line. */

@@ -36,7 +36,7 @@ final class Follower {
         return image;
     }
 
-    /** Installs a newly built image and notifies the clients that the difference affects. */
+    /** Installs a newly built image and notifies the clients whose topics it affects. */
     void advance(ClusterImage next, int records) {
         ClusterImage before = image;
         WatchHistory.Difference difference = world.difference(before, next);

@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The alternative to pull. The leader sends each delta to a few brokers, and each broker forwards a new delta to the
- * same number of random unfenced brokers (infect and die, Demers 1987). Anti-entropy fills the gaps: each broker
- * periodically requests missing deltas from a peer. The leader is queried as often as any broker, because only it has
- * the deltas that it sent to brokers not yet known to be dead.
+ * Spreads metadata by gossip, for comparison with {@link PullDissemination}. The active controller sends each delta to
+ * a few brokers, and each broker forwards a new delta to the same number of random unfenced brokers (infect and die,
+ * Demers 1987). Anti-entropy fills the gaps: each broker periodically requests missing deltas from a peer. The
+ * controller is queried as often as any broker, because no broker has a delta that the controller sent only to dead
+ * brokers.
  */
 final class GossipDissemination implements Dissemination {
     private static final long ANTI_ENTROPY_NS = 100_000_000;

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 record Measured(long ns, long allocatedBytes) {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int WARM_UP = 3;
-    /** Large enough that unrelated garbage does not distort the measurement. */
+    /** The heap that {@link #retained} fills: large enough that unrelated garbage does not distort the result. */
     private static final long RETAINED_BYTES = 48 << 20;
 
     private static final int MAX_COPIES = 20_000;

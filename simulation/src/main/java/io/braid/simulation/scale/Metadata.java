@@ -14,7 +14,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Drives the shipped state machine like a controller: each command is encoded as a Raft entry, decoded and applied.
+ * Drives the production state machine like a controller: each command is encoded as a Raft entry, decoded and applied.
  * Changes accumulate until {@link #takeChanges}. Mutable; a {@link #fork} is independent.
  */
 final class Metadata {

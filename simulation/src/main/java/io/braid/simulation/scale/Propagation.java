@@ -16,8 +16,8 @@ import java.util.function.Function;
 
 /**
  * Propagates one set of changes over a modeled network, from the active controller to all live brokers and from there
- * to the clients. All participants start with the image before the changes, and clients connect only to live brokers.
- * Single use.
+ * to the clients. All brokers and clients start with the image from before the changes, and clients connect only to
+ * live brokers. Single use.
  */
 final class Propagation {
     private static final long MAX_EVENTS = 200_000_000;
@@ -49,7 +49,7 @@ final class Propagation {
     private long clientResponses;
     private long lastCommitNs;
 
-    /** @param sharing whether machines share equal results */
+    /** @param sharing whether to use {@link SharedResults} across machines */
     Propagation(
             ClusterSize size,
             ChangeSet wave,
@@ -148,7 +148,7 @@ final class Propagation {
         brokersUpToDate++;
     }
 
-    /** Called when a client's table reflects at least the first change after a version. */
+    /** Called when a client's routing table reflects at least the first change after the given version. */
     void onClientUpdated(long after) {
         clientDelays.add(fabric.nowNs() - committedNs[changeAfter.get(after)]);
     }

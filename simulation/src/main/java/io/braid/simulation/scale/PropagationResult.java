@@ -21,7 +21,7 @@ final class PropagationResult {
     }
 
     /**
-     * Returns the result line. Delays are measured from the commit of each change to each broker and each notified
+     * Returns the result line. A delay runs from the commit of a change until its arrival at a broker or a notified
      * client.
      */
     Map<String, Object> figures() {

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
- * The shipped strategy. Every broker long-polls the active controller, which responds with batches from its
+ * The production strategy. Every broker long-polls the active controller, which responds with batches from its
  * {@link MetadataFeed}. The broker applies them with {@link MetadataPuller} and polls again.
  */
 final class PullDissemination implements Dissemination {

@@ -96,7 +96,7 @@ enum Scenario {
         return Set.of();
     }
 
-    /** Returns the number of brokers in the simulated rolling restart. Every further broker would cost the same. */
+    /** Returns the number of brokers to restart. A few suffice, because each further one would cost the same. */
     static int restarts(ClusterSize size) {
         return Math.min(RESTARTS, size.brokers());
     }

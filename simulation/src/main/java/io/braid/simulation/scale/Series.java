@@ -12,7 +12,10 @@ final class Series {
 
     private Series() {}
 
-    /** Returns series that extend up to the full size and share a baseline of about a tenth of it. */
+    /**
+     * Returns one series per dimension, up to the full size. The other dimensions stay at a baseline of about a tenth
+     * of the full size.
+     */
     static List<Point> below(ClusterSize full) {
         int perTopic = full.partitionsPerTopic();
         ClusterSize middle = full.withBrokers(Math.max(1, full.brokers() / 10))

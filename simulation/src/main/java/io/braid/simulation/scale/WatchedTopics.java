@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
- * The topics that a client watches, with the shipped code for both ends of the watch: the broker's response and the
+ * The topics that a client watches, with the production code for both ends of the watch: the broker's response and the
  * client's routing table. Immutable.
  */
 final class WatchedTopics {
