@@ -91,8 +91,7 @@ final class BraidCommand {
         CommandLine line = new CommandLine(new BraidCommand());
         Map<String, Supplier<Object>> commands = subcommands(console, launcher);
         if (arguments.length > 0 && commands.containsKey(arguments[0])) {
-            // Register only the requested command: picocli reads options by reflection, which takes longer than most
-            // commands run.
+            // Register only the requested command: picocli's reflective setup takes longer than most commands.
             commands.keySet().retainAll(List.of(arguments[0]));
         }
         commands.forEach((name, command) -> line.addSubcommand(name, command.get()));

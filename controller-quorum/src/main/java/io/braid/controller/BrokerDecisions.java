@@ -14,8 +14,8 @@ final class BrokerDecisions {
     private BrokerDecisions() {}
 
     /**
-     * Registers a broker, with the Raft index as its broker epoch. Every shard that the broker led gets a new leader
-     * epoch and no leader, because a leader epoch belongs to one incarnation and the new incarnation starts fenced.
+     * Registers a broker, with the Raft index as its broker epoch. The broker loses leadership of its shards, which get
+     * a new leader epoch, because a leader epoch belongs to one incarnation and the new incarnation starts fenced.
      */
     static Decision register(Command.RegisterBroker command, ClusterImage image, long index) {
         Optional<BrokerImage> before = image.broker(command.brokerId());
@@ -46,10 +46,7 @@ final class BrokerDecisions {
         return new Decision(records, CommandResult.done(index));
     }
 
-    /**
-     * Returns whether the new incarnation has everything the old one wrote: the broker shut down cleanly, or only its
-     * process died.
-     */
+    /** Returns whether the broker still has all that it wrote: it shut down cleanly, or only its process died. */
     private static boolean keptItsLog(Command.RegisterBroker now, BrokerImage old) {
         boolean sameDisks = now.directoryIds().containsAll(old.directoryIds());
         boolean clean = now.cleanShutdownEpoch() == old.epoch();
@@ -140,7 +137,7 @@ final class BrokerDecisions {
                                 + broker.get().epoch()));
     }
 
-    /** Returns a message naming a registered broker that does not support the metadata version, or "" if all do. */
+    /** Returns a message that names a registered broker that does not support the level, or "" if all support it. */
     static String unsupportedBy(short level, ClusterImage image) {
         for (BrokerImage broker : image.brokers()) {
             String problem = unsupported(broker.features(), level);
@@ -151,7 +148,7 @@ final class BrokerDecisions {
         return "";
     }
 
-    /** A broker that reports no range for the feature is assumed to support only the first level. */
+    /** Returns why a broker does not support the level, or "". A broker that reports no range supports only level 1. */
     private static String unsupported(List<FeatureRange> features, short level) {
         FeatureRange range = features.stream()
                 .filter(f -> f.name().equals(MetadataVersion.FEATURE))

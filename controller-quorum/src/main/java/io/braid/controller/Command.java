@@ -16,15 +16,12 @@ import org.apache.kafka.common.acl.AclBinding;
  * any random values, such as ids.
  */
 public sealed interface Command {
-    /** Returns whether to compute the result without changing anything. Such a command never becomes a Raft entry. */
+    /** Returns whether the command only computes its result. Such a command never becomes a Raft entry. */
     default boolean validateOnly() {
         return false;
     }
 
-    /**
-     * Returns the lowest {@code metadata.version} at which this command may be proposed. Controllers of older releases
-     * cannot read it.
-     */
+    /** Returns the lowest {@code metadata.version} at which every controller can read this command. */
     default short sinceMetadataVersion() {
         return MetadataVersion.MIN;
     }
@@ -121,7 +118,7 @@ public sealed interface Command {
         }
     }
 
-    /** A topic that is empty in all its shards, with the leader epochs under which that was verified. */
+    /** A topic that is empty in all its shards, with the leader epochs in which the leaders verified that. */
     record EmptyTopic(Uuid id, List<LedShard> shards) {
         public EmptyTopic {
             shards = List.copyOf(shards);
@@ -176,18 +173,15 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * Allocates {@link Limits#PRODUCER_ID_BLOCK} producer ids to a broker. {@link CommandResult#value} is the first id.
-     */
+    /** Allocates a broker {@link Limits#PRODUCER_ID_BLOCK} producer ids, starting at {@link CommandResult#value}. */
     record AllocateProducerIds(int brokerId, long brokerEpoch) implements Command {}
 
     /**
-     * Changes the ISR of a shard. Normally the leader sends it. A member whose log is unreliable also sends it to
-     * withdraw: the new ISR is then the current one without that member, and if the member was the leader, another is
-     * elected.
+     * Changes the ISR of a shard. Normally the leader sends it. A replica whose log is unreliable also sends it, to
+     * remove itself from the ISR; if that replica was the leader, another is elected.
      *
      * @param version the shard version that the broker saw
-     * @param inSync the new ISR, with the incarnation of each member that is in sync
+     * @param inSync the new ISR, with the broker epoch of each member
      */
     record AlterShard(
             int brokerId, long brokerEpoch, int shardId, int leaderEpoch, int version, List<InSyncReplica> inSync)
@@ -244,10 +238,7 @@ public sealed interface Command {
     enum Election {
         /** Elects the first replica if it is in sync. */
         PREFERRED((byte) 0),
-        /**
-         * For a leaderless shard, elects a running in-sync replica, or else any running replica, which can lose
-         * acknowledged records.
-         */
+        /** For a leaderless shard, elects a running in-sync replica, or else any running replica, risking data loss. */
         UNCLEAN((byte) 1);
 
         private final byte id;
@@ -303,7 +294,7 @@ public sealed interface Command {
         }
     }
 
-    /** The target replicas of a shard, preferred leader first. Their count must equal the pool's replication factor. */
+    /** A shard's target replicas, preferred leader first. Their count must equal the pool's replication factor. */
     record ShardMove(int shardId, List<Integer> replicas) {
         public ShardMove {
             replicas = List.copyOf(replicas);
@@ -326,7 +317,7 @@ public sealed interface Command {
         }
     }
 
-    /** An ISR member, identified by its incarnation (KIP-903). */
+    /** An ISR member with its broker epoch, which identifies the broker's incarnation (KIP-903). */
     record InSyncReplica(int brokerId, long brokerEpoch) {}
 
     /** Identifies a topic by name, or by id if the name is "". */

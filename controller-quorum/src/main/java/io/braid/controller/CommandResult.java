@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param error the error of the entire command; NONE even if individual items failed
  * @param message the error message, or ""
- * @param version the metadata version from which images reflect the command
+ * @param version the first version of the metadata image that reflects the command
  * @param value a command-specific value, such as a broker epoch or the first producer id; otherwise 0
  * @param items one per item of the command, in order; empty if the entire command failed or has no items
  */

@@ -5,10 +5,7 @@ import io.braid.image.MetadataRecord;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Dispatches a command to the class that decides it. Every decision is a pure function of the command, the image and
- * the Raft index.
- */
+/** Dispatches commands to decisions, which are pure functions of the command, the image and the Raft index. */
 final class Decisions {
     private Decisions() {}
 

@@ -17,12 +17,10 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Elects shard leaders. Only running brokers are eligible and, except in an unclean election, only in-sync replicas.
- */
+/** Elects shard leaders among the running brokers. Only an unclean election picks a replica outside the ISR. */
 final class Elections {
     private final ClusterImage image;
-    /** Overrides the image's view of whether a broker is running. */
+    /** Whether each broker counts as running, for brokers whose state is about to change. */
     private final Map<Integer, Boolean> runningOverrides = new HashMap<>();
 
     private Elections(ClusterImage image) {
@@ -105,7 +103,7 @@ final class Elections {
         return new Elected(ShardImage.NO_LEADER, isr);
     }
 
-    /** Returns whether the preferred leader could take over. */
+    /** Returns whether the preferred leader is eligible to lead the shard but does not lead it. */
     boolean unbalanced(ShardImage shard) {
         int preferred = shard.replicas().get(0);
         return shard.leader() != preferred

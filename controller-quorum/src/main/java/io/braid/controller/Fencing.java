@@ -8,7 +8,7 @@ public final class Fencing {
 
     /**
      * Returns whether a {@link Command.FenceBroker} would change anything. It would if the broker is unfenced, or if it
-     * has registered again without starting to serve and is still in ISRs that would wait for it.
+     * has registered again but is not serving yet and is still in an ISR whose leader would wait for it.
      */
     public static boolean changes(ClusterImage image, int brokerId) {
         return image.broker(brokerId).map(b -> !b.fenced()).orElse(false)

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public final class LeaderBalance {
     private LeaderBalance() {}
 
-    /** Returns the shards that a broker leads although their preferred leader is running and in sync. */
+    /** Returns the shards that a broker leads although their preferred leader is another, eligible broker. */
     public static Set<Integer> dueFrom(ClusterImage image, int leaderId) {
         Elections elections = Elections.of(image);
         return image.shards().stream()
@@ -24,10 +24,7 @@ public final class LeaderBalance {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /**
-     * Returns an election for all preferred leaders that are running and in sync but not leading, or empty if there are
-     * none.
-     */
+    /** Returns an election for the shards whose preferred leader is eligible but not leading, if there are any. */
     public static Optional<Command.ElectLeaders> due(ClusterImage image) {
         Elections elections = Elections.of(image);
         List<Integer> shards = new ArrayList<>();

@@ -20,9 +20,9 @@ public final class Limits {
     public static final int MAX_CONTROLLERS = 15;
     /** The maximum number of registered brokers. */
     public static final int MAX_BROKERS = 10_000;
-    /** The maximum number of commands in flight per client. */
+    /** The maximum number of commands in flight per client, that is, per process that submits commands. */
     public static final int MAX_IN_FLIGHT = 256;
-    /** The maximum number of clients whose results are retained. */
+    /** The maximum number of clients whose command results are retained to detect duplicates. */
     public static final int MAX_CLIENTS = 4_096;
 
     private Limits() {}

@@ -18,8 +18,8 @@ public final class MetadataBudget {
     public static final String SETTING = "metadata.max.heap.percent";
 
     /**
-     * The share available to tenants. Only commands that require cluster permissions may use the rest, so an
-     * administrator can still restrict a tenant.
+     * The fraction of the budget that tenants may use. The rest is reserved for commands that require cluster
+     * permissions, so that an administrator can still restrict a tenant.
      */
     private static final double TENANT_SHARE = 0.9;
 
@@ -39,7 +39,7 @@ public final class MetadataBudget {
         long limit = (long) (maxBytes.getAsLong() * (isTenantCommand(command) ? TENANT_SHARE : 1));
         long used = state.image().footprint() + proposedBytes.get();
         long estimate = estimate(command);
-        // Deciding a command twice is only worth it near the limit.
+        // Computing the exact growth decides the command an extra time, which is worthwhile only near the limit.
         long growth = estimate == 0 || used + estimate <= limit ? estimate : Math.max(0, growth(proposal, state));
         if (growth > 0 && used + growth > limit) {
             return CompletableFuture.completedFuture(
@@ -68,7 +68,7 @@ public final class MetadataBudget {
                 : !(command instanceof Command.AlterAcls);
     }
 
-    /** Estimates the most that a command can add, without reading the state. */
+    /** Estimates the most bytes that a command can add, without reading the state. */
     private static long estimate(Command command) {
         if (command instanceof Command.CreateTopics create) {
             return create.topics().stream()

@@ -50,8 +50,9 @@ public final class MetadataState {
     }
 
     /**
-     * Drops the results of a restarted broker's previous incarnation, as release 0.2.0 does. A delayed duplicate of one of its commands is
-     * then applied again, so newer metadata versions keep the results until the table evicts them.
+     * Drops the stored results of a restarted broker's previous incarnation, as release 0.2.0 does. A delayed duplicate
+     * of one of its commands is then applied again. From {@link MetadataVersion#RESULTS_OUTLIVE_RESTARTS} on, the
+     * results are therefore kept until the table evicts them.
      */
     private RequestTable forgetOldIncarnation(Command command) {
         if (image.metadataVersion() >= MetadataVersion.RESULTS_OUTLIVE_RESTARTS

@@ -3,19 +3,12 @@ package io.braid.controller;
 import io.braid.image.FeatureRange;
 import java.util.List;
 
-/**
- * The levels of the {@code metadata.version} feature, which determine the record and command formats that may be
- * written.
- */
+/** The levels of the {@code metadata.version} feature, which determine the formats that may be written. */
 public final class MetadataVersion {
-    /** The name of the feature. */
     public static final String FEATURE = "metadata.version";
     /** The first level. */
     public static final short MIN = 1;
-    /**
-     * From this level on, shards can move: records list the replicas being added and removed, and brokers can be
-     * cordoned.
-     */
+    /** From this level on, shards can be moved and brokers can be cordoned. */
     public static final short SHARD_MOVES = 2;
     /** From this level on, committed offsets and classic groups are written in Kafka's record format. */
     public static final short KAFKA_GROUP_RECORDS = 3;
@@ -29,9 +22,9 @@ public final class MetadataVersion {
     public static final short TRANSACTIONS = 6;
     /** From this level on, ACLs, credentials and quotas are supported. */
     public static final short ACCESS = 7;
-    /** From this level on, prefix rules and views are supported, and LSNs count records. */
+    /** From this level on, prefix rules and views are supported, and a batch uses one LSN per record. */
     public static final short PREFIXES = 8;
-    /** From this level on, brokers serve clients that are connected to other brokers. */
+    /** From this level on, brokers serve requests that a gateway on another broker forwards. */
     public static final short GATEWAYS = 8;
     /** From this level on, brokers aggregate the stored bytes of topic prefixes. */
     public static final short STORED_LIMITS = 8;
@@ -42,7 +35,7 @@ public final class MetadataVersion {
     public static final short ABORT_MARKER_REMOVAL = 9;
     /** From this level on, a view covers only the default pool and the pools that hold its topics. */
     public static final short SELECTIVE_VIEWS = 9;
-    /** From this level on, APPEND cannot make a config value longer than the protocol can describe. */
+    /** From this level on, APPEND cannot make a config value too long for a DescribeConfigs response. */
     public static final short BOUNDED_APPENDS = 9;
     /** From this level on, ETags, event ids and cursors in HTTP responses include the topic id. */
     public static final short HTTP_TOPIC_IDS = 9;

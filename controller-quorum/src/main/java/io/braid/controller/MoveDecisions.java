@@ -128,8 +128,8 @@ final class MoveDecisions {
     }
 
     /**
-     * Applies an election result. The leader epoch increases if the leader changes, and also if a replica was removed:
-     * that broker deletes its log, so any fetch it still has in flight must be ignored if the broker is added again.
+     * Applies an election result. The leader epoch increases if the leader changes, and also if a replica was removed.
+     * The removed broker deletes its log, so a fetch that it still has in flight must be ignored if it is added again.
      */
     private static ShardImage ledBy(ShardImage before, ShardImage now, Elections.Elected next) {
         boolean sameEpoch = next.leader() == before.leader() && now.replicas().containsAll(before.replicas());

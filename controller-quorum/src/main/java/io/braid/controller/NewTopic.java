@@ -11,9 +11,8 @@ import org.apache.kafka.common.Uuid;
  * @param id a random id, chosen by the proposer
  * @param partitionCount the count, or from metadata.version 4 on, {@link #DEFAULT_COUNT} for the controller's
  *     default
- * @param replicationFactor the factor, or {@link #DEFAULT_COUNT} for the number of brokers up to 3, growing as
- *     brokers join
- * @param internal whether it is an internal topic
+ * @param replicationFactor the factor, or {@link #DEFAULT_COUNT} for one replica per broker up to 3, in which case
+ *     the topic gains replicas as brokers join
  * @param compacted whether the effective cleanup policy includes compaction; together with {@code internal},
  *     determines the pool class
  * @param configs the topic-level configs, which the broker has validated

@@ -8,10 +8,8 @@ import java.util.Optional;
 
 /**
  * The defaults that the active controller applies to new topics when neither the client nor its broker specifies a
- * value.
- *
- * @param partitions {@link NewTopic#DEFAULT_COUNT} if the controller's configuration does not set it
- * @param replicationFactor the same for the replication factor; internal topics have separate settings
+ * value. A default is {@link NewTopic#DEFAULT_COUNT} if the controller's configuration does not set it either. The
+ * replication factor does not apply to internal topics, which have separate settings.
  */
 public record NewTopicDefaults(int partitions, int replicationFactor) {
     /** The highest replication factor that a topic gets by default, regardless of the number of brokers. */
@@ -19,10 +17,7 @@ public record NewTopicDefaults(int partitions, int replicationFactor) {
 
     public static final NewTopicDefaults NONE = new NewTopicDefaults(NewTopic.DEFAULT_COUNT, NewTopic.DEFAULT_COUNT);
 
-    /**
-     * Returns the replication factor that a topic would get now if neither the client nor a configuration specifies
-     * one.
-     */
+    /** Returns the replication factor that a new topic would get now if no client or configuration sets one. */
     public static int replicationFactor(ClusterImage image) {
         if (image.metadataVersion() < MetadataVersion.EVEN_PLACEMENT) {
             Optional<PoolImage> first = image.pools().stream()

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Extends a pool to brokers that joined after it was created. The pool gains shards whose preferred leaders are the new
- * brokers, as many per broker as the existing brokers have on average. Recorded placements keep their modulus, so no
+ * brokers, as many per broker as the existing brokers have on average. Existing partitions keep their shards, so no
  * data moves; new topics and added partitions are spread across all shards.
  *
  * <p>A pool that was created with too few brokers reaches its target replication factor through {@link #due}, which the
@@ -71,10 +71,7 @@ public final class PoolGrowth {
         return new ShardImage(ShardImage.id(poolId, index), replicas, running, leader, 0, 0, leader);
     }
 
-    /**
-     * Returns a command that adds replicas to a pool below its target replication factor, if there are now brokers for
-     * them.
-     */
+    /** Returns a command that adds replicas to a pool below its target replication factor, if brokers are available. */
     public static Optional<Command.AlterPool> due(ClusterImage image) {
         long running =
                 image.brokers().stream().filter(BrokerImage::acceptsReplicas).count();

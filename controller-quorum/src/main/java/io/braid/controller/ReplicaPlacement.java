@@ -29,7 +29,8 @@ final class ReplicaPlacement {
 
     /**
      * Returns the replicas of each shard of a new pool, leader first. If brokers share racks, plain rotation would be
-     * uneven, so the brokers that follow the fewest shards in the current round of leaders are preferred.
+     * uneven, so followers are placed on the brokers that have received the fewest in the current round. In one round,
+     * each broker leads one shard.
      *
      * @param brokers at least {@code replicationFactor} brokers, sorted by id
      */

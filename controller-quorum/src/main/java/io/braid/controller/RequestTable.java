@@ -29,7 +29,7 @@ final class RequestTable {
      *
      * @param acknowledgedBelow commands below this sequence are never applied again
      * @param lastIndex the Raft index of the client's latest applied command
-     * @param results the results in ascending order of sequence, all at or above {@code completedBelow}
+     * @param results the results in ascending order of sequence, all at or above {@code acknowledgedBelow}
      */
     record Client(Uuid id, long acknowledgedBelow, long lastIndex, List<StoredResult> results) {
         Client {
@@ -39,7 +39,7 @@ final class RequestTable {
 
     record StoredResult(long sequence, CommandResult result) {}
 
-    /** Returns a result without applying the command if the command is a duplicate or must be rejected. */
+    /** Returns the stored result of a duplicate, a rejection of an invalid id, or empty for a new command. */
     Optional<CommandResult> knownResult(RequestId id) {
         if (id.sequence() - id.acknowledgedBelow() >= Limits.MAX_IN_FLIGHT) {
             return Optional.of(CommandResult.failed(

@@ -15,11 +15,7 @@ final class SettingLevels {
 
     private SettingLevels() {}
 
-    /**
-     * Returns the required level.
-     *
-     * @param value the value as the client sent it; a non-numeric value is rejected elsewhere
-     */
+    /** Returns the level that a setting requires. A malformed {@code value} is rejected elsewhere. */
     static short since(String key, String value) {
         if (key.equals(TopicImage.VIEW_OF)) {
             return MetadataVersion.PREFIXES;

@@ -39,10 +39,7 @@ final class ShardDecisions {
                         s.leader() == brokerId || (s.isr().size() > 1 && s.isr().contains(brokerId)));
     }
 
-    /**
-     * Elects a recovered broker for the leaderless shards in which it is in sync, or whose pool allows unclean
-     * elections.
-     */
+    /** Elects an unfenced broker to lead the leaderless shards where it is in sync or unclean elections are allowed. */
     static List<MetadataRecord> onUnfenced(ClusterImage image, Integer brokerId) {
         Elections elections = Elections.of(image).with(brokerId);
         List<MetadataRecord> records = new ArrayList<>();
@@ -180,11 +177,7 @@ final class ShardDecisions {
                 : Optional.of(rejected(Errors.INVALID_REQUEST, "the leader must be in sync"));
     }
 
-    /**
-     * Returns whether the broker leads the shard or is in its ISR.
-     *
-     * @param brokerId boxed once by the caller, since this runs for every shard
-     */
+    /** Returns whether the broker leads the shard or is in its ISR. The caller boxes the id once for all shards. */
     private static boolean concerns(ShardImage shard, Integer brokerId) {
         return shard.leader() == brokerId || shard.isr().contains(brokerId);
     }

@@ -34,7 +34,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class TopicCreation {
     private final Command.CreateTopics command;
     private final ClusterImage image;
-    /** Whether the metadata version enables even placement. Commands below that level keep the old placement. */
+    /** Whether {@code metadata.version} enables even placement. Below that level, the old algorithm still applies. */
     private final boolean even;
 
     private final List<BrokerImage> running;
@@ -44,7 +44,7 @@ final class TopicCreation {
     private final List<MetadataRecord> records = new ArrayList<>();
     /** The pools that this command created or grew. */
     private final Map<Integer, PoolImage> changedPools = new TreeMap<>();
-    /** The topic names that this command created, keyed with '.' replaced by '_'. */
+    /** The names of the topics that this command created, keyed by the name with '.' replaced by '_'. */
     private final Map<String, String> namesTaken = new HashMap<>();
 
     /** All views, including those that this command created. */
@@ -52,7 +52,7 @@ final class TopicCreation {
 
     private TopicLimits limits;
     private final Set<Uuid> idsTaken = new HashSet<>();
-    /** Keyed by the id of the topic's first shard, which includes the pool. */
+    /** The placements that new topics share, keyed by the id of a topic's first shard. */
     private final Map<Integer, Placements> placements = new HashMap<>();
     /** Keyed by pool id. */
     private final Map<Integer, TopicSpread> spreads = new HashMap<>();
@@ -188,10 +188,7 @@ final class TopicCreation {
         return pools.isEmpty() ? findPool(PoolClass.ORDINARY, view).stream().toList() : pools;
     }
 
-    /**
-     * Rejects a view that would cover a compacted topic. Scans all topics, which is acceptable because views are rarely
-     * created.
-     */
+    /** Rejects a view that would cover a compacted topic. Scans all topics, but views are rarely created. */
     private Optional<Item> checkCoveredTopics(NewTopic view) {
         String prefix = view.configs().get(TopicImage.VIEW_OF);
         TopicImage[] compacted = new TopicImage[1];
@@ -324,7 +321,7 @@ final class TopicCreation {
                 .findFirst();
     }
 
-    /** A topic with the default replication factor accepts any pool whose target replication factor is high enough. */
+    /** Returns whether a pool suits a topic. For the default replication factor, a high enough target suffices. */
     private boolean fits(PoolImage pool, PoolClass poolClass, NewTopic topic) {
         return pool.poolClass() == poolClass
                 && (isDefault(topic)
@@ -411,7 +408,7 @@ final class TopicCreation {
         });
     }
 
-    /** Hashes the topic id and the first partition, so that single-partition topics spread evenly. */
+    /** Picks the first shard by hashing the topic id and partition, so that single-partition topics spread evenly. */
     static int firstShard(Uuid id, int fromPartition, int modulus) {
         long hash =
                 (id.getMostSignificantBits() * 0x9E3779B97F4A7C15L + id.getLeastSignificantBits()) * 0xD6E8FEB86659FD93L

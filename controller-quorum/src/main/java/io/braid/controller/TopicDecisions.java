@@ -149,8 +149,8 @@ final class TopicDecisions {
     }
 
     /**
-     * Continues the current placement, unless the pool has grown since. In that case, adds a placement that spans the
-     * entire pool.
+     * Returns the placements for a topic that gains partitions. If the pool has grown since the topic's last placement,
+     * appends a placement that spans the entire pool.
      */
     private static Placements grown(TopicImage topic, PoolImage pool) {
         Placement last = topic.placements().last();

@@ -8,10 +8,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the shard of a topic's first partition. Partitions occupy consecutive shards, so the start determines how
- * evenly their leaders and replicas are spread across brokers. This class picks among the most even starts.
- *
- * <p>Owned by one command.
+ * Chooses a topic's start: the shard of its first partition. Partitions occupy consecutive shards, so the start
+ * determines how evenly their leaders and replicas are spread across brokers. This class picks among the starts with
+ * the most even spread. Owned by one command.
  */
 final class TopicSpread {
     /** The maximum number of starts to evaluate in a large pool. */
@@ -54,7 +53,7 @@ final class TopicSpread {
         return starts[any % starts.length];
     }
 
-    /** Returns the most even starts, and enough of them to cover the entire pool together. */
+    /** Returns the most even starts for {@code length} partitions: enough that their ranges add up to the pool size. */
     private int[] mostEven(int length) {
         int places = Math.min(shards.size(), MAX_STARTS);
         Window window = new Window(numbers.size());
@@ -75,10 +74,7 @@ final class TopicSpread {
                 .toArray();
     }
 
-    /**
-     * Counts the leaders and replicas per broker in a range of shards. The sum of squared counts is lowest when they
-     * are even.
-     */
+    /** Counts leaders and replicas per broker in a range of shards. Even counts minimize the sum of their squares. */
     private static final class Window {
         private final int[] led;
         private final int[] held;

@@ -44,7 +44,11 @@ final class ViewShards {
             return new Cover(count, List.copyOf(all));
         }
 
-        /** Returns how many leading shards of a pool are covered. Each placement extends to the end of its pool. */
+        /**
+         * Returns the number of the pool's shards that the view has partitions for; they are always the lowest-indexed
+         * ones. Each placement reaches the end of the pool as it was at the time, so the latest one's modulus is that
+         * number.
+         */
         private int shardsOf(int poolId) {
             int covered = 0;
             for (Placement placement : placements) {
@@ -54,15 +58,12 @@ final class ViewShards {
         }
     }
 
-    /**
-     * Returns whether a pool can hold topics that views cover. Compacted topics, which views exclude, have separate
-     * pools.
-     */
+    /** Returns whether a pool can hold topics that views cover. Views exclude internal and compacted topics. */
     static boolean mayHold(PoolImage pool) {
         return pool.poolClass() != PoolClass.INTERNAL_AND_COMPACTED;
     }
 
-    /** Returns whether views cover only the pools that they need. Below that level, every view covers every pool. */
+    /** Returns whether views cover only the pools they need. With an older metadata.version, they cover all. */
     static boolean areSelective(ClusterImage image) {
         return image.metadataVersion() >= MetadataVersion.SELECTIVE_VIEWS;
     }

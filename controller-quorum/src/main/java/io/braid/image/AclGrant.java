@@ -76,7 +76,6 @@ public record AclGrant(String principal, ResourceName pattern, List<HostPermissi
         return false;
     }
 
-    /** Returns the number of ACLs in this grant. */
     public int size() {
         int size = 0;
         for (HostPermissions rights : hosts) {

@@ -39,7 +39,6 @@ public final class Acls {
         UNDECIDED
     }
 
-    /** Returns the number of ACLs. */
     public long size() {
         return size;
     }
@@ -98,8 +97,8 @@ public final class Acls {
     }
 
     /**
-     * Evaluates an operation on all resources of a type with a name prefix, whether or not they exist. If it is denied
-     * for any of them, it is denied for all. Scans the ACLs of the principal and of the wildcard principal.
+     * Evaluates an operation on all resources of a type with a name prefix, whether or not they exist. A denial for any
+     * of them denies the operation. Scans the ACLs of the principal and of the wildcard principal.
      */
     public Verdict decideOnPrefix(
             String principal, byte[] address, AclOperation operation, ResourceType type, String prefix) {
@@ -164,10 +163,7 @@ public final class Acls {
         return denied[0];
     }
 
-    /**
-     * Given that {@code wide} matches the name of {@code narrow}, returns whether it matches every name that
-     * {@code narrow} does.
-     */
+    /** Returns whether {@code wide} matches all names of {@code narrow}, given that it matches its name string. */
     private static boolean covers(ResourceName wide, ResourceName narrow) {
         return wide.isWildcard() || (!narrow.isWildcard() && (wide.prefixed() || !narrow.prefixed()));
     }

@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * A registered broker.
  *
- * @param epoch the broker epoch: the metadata version of its registration, which increases with every incarnation
+ * @param epoch the broker epoch: the Raft index of its registration, which increases with every incarnation
  * @param incarnation identifies one run of the process
  * @param bootId the boot id of the machine, or empty if unknown. If the boot id and the directories are unchanged,
  *     earlier writes are still in the page cache

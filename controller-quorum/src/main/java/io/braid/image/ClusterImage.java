@@ -252,10 +252,7 @@ public final class ClusterImage {
         return Collections.unmodifiableList(Arrays.asList(brokers));
     }
 
-    /**
-     * Returns all controllers in node id order. Empty until the first leader of a quorum with several controllers
-     * records them.
-     */
+    /** Returns the controllers in node id order. Empty until the first leader of a multi-node quorum records them. */
     public List<ControllerImage> controllers() {
         return controllers;
     }
@@ -296,9 +293,7 @@ public final class ClusterImage {
         return prefixRules;
     }
 
-    /**
-     * Returns the topic's own configs, plus those from prefix rules for keys that it does not set. Excludes defaults.
-     */
+    /** Returns the topic's own configs merged over those from prefix rules. Excludes defaults. */
     public Configs settings(TopicImage topic) {
         return prefixRules.settings(topic);
     }

@@ -5,7 +5,6 @@ import java.util.Objects;
 /**
  * A controller as recorded in the metadata: its addresses and its membership in the quorum.
  *
- * @param nodeId the id of its node
  * @param generation initially 0; a controller that lost its disk always rejoins with a higher generation
  * @param host the advertised host of both listeners
  * @param controllerPort the port of {@code controller.listener}

@@ -2,7 +2,7 @@ package io.braid.image;
 
 import java.util.Map;
 
-/** Estimates the heap that metadata uses, in bytes. Values that topics share are counted for each topic. Stateless. */
+/** Estimates the heap bytes that metadata uses. Values that topics share are counted for each topic. Stateless. */
 public final class Footprint {
     private static final int TOPIC = 170;
     private static final int PLACEMENT = 36;
@@ -21,12 +21,12 @@ public final class Footprint {
         return (long) PLACEMENT * count;
     }
 
-    /** Estimates a non-topic resource, such as a user, a quota or a group. It exists only while it has configs. */
+    /** Estimates the size of a non-topic resource, such as a user, which exists only while it has configs. */
     public static long ofResource(String name, Map<String, String> configs) {
         return configs.isEmpty() ? 0 : RESOURCE + ofText(name) + ofConfigs(configs);
     }
 
-    /** Estimates the ACLs of one principal on one resource. */
+    /** Estimates the size of one principal's ACLs on one resource. */
     public static long ofGrant(String principal, String resource, int hosts) {
         return hosts == 0 ? 0 : GRANT + ofText(principal) + ofText(resource) + (long) HOST * hosts;
     }

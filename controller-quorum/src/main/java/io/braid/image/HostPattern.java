@@ -3,10 +3,7 @@ package io.braid.image;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * The host of an ACL: any host ("*"), an IP address, or a network such as 10.0.0.0/8. Other strings match no client.
- * Immutable.
- */
+/** An ACL host: "*", an IP address, or a network such as 10.0.0.0/8. Other strings match nothing. Immutable. */
 public final class HostPattern {
     private static final HostPattern ANYWHERE = new HostPattern("*");
 

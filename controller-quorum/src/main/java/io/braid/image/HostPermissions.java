@@ -3,10 +3,7 @@ package io.braid.image;
 import java.util.Objects;
 import org.apache.kafka.common.acl.AclOperation;
 
-/**
- * The operations that are allowed and denied for one host pattern. Each set is a bit field in which bit n represents
- * the operation with code n.
- */
+/** The operations allowed and denied for one host pattern. Bit n stands for the operation with code n. */
 public record HostPermissions(HostPattern host, int allowed, int denied) {
     private static final int ALL = bit(AclOperation.ALL);
     private static final int IMPLY_DESCRIBE = bit(AclOperation.DESCRIBE)

@@ -9,10 +9,8 @@ import org.apache.kafka.common.Uuid;
  * them. Applying records in order is the only way to change an image.
  */
 public sealed interface MetadataRecord {
-    /** Applies this record to the image. */
     void applyTo(ImageBuilder image);
 
-    /** The cluster was created. */
     record ClusterCreated(String clusterId, short metadataVersion) implements MetadataRecord {
         public ClusterCreated {
             Objects.requireNonNull(clusterId);
@@ -73,7 +71,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A pool was created, without shards so far. */
+    /** A pool was created. Separate records add its shards. */
     record PoolCreated(int poolId, PoolClass poolClass, int replicationFactor, boolean rackAware)
             implements MetadataRecord {
         @Override

@@ -17,10 +17,7 @@ final class Network {
         this.bits = bits;
     }
 
-    /**
-     * Parses an address or network such as 10.0.0.7, ::1 or 10.0.0.0/8. Returns empty for any other string, without a
-     * DNS lookup.
-     */
+    /** Parses an address or a network such as 10.0.0.0/8, or returns empty. Never performs a DNS lookup. */
     static Optional<Network> of(String text) {
         int slash = text.indexOf('/');
         byte[] given = NetUtil.createByteArrayFromIpAddressString(slash < 0 ? text : text.substring(0, slash));

@@ -1,11 +1,11 @@
 package io.braid.image;
 
 /**
- * Maps the partitions from {@code fromPartition} up to the topic's next placement to shards: {@code shard(p) =
- * pool[(first + (p - from) * stride) mod modulus]}. Immutable and shared between topics.
+ * The formula that maps a range of a topic's partitions to the shards of a pool: {@code shard(p) = pool[(first + (p -
+ * fromPartition) * stride) mod modulus]}. The range ends where the topic's next placement starts. Immutable and shared
+ * between topics.
  *
  * @param fromPartition the first partition that it applies to, at least 0
- * @param poolId the pool
  * @param first the index of the first partition's shard within the pool, below the modulus
  * @param stride the distance in shards between consecutive partitions, coprime to the modulus
  * @param modulus the number of shards used, which is the pool's size when the placement was decided

@@ -4,10 +4,7 @@ import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * The placements of one topic, sorted by first partition and starting at partition 0. Immutable and shared between
- * topics.
- */
+/** A topic's placements, sorted by first partition and starting at 0. Immutable and shared between topics. */
 public final class Placements extends AbstractList<Placement> {
     private final Placement[] placements;
 

@@ -3,9 +3,7 @@ package io.braid.image;
 /** The purpose of a pool's shards. The ids are persisted. */
 public enum PoolClass {
     ORDINARY((byte) 0),
-    /**
-     * Internal and compacted topics. If they shared shards with high-volume topics, every segment would need rewriting.
-     */
+    /** Internal and compacted topics. If they shared shards with busy topics, every segment would need rewriting. */
     INTERNAL_AND_COMPACTED((byte) 1),
     /** A pool reserved for one topic. */
     DEDICATED((byte) 2);

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The configs of topics that share a name prefix. For each key, the longest matching prefix that sets it wins. Rules do
- * not apply to internal topics. Immutable, with structural sharing. A topic's rules are looked up like its ACLs; see
- * {@link ResourceRules}.
+ * The prefix rules of the cluster. A rule holds configs for all topics whose names start with a prefix. For each key,
+ * the longest matching prefix that sets it wins. Rules do not apply to internal topics. Immutable, with structural
+ * sharing. A topic's rules are looked up like its ACLs; see {@link ResourceRules}.
  */
 public final class PrefixRules {
     public static final PrefixRules NONE = new PrefixRules(ResourceRules.empty());

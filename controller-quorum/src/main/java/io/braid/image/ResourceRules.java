@@ -31,8 +31,8 @@ final class ResourceRules<E extends ResourceRules.Element> {
 
     private final HashTrie<ResourceName, E> elements;
     /**
-     * For each resource type, the ascending lengths of all prefixes that were ever added. This only saves lookups, so
-     * equality ignores it.
+     * For each resource type, the ascending lengths of all prefixes that were ever added. Stale lengths only cost
+     * lookups, so equality ignores this field.
      */
     private final int[][] lengths;
 

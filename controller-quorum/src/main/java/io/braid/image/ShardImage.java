@@ -53,10 +53,7 @@ public record ShardImage(
         this(id, replicas, isr, leader, leaderEpoch, version, lastKnownLeader, List.of(), List.of());
     }
 
-    /**
-     * Returns the shard id: pool id x 65,536 + index in the pool. A placement can therefore compute ids without a
-     * lookup.
-     */
+    /** Returns the shard id, {@code poolId * 65536 + index}, which a placement can compute without a lookup. */
     public static int id(int poolId, int index) {
         return poolId << 16 | index;
     }

@@ -8,10 +8,7 @@ import org.apache.kafka.common.Uuid;
 
 /** A topic. Immutable. Uses 48 bytes plus its name, because placements and configs are shared with other topics. */
 public final class TopicImage {
-    /**
-     * The config that makes a topic a view, set at creation. Its value is the name prefix of the topics that the view
-     * covers.
-     */
+    /** The config that makes a topic a view, set at creation. Its value is the name prefix of the covered topics. */
     public static final String VIEW_OF = "view.of";
 
     private final long idMsb;
@@ -89,10 +86,7 @@ public final class TopicImage {
         return configs;
     }
 
-    /**
-     * Returns whether this is a view, which stores nothing and exposes the topics whose names start with
-     * {@link #viewOf}.
-     */
+    /** Returns whether this is a view, which stores nothing but exposes the topics with the prefix {@link #viewOf}. */
     public boolean isView() {
         return configs.containsKey(VIEW_OF);
     }
@@ -116,10 +110,7 @@ public final class TopicImage {
         return placements.shardOf(Objects.checkIndex(partition, partitionCount));
     }
 
-    /**
-     * Returns the sorted ids of the shards that hold the topic's partitions. The cost depends on the shard count, not
-     * the partition count.
-     */
+    /** Returns the sorted ids of the shards that hold the partitions, in time independent of the partition count. */
     public List<Integer> shardIds() {
         if (partitionCount == 1) {
             return List.of(placements.shardOf(0));

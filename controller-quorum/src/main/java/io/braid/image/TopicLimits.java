@@ -17,9 +17,7 @@ public final class TopicLimits {
     /** The limit on the total number of partitions. */
     public static final String PARTITIONS = "partitions";
 
-    /**
-     * The limit on stored bytes, excluding replication. Brokers enforce it, because the metadata does not track sizes.
-     */
+    /** The limit on stored bytes, excluding replication. Brokers enforce it, because the metadata has no sizes. */
     public static final String STORED_BYTES = "stored_bytes";
 
     /** As in Kafka's {@code ResourceType}. */
@@ -51,7 +49,7 @@ public final class TopicLimits {
             return violation(TOPICS, topics, moreTopics).or(() -> violation(PARTITIONS, partitions, morePartitions));
         }
 
-        /** Returns an error message if the given stored size blocks further writes to these topics. */
+        /** Returns an error message if the topics' stored size, {@code has} bytes, has reached the limit. */
         public Optional<String> storageViolation(long has) {
             String most = limits.get(STORED_BYTES);
             return most == null || has < Double.parseDouble(most)

@@ -12,8 +12,8 @@ import java.util.OptionalInt;
 /**
  * The startup decision of a controller with an empty directory, based on the responses of its peers. A wiped controller
  * must not simply rejoin, because it has forgotten its votes and the entries it acknowledged. A new cluster is
- * therefore formed only if a majority of controllers is blank and none knows of an existing cluster. An existing
- * cluster must expect this controller. Pure.
+ * therefore formed only if a majority of controllers is blank (has never been part of a quorum) and none knows of an
+ * existing cluster. To join an existing cluster, this controller must be listed in its metadata. Pure.
  *
  * @param join the identity to join with, if {@code kind} is JOIN
  * @param voters the initial voters, if {@code kind} is JOIN and this controller is already one of them; otherwise
@@ -90,9 +90,9 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
     }
 
     /**
-     * Returns the Raft group if this controller is already in it, in which case the leader sends it entries
-     * immediately, as to any voter. A controller that does not know that it is a voter would give up permanently if it
-     * lost the leader before receiving the first entry.
+     * Returns the voters if they already include this controller, and otherwise an empty list. The leader sends entries
+     * to a voter immediately. A controller that does not know that it is a voter would give up permanently if it lost
+     * the leader before receiving the first entry.
      */
     private static List<Voter> votersWith(ControllerImage me, QuorumInfo info) {
         List<Voter> voters = info.voters().stream()

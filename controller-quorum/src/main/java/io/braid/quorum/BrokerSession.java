@@ -36,10 +36,7 @@ public final class BrokerSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
     private static final long CATCH_UP_GRACE_MS = 300;
 
-    /**
-     * How long to retry while another process appears to use the same broker id. Longer than the controllers need to
-     * expire a dead session.
-     */
+    /** How long to retry while the broker id seems to be in use. Longer than it takes to expire a dead session. */
     private static final Duration DUPLICATE_REGISTRATION_TIMEOUT = Duration.ofSeconds(10);
 
     private final SessionConfig config;
@@ -174,10 +171,7 @@ public final class BrokerSession implements AutoCloseable {
         images.addListener(listener);
     }
 
-    /**
-     * Returns a future that completes when {@link #image} reaches the version, either immediately or on the session
-     * thread.
-     */
+    /** Returns a future that completes, possibly on the session thread, once {@link #image} reaches the version. */
     public CompletableFuture<Void> awaitVersion(long version) {
         if (images.image().version() >= version) {
             return CompletableFuture.completedFuture(null);
@@ -264,10 +258,7 @@ public final class BrokerSession implements AutoCloseable {
         });
     }
 
-    /**
-     * During startup, a rejection fails {@link #ready}. Later it is fatal, because the cluster no longer accepts this
-     * broker.
-     */
+    /** Fails {@link #ready} during startup. Later, a rejection is fatal: the cluster no longer accepts this broker. */
     private void onRejected(String message) {
         IOException rejection = new IOException("broker " + brokerId + " cannot be registered: " + message);
         if (!ready.completeExceptionally(rejection) && !ready.isCompletedExceptionally()) {
@@ -276,9 +267,10 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     /**
-     * Returns whether a registration error is permanent. A duplicate may be an earlier process that the controller has
-     * not yet expired, and the cluster may be about to be created, so both are retried for a while. That time counts
-     * from the first rejection, because the controllers may have taken arbitrarily long to start.
+     * Returns whether a registration error is permanent. Two errors are retried for a while: a duplicate registration,
+     * because the controller may not have expired an earlier process yet, and an invalid request, because the cluster
+     * may be about to be created. The retry period starts at the first rejection, because the controllers may have
+     * taken arbitrarily long to start.
      */
     private boolean isPermanentRejection(Errors error) {
         if (error == Errors.NOT_CONTROLLER) {
@@ -326,7 +318,7 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     /**
-     * Reports that a peer has this metadata version. If the current controller, which may have stalled, does not
+     * Reports that a peer has an image of this version. If the current controller, which may have stalled, does not
      * deliver it shortly, the session switches to the next one. Callable from any thread; cheap if {@link #image} is up
      * to date.
      */

@@ -143,7 +143,7 @@ final class BrokerSessions {
         return new BrokerHeartbeatResponse(error, "", hints.leader(), fenced, image.version());
     }
 
-    /** Starts the broker's short grace period when its connection closes. */
+    /** Watches a connection, so that its closing starts the broker's short grace period for reconnecting. */
     private void watch(int brokerId, ConnectionState connection) {
         if (watchedConnections.add(connection.id())) {
             connection.onClose(() -> thread.execute(() -> {
@@ -153,7 +153,7 @@ final class BrokerSessions {
         }
     }
 
-    /** Takes over as the active controller, which tracks every broker that is or may be in an ISR. */
+    /** Takes over as the active controller, and tracks the session of every broker that fencing would affect. */
     void startLeading(long nowNs) {
         leading = true;
         ClusterImage image = node.image();
@@ -175,7 +175,7 @@ final class BrokerSessions {
         liveness.extendAll(byNs);
     }
 
-    /** Returns whether {@link #expire} has anything to do. */
+    /** Returns whether this controller is active and any broker session has expired. */
     boolean anyExpired(long nowNs) {
         return leading && !liveness.expired(nowNs).isEmpty();
     }

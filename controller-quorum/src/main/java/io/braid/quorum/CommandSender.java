@@ -19,7 +19,6 @@ import org.apache.kafka.common.protocol.Errors;
  * thread.
  */
 public final class CommandSender {
-    /** A command and its future. */
     public static final class Pending {
         public final Command command;
         public final CompletableFuture<CommandResult> future = new CompletableFuture<>();

@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
  * @param controllers the configured controllers, which the first leader records in the metadata; empty for a
  *     standalone controller
  * @param newTopics the defaults for values that brokers leave unspecified in new topics
- * @param newClusterId the id of the cluster that the first leader creates; empty if another party creates it
+ * @param newClusterId the id of the cluster that the first leader creates; empty if this controller must not create
+ *     one
  * @param maxMetadataBytes the current heap budget for topics, configs and ACLs
  */
 public record ControllerConfig(

@@ -15,8 +15,8 @@ import java.util.OptionalInt;
 import java.util.Properties;
 
 /**
- * The file {@code controller.properties} in the metadata log directory, which stores this controller's generation. A
- * first-generation controller that formed the cluster has no such file. Methods block.
+ * The file {@code controller.properties} in the metadata log directory, which stores this controller's generation (see
+ * {@link Voter}). A controller of generation 0 that helped to form the cluster has no such file. Methods block.
  */
 final class ControllerIdentity {
     static final String FILE_NAME = "controller.properties";

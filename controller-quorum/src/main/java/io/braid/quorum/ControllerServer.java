@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A controller's listener for brokers, which uses Kafka's framing with vendor API keys. Thread-safe. */
+/** A controller's listener for brokers, which uses Kafka's framing with Braid's own API keys. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 public final class ControllerServer implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500); // brokers retry on another controller

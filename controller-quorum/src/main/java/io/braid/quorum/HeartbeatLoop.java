@@ -99,7 +99,8 @@ final class HeartbeatLoop implements AutoCloseable {
                 controller.send(heartbeat, config.requestTimeout()).thenAccept(response -> {
                     if (response instanceof BrokerHeartbeatResponse reply) {
                         if (reply.error()
-                                != Errors.NOT_CONTROLLER) { // a controller that is starting has no say in fencing
+                                != Errors.NOT_CONTROLLER) { // a controller that is still starting does not count toward
+                            // the majority
                             lastResponseNs.put(controller, System.nanoTime());
                         }
                         listener.onResponse(controller, heartbeat, reply);

@@ -2,10 +2,7 @@ package io.braid.quorum;
 
 import io.braid.image.ClusterImage;
 
-/**
- * Receives each new image in order, on one thread, and must not block. {@link ClusterImage#changesSince} returns the
- * differences.
- */
+/** Receives each new image in order, on one thread. Must not block. See {@link ClusterImage#changesSince}. */
 public interface ImageListener {
     void onImage(ClusterImage before, ClusterImage after);
 }

@@ -55,10 +55,7 @@ final class KnownControllers implements AutoCloseable {
         }
     }
 
-    /**
-     * Applies the controller list from the metadata: connects to new controllers and closes the channels to removed
-     * ones.
-     */
+    /** Connects to the controllers that the metadata added, and closes the channels to those that it removed. */
     void onControllersChanged(List<ControllerImage> now) {
         if (now.isEmpty() || now.equals(named) || connector.isEmpty()) {
             return;

@@ -24,10 +24,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // the next tick checks the outcome
 final class LeaderDuties {
     private static final long MEMBERSHIP_NS = 200_000_000L;
-    /**
-     * The pause between attempts to transfer leadership for lack of disk space, since the successor may be just as
-     * short.
-     */
+    /** The pause between attempts to transfer leadership for lack of disk space. The successor may lack it too. */
     private static final long SPACE_NS = 30_000_000_000L;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);

@@ -4,16 +4,12 @@ import io.braid.image.ControllerImage;
 import io.braid.quorum.message.VendorResponse.Leader;
 import java.util.List;
 
-/** Provides the address of the active controller, to redirect clients that contacted another one. Thread-safe. */
+/** Provides the active controller's address, to redirect clients that contacted another one. Thread-safe. */
 final class LeaderHints {
     private final QuorumNode node;
     private final List<ControllerImage> configured;
 
-    /**
-     * Creates the hints.
-     *
-     * @param configured the controllers to use until the image lists their addresses
-     */
+    /** Creates the hints. {@code configured} supplies the addresses until the image lists the controllers. */
     LeaderHints(QuorumNode node, List<ControllerImage> configured) {
         this.node = node;
         this.configured = configured;

@@ -28,11 +28,7 @@ public final class Liveness {
     private final long startedNs;
     private final Map<Integer, Session> sessions = new HashMap<>();
 
-    /**
-     * Creates an empty tracker.
-     *
-     * @param startedNs the time at which this controller started listening
-     */
+    /** Creates an empty tracker for a controller that started listening at {@code startedNs}. */
     public Liveness(LivenessConfig config, long startedNs) {
         this.config = config;
         this.startedNs = startedNs;
@@ -53,7 +49,7 @@ public final class Liveness {
         session.deadlineNs = nowNs + config.sessionTimeout().toNanos();
     }
 
-    /** Handles a closed connection. If the broker last used it, the broker has a short grace period to reconnect. */
+    /** Handles a closed connection. If it was the broker's latest, the broker gets a short time to reconnect. */
     public void closed(int brokerId, long connection, long nowNs) {
         Session session = sessions.get(brokerId);
         if (session != null && session.connected && session.connection == connection) {

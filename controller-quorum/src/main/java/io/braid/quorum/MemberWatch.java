@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 final class MemberWatch implements AutoCloseable {
     private static final long INTERVAL_MS = 500;
     /**
-     * The number of checks after which a closing member counts as failed. A closed member needs two checks, because
-     * Ratis reports the reason last.
+     * The number of checks after which a Raft member that is still closing counts as failed. A member that has already
+     * closed counts as failed after two checks, because Ratis reports the reason only after closing it.
      */
     private static final int MAX_CLOSING_CHECKS = 20;
 
@@ -102,8 +102,8 @@ final class MemberWatch implements AutoCloseable {
     }
 
     /**
-     * Restarts a non-voter with exponential backoff until it stays up, because a member that does not know of its
-     * removal requests votes after each start.
+     * Handles a closed member. A voter is reported as failed. A non-voter is restarted with exponential backoff,
+     * because one that does not know of its removal requests votes after each start and is closed again.
      */
     private void onMemberClosed(LifeCycle.State state, long nowNs) {
         if (!outside.getAsBoolean()) {

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A controller's recent records, for brokers that are slightly behind. Bounded by record count and size, except that
- * the records of the last command are always retained. A broker that is further behind needs a snapshot. Owned by the
- * controller thread.
+ * A controller's recent metadata records, for brokers that are slightly behind. Bounded by record count and size,
+ * except that the records of the last command are always retained. A broker that is further behind needs a snapshot.
+ * Owned by the controller thread.
  */
 public final class MetadataFeed {
     private static final int MAX_RECORDS = 50_000;
@@ -76,8 +76,8 @@ public final class MetadataFeed {
     }
 
     /**
-     * Returns the encoded batches that follow a version: at least one, and otherwise up to {@code maxBytes} and
-     * {@value #MAX_RESPONSE_BYTES} bytes. Returns empty if no retained batch starts at that version.
+     * Returns the encoded batches that follow an image version, or empty if no retained batch starts at that version.
+     * Returns at least one batch, and more only within both {@code maxBytes} and {@value #MAX_RESPONSE_BYTES} bytes.
      */
     public Optional<List<byte[]>> after(long version, int maxBytes) {
         Deque<Kept> newer =

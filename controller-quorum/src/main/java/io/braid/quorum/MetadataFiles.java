@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Stateless; methods block.
  */
 final class MetadataFiles {
-    /** The last entry known to be committed when the controller last stopped: version, term, index, crc. */
+    /** The file that records the last committed entry at shutdown, with the fields version, term, index and crc. */
     static final String END_FILE = "log-end";
 
     private static final String VERSION = "1";
@@ -162,7 +162,7 @@ final class MetadataFiles {
                         Long.toString(end.getIndex())));
     }
 
-    /** Returns empty if the file is missing or unusable, since it only helps to detect corruption. */
+    /** Reads {@link #END_FILE}, which only helps to detect corruption. Returns empty if missing or unusable. */
     private static Optional<TermIndex> readEnd(QuorumConfig config) throws IOException {
         Path file = config.directory().resolve(END_FILE);
         Optional<Properties> read = Files.exists(file) ? CheckedProperties.read(file) : Optional.empty();

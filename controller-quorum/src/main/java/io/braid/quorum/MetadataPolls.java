@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 final class MetadataPolls {
     private static final int MAX_WAIT_MS = 60_000;
 
-    /** A pending poll. */
     private record Poll(
             FetchMetadataRequest request,
             boolean local,

@@ -30,10 +30,7 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 
-/**
- * Adapts the metadata state machine to Ratis. The state changes only on Ratis's apply thread; any thread may read
- * {@link #state}.
- */
+/** Adapts the metadata state machine to Ratis. Only Ratis's apply thread changes {@link #state}; any may read it. */
 final class MetadataStateMachine extends BaseStateMachine {
     private final SnapshotStorage snapshots;
     private final List<QuorumListener> listeners = new CopyOnWriteArrayList<>();
@@ -74,7 +71,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         submissions.remove(callId);
     }
 
-    /** Marks the shutdown as intentional, so that closing the division is not a failure. */
+    /** Marks the shutdown as intentional, so that the closing of the Raft member is not reported as a failure. */
     void onClosing() {
         closing = true;
         snapshots.onClosing();

@@ -71,8 +71,8 @@ final class NewVoterUnblocker implements RaftInterceptor {
     }
 
     /**
-     * Builds an empty AppendEntries request from the candidate, in the next term if the current one had another leader.
-     * Its only effect is to end the wait.
+     * Builds an empty AppendEntries request in the candidate's name, for the next term if the current term had another
+     * leader. Its only effect is to end the member's wait for a leader.
      */
     private AppendEntriesRequestProto endOfWait(RaftPeerId candidate, DivisionInfo member) {
         boolean led = member.getLeaderId() != null && !member.getLeaderId().equals(candidate);

@@ -51,7 +51,7 @@ public final class QuorumBootstrap {
         this.peers = List.copyOf(peers);
     }
 
-    /** Returns whether this controller has never joined a quorum or claimed a place in one. */
+    /** Returns whether this controller has neither joined a quorum nor claimed a generation in one. */
     public boolean blank() {
         return !RaftSetup.formatted(directory) && !Files.exists(directory.resolve(ControllerIdentity.FILE_NAME));
     }
@@ -138,7 +138,7 @@ public final class QuorumBootstrap {
         return responses;
     }
 
-    /** Claims this controller's generation from the leader. Returns empty on success, or the reason for the failure. */
+    /** Asks the leader to mark this controller's generation as joined. Returns the reason for a failure, if any. */
     private Optional<String> claim(ControllerImage me) throws InterruptedException {
         String problem = "there is no active controller";
         for (ControllerChannel peer : peers) {

@@ -42,7 +42,7 @@ public record QuorumConfig(
         }
     }
 
-    /** Creates a plaintext configuration that is networked unless there is exactly one voter. */
+    /** Creates a configuration without TLS. The Raft port is opened unless there is exactly one voter. */
     public QuorumConfig(
             Voter self,
             List<Voter> voters,

@@ -116,10 +116,7 @@ public final class QuorumNode implements AutoCloseable {
         return node;
     }
 
-    /**
-     * Returns a future that completes when this controller first becomes the leader and has applied all committed
-     * entries. It never completes on other voters.
-     */
+    /** Returns a future that completes when this controller first leads and has applied all committed entries. */
     public CompletableFuture<Void> ready() {
         return ready;
     }
@@ -186,7 +183,6 @@ public final class QuorumNode implements AutoCloseable {
         return stateMachine.state();
     }
 
-    /** Returns the latest image. */
     public ClusterImage image() {
         return stateMachine.state().image();
     }
@@ -206,10 +202,7 @@ public final class QuorumNode implements AutoCloseable {
         return view.leaderId();
     }
 
-    /**
-     * Returns whether this member has never accepted an entry, because it was just created for a new cluster that has
-     * no leader yet.
-     */
+    /** Returns whether this member has never accepted an entry, because its new cluster has no leader yet. */
     public boolean blank() {
         return !config.voters().isEmpty() && view.blank();
     }
@@ -229,8 +222,8 @@ public final class QuorumNode implements AutoCloseable {
     }
 
     /**
-     * Changes the voters. Completes with whether the change succeeded, once any new voter has caught up. Fails the
-     * change if this controller is not the leader.
+     * Changes the voters. Completes with true once any new voter has caught up, or with false if the change fails, for
+     * example because this controller is not the leader.
      */
     CompletableFuture<Boolean> setVoters(List<Voter> voters) {
         try {

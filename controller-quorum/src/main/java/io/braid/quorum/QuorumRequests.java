@@ -19,11 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Handles requests to describe and change the quorum. Owned by the controller thread. */
 final class QuorumRequests {
-    /**
-     * A controller that is silent for this long, or for the election timeout if that is longer, is considered stopped.
-     */
+    /** The silence after which a controller counts as stopped. The election timeout applies instead if it is longer. */
     private static final long STOPPED_MS = 3_000;
-    /** A controller that responds this long after the request arrived is considered running. */
+    /** A controller that still responds this long after a request to replace it is considered running. */
     private static final long LATE_RESPONSE_MS = 500;
 
     private static final long RECHECK_MS = 100;
@@ -32,11 +30,7 @@ final class QuorumRequests {
     private final LeaderHints hints;
     private final Executor thread;
 
-    /**
-     * Creates the handler.
-     *
-     * @param thread the controller thread
-     */
+    /** Creates the handler. {@code thread} is the controller thread. */
     QuorumRequests(QuorumNode node, LeaderHints hints, Executor thread) {
         this.node = node;
         this.hints = hints;
@@ -88,7 +82,7 @@ final class QuorumRequests {
                                 CompletableFuture.delayedExecutor(RECHECK_MS, TimeUnit.MILLISECONDS, thread));
             }
         }
-        // Only one change can follow a version, so this generation is unique.
+        // Only one change can succeed on top of an image version, so this generation is unique.
         int generation = request.change() == Change.CLAIM ? request.generation() : (int) image.version() + 1;
         List<ControllerImage> after = new ArrayList<>(before);
         found.ifPresent(after::remove);
@@ -140,10 +134,7 @@ final class QuorumRequests {
         };
     }
 
-    /**
-     * Returns the time since a voter last responded, or {@code Long.MAX_VALUE} if the node is not a voter or has an
-     * empty log.
-     */
+    /** Returns the time since a voter last responded, or {@code Long.MAX_VALUE} for a non-voter or an empty log. */
     private long silentMs(int nodeId) {
         return node.info().voters().stream()
                 .filter(v -> v.nodeId() == nodeId && v.logEndIndex() > 0 && v.silentMs() >= 0)

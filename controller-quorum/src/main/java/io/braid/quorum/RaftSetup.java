@@ -41,9 +41,7 @@ final class RaftSetup {
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("17MB");
     private static final SizeInBytes MESSAGE_LIMIT = SizeInBytes.valueOf("32MB");
 
-    /**
-     * Eight chunks are in flight at a time with a timeout of 24 s, so 100 KB/s is enough for a snapshot of any size.
-     */
+    /** With eight chunks in flight and a timeout of 24 s, a link of 100 KB/s can transfer a snapshot of any size. */
     private static final SizeInBytes SNAPSHOT_CHUNK = SizeInBytes.valueOf("256KB");
 
     /** The leader's backoff for a failing voter: ten quick retries, then a constant pause indefinitely. */
@@ -51,10 +49,7 @@ final class RaftSetup {
 
     private static final Duration NEVER = Duration.ofDays(10_000);
 
-    /**
-     * The logger of Ratis's shaded gRPC, which bypasses slf4j. Referenced here because a garbage-collected logger loses
-     * its level.
-     */
+    /** The logger of Ratis's shaded gRPC, which bypasses slf4j. Without a strong reference, it would lose its level. */
     private static final Logger GRPC_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
     private RaftSetup() {}
@@ -94,7 +89,7 @@ final class RaftSetup {
                     .map(file -> file.getFileName().toString())
                     .anyMatch(name -> !name.equals("in_use.lock") && !name.endsWith(".tmp"));
         } catch (IOException | UncheckedIOException e) {
-            return true; // it is being written, or it is unreadable, which opening it will report
+            return true; // the directory is being written, or is unreadable, which Ratis reports on opening it
         }
     }
 
@@ -118,7 +113,7 @@ final class RaftSetup {
         }
     }
 
-    /** With mutual TLS, only peers with a certificate from the CA can use the port. */
+    /** Returns the gRPC parameters. With mutual TLS, only peers with a certificate from the CA can use the port. */
     private static Parameters parameters(QuorumConfig config, List<RaftInterceptor> interceptors) throws IOException {
         Parameters parameters = new Parameters();
         if (!interceptors.isEmpty()) {
@@ -171,8 +166,7 @@ final class RaftSetup {
         RaftServerConfigKeys.Rpc.setTimeoutMax(p, duration(config.electionTimeoutMax()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, duration(Duration.ofMillis(alone ? 20 : 200)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, duration(Duration.ofMillis(alone ? 40 : 500)));
-        // A leader that lost its majority or stalled may run again after the same time that the others wait before an
-        // election.
+        // After stepping down, a leader waits as long as the followers do before it starts an election.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 p, duration(alone ? NEVER : config.electionTimeoutMin()));
         RaftServerConfigKeys.setStagingTimeout(p, duration(Duration.ofSeconds(20)));

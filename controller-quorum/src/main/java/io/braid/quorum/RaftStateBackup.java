@@ -13,15 +13,15 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * The file {@code raft-state} next to the Raft directory: a backup of this member's last known term and voter entry.
- * Ratis keeps them in {@code raft-meta} and {@code raft-meta.conf}, but replaces those with empty files if a write
- * fails, for example on a full disk.
+ * The file {@code raft-state} next to the Raft directory: a backup of this member's last known term and of the log
+ * entry that lists the voters. Ratis keeps them in {@code raft-meta} and {@code raft-meta.conf}, but replaces those
+ * with empty files if a write fails, for example on a full disk.
  */
 record RaftStateBackup(long term, LogEntryProto voters) {
     static final String FILE = "raft-state";
     private static final String VERSION = "1";
 
-    /** The term may have advanced since the backup, and this member may have voted, but not this many terms ahead. */
+    /** The terms to skip on restore. The member may have voted in terms after the backup, but not this far ahead. */
     private static final int TERMS_AHEAD = 1_000;
 
     /** Returns the contents for {@code raft-meta}, with a term in which this member has not voted. */

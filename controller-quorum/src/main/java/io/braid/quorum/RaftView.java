@@ -101,7 +101,7 @@ final class RaftView {
         static final Progress UNKNOWN = new Progress(-1, -1);
     }
 
-    /** The leader knows each follower's log end. A follower knows only its own, and the others' commit indexes. */
+    /** Returns each voter's progress. The leader knows their log ends; a follower knows only their commit indexes. */
     private Map<String, Progress> progress(RaftServer.Division division) {
         Map<String, Progress> progress = new HashMap<>();
         for (CommitInfoProto commit : division.getCommitInfos()) {

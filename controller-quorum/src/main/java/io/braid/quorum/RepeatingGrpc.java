@@ -15,9 +15,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ratis's gRPC transport, extended to resend an entry whose response was lost. When a connection closes, Ratis forgets
- * the requests in flight and continues with the next entry, and heartbeats do not report what a follower has. The last
- * entry therefore counts as missing until another one arrives. For a new leader's first entry that is permanent,
- * because the leader accepts nothing until it commits. Public because Ratis instantiates it by name.
+ * the requests in flight and continues with the next entry, and heartbeats do not report which entries a follower has.
+ * The last entry therefore stays unacknowledged until another one is sent. If it is a new leader's first entry, that
+ * never happens, because the leader accepts no writes until that entry commits. Public because Ratis instantiates this
+ * class by name.
  */
 public final class RepeatingGrpc implements RpcType {
     @Override
@@ -36,10 +37,7 @@ public final class RepeatingGrpc implements RpcType {
     }
 
     private static final class Appender extends GrpcLogAppender {
-        /**
-         * Longer than a follower needs to write an entry. A slower follower receives the entry twice and skips the
-         * duplicate.
-         */
+        /** Longer than a follower needs to write an entry. A slower follower skips the resent duplicate. */
         private static final long RESEND_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
         private static final Logger LOG = LoggerFactory.getLogger(RepeatingGrpc.class);

@@ -9,9 +9,7 @@ import io.braid.quorum.message.VendorResponse.Leader;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Sends a broker's commands to the active controller, retrying until they get a response. Owned by the session thread.
- */
+/** Sends a broker's commands to the active controller until they get a response. Owned by the session thread. */
 final class SessionCommands {
     private final SessionConfig config;
     private final SessionThread thread;
@@ -38,7 +36,7 @@ final class SessionCommands {
         sendAll();
     }
 
-    /** Assigns a sequence to a registration, which is sent separately, and sends any commands queued before it. */
+    /** Assigns a sequence to a registration, which the caller sends, and sends any commands queued before it. */
     void number(CommandSender.Pending registration) {
         sender.add(registration);
         // As the first command of a session, it cannot be held up by earlier ones.

@@ -19,10 +19,7 @@ import org.slf4j.LoggerFactory;
  * requests time out. Owned by one thread.
  */
 final class SilentVoters {
-    /**
-     * The minimum silence before reconnecting: longer than the request timeout and than the time between snapshot
-     * chunks.
-     */
+    /** The minimum silence before reconnecting. It exceeds the request timeout and the gap between snapshot chunks. */
     private static final long SILENCE_MS = 5_000;
 
     /** The margin added to the maximum election timeout, since a long election timeout also spaces out heartbeats. */

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * call {@link #request} and {@link #takeCompleted}.
  */
 final class SnapshotStorage extends SimpleStateMachineStorage {
-    /** The minimum size of applied commands that can trigger a snapshot. */
+    /** The minimum total size of the commands since the last snapshot that triggers a new one by size. */
     private static final long MIN_BYTES = 4 << 20;
 
     private static final int WORTH_AT_STOP_ENTRIES = 200;
@@ -68,7 +68,6 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {}
 
-    /** Counts an applied entry. */
     void onApplied(int bytes) {
         entriesSince++;
         bytesSince += bytes;

@@ -31,11 +31,7 @@ final class StartingController {
     private final int nodeId;
     private final BooleanSupplier blank;
 
-    /**
-     * Creates the responder.
-     *
-     * @param blank whether this controller has never been part of a quorum
-     */
+    /** Creates the responder. {@code blank} reports whether this controller has never been part of a quorum. */
     StartingController(int nodeId, BooleanSupplier blank) {
         this.nodeId = nodeId;
         this.blank = blank;

@@ -7,8 +7,8 @@ import org.apache.ratis.protocol.RaftPeer;
 /**
  * A member of the quorum.
  *
- * @param nodeId the id of its node
- * @param generation initially 0; a node that lost its disk always rejoins with a higher generation
+ * @param generation initially 0; a node that lost its disk always rejoins with a higher generation, so that Raft
+ *     treats it as a new member
  * @param host the host of its {@code raft.listener}, as the other controllers reach it
  * @param port the port of that listener
  */

@@ -12,7 +12,7 @@ import org.apache.kafka.common.resource.PatternType;
 
 /** Prints ACLs, one per line. */
 final class AclLines {
-    /** The output order, which is also the order of a broker's pages. */
+    /** The output order, which matches the order in which brokers page through ACLs. */
     static final Comparator<AclBinding> ORDER = Comparator.comparing(
                     (AclBinding acl) -> acl.entry().principal())
             .thenComparing(acl -> acl.pattern().resourceType())

@@ -43,7 +43,6 @@ public final class ClientOptions {
         return json;
     }
 
-    /** Returns the bootstrap brokers. */
     public List<HostPort> brokers() {
         return bootstrap.brokers(security, properties);
     }
@@ -57,7 +56,7 @@ public final class ClientOptions {
         return !properties.keySet().stream().allMatch(Endpoint::isKey) || security.needsKafkaClient();
     }
 
-    /** Returns the given client properties. If they name brokers, the value is replaced by the brokers in use. */
+    /** Returns the user's client properties. A {@code bootstrap.servers} among them is set to the brokers in use. */
     public Map<String, String> given() {
         Map<String, String> given = new HashMap<>(security.source().properties());
         given.putAll(properties);
@@ -102,7 +101,7 @@ public final class ClientOptions {
         return (properties.containsKey(key) || security.properties().containsKey(key)) && ClientSecurity.isOne(key);
     }
 
-    /** Prints the warnings, by key, that concern settings from {@code --property} or {@code --command-config}. */
+    /** Prints the warnings, given by key, for settings from {@code --property} or {@code --command-config}. */
     public void warn(Console console, Map<String, String> warnings) {
         warnings.forEach((key, warning) -> {
             if (properties.containsKey(key)) {

@@ -42,11 +42,11 @@ public enum Endpoint {
     }
 
     /**
-     * Returns at least one address.
+     * Resolves the addresses of this kind of listener, and returns at least one.
      *
      * @param given the value of the option, or null
-     * @throws CliException if an address is invalid, or if only the other kind of listener is named: the local node may
-     *     belong to a different cluster
+     * @throws CliException if an address is invalid, or if the configuration names only the other kind of listener;
+     *     falling back to the local node could then reach a different cluster
      */
     public List<HostPort> resolve(
             String given, Map<String, String> properties, ConfigFile file, Map<String, String> environment) {

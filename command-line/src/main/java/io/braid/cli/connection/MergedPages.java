@@ -52,7 +52,7 @@ public final class MergedPages {
     }
 
     /**
-     * Passes each entry to the consumer once, even if two sources return it because it moved during the listing.
+     * Passes each entry to {@code each} once, even if two sources return it because it moved during the listing.
      *
      * @param pagers the sources; each returns the page after the given cursor, or the first page for ""
      */

@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
  * and throw the cause of a failed request.
  */
 public final class PageClient implements AutoCloseable {
-    /** Errors that are returned in the page, because an immediate retry on the same broker would not help. */
+    /** Errors that are returned to the caller, because an immediate retry on the same broker would not help. */
     private static final Set<Errors> RETURNED_ERRORS = Set.of(Errors.NOT_COORDINATOR, Errors.THROTTLING_QUOTA_EXCEEDED);
 
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(60);
@@ -75,10 +75,7 @@ public final class PageClient implements AutoCloseable {
                 .id();
     }
 
-    /**
-     * Returns whether every broker supports one of the {@link PageApis}. Older Braid brokers and Apache Kafka brokers
-     * do not.
-     */
+    /** Returns whether every broker supports the given paged API. Older Braid brokers and Kafka brokers do not. */
     public boolean supports(short api) {
         return brokers().stream()
                 .allMatch(broker -> await(cluster.askBroker(

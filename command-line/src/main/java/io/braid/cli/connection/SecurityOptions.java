@@ -16,10 +16,7 @@ import java.util.Optional;
 import java.util.Properties;
 import picocli.CommandLine.Option;
 
-/**
- * The client configuration file, with the settings that authenticate the command and verify the cluster; a picocli
- * mixin.
- */
+/** The client configuration file, which holds the TLS and SASL settings; a picocli mixin. */
 public final class SecurityOptions {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
@@ -44,7 +41,7 @@ public final class SecurityOptions {
         return others;
     }
 
-    /** Returns the whole file, as {@link Endpoint} needs it. */
+    /** Returns all properties of the file, including its addresses. */
     public Endpoint.ConfigFile source() {
         if (source == null) {
             source = new Endpoint.ConfigFile(read(), file != null);
@@ -52,7 +49,7 @@ public final class SecurityOptions {
         return source;
     }
 
-    /** Reports the properties that a command ignores if it uses only the file's addresses and security settings. */
+    /** Warns of the file's other properties, for commands that use only its addresses and security settings. */
     public void warnOfUnused(Console console) {
         properties().keySet().stream()
                 .filter(key -> !ClientSecurity.isOne(key))

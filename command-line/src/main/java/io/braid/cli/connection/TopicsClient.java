@@ -36,10 +36,7 @@ public final class TopicsClient implements AutoCloseable {
         return admin;
     }
 
-    /**
-     * Waits for the outcome and returns whether it succeeded. A failure is printed and reflected in
-     * {@link #exitCode()}.
-     */
+    /** Waits for the outcome and returns whether it succeeded. Prints a failure and sets {@link #exitCode()}. */
     public boolean succeeded(String topic, Future<?> outcome) throws InterruptedException {
         try {
             outcome.get();

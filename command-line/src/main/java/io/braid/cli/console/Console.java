@@ -52,7 +52,6 @@ public record Console(InputStream in, OutputStream out, PrintStream err) {
         }
     }
 
-    /** Flushes standard output. */
     public void flush() {
         try {
             out.flush();

@@ -2,9 +2,7 @@ package io.braid.cli.console;
 
 import java.io.IOException;
 
-/**
- * Thrown when the reader has closed standard output, as in {@code braid consume T | head}. The command exits quietly.
- */
+/** Signals that standard output was closed, as in {@code braid consume T | head}. The command exits quietly. */
 public final class OutputClosedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -7,10 +7,7 @@ import java.util.Locale;
  * and is cleared on close. Confined to one thread.
  */
 public final class Progress implements AutoCloseable {
-    /**
-     * The system property in which {@code bin/braid} lists the descriptors of the standard streams that are terminals,
-     * one digit each.
-     */
+    /** The system property in which {@code bin/braid} lists the file descriptors (0, 1, 2) that are terminals. */
     static final String TERMINALS = "braid.terminals";
 
     private static final long INTERVAL_NS = 1_000_000_000;
@@ -28,10 +25,7 @@ public final class Progress implements AutoCloseable {
         this.description = description;
     }
 
-    /**
-     * Creates a counter for a command that prints as it runs. The counter is hidden if standard output is also a
-     * terminal.
-     */
+    /** Creates a counter for a command that prints as it runs. It is hidden if standard output is a terminal. */
     public static Progress ofOutput(Console console, String what) {
         return new Progress(console, isTerminal(2) && !isTerminal(1), what);
     }

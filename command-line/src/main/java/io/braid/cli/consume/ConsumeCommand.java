@@ -36,10 +36,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
     private static final int MAX_POLL_RECORDS = 10_000;
     private static final int API_TIMEOUT_MS = 15_000;
-    /**
-     * Kept short because a topic with many partitions is read in chunks, and the requests for the next chunk queue
-     * behind the last fetch.
-     */
+    /** The fetch wait, kept short because requests for the next chunk of partitions queue behind the last fetch. */
     private static final int MAX_WAIT_MS = 50;
 
     /** The mutually exclusive start options. */

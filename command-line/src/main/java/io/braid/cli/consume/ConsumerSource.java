@@ -24,7 +24,7 @@ final class ConsumerSource implements RecordSource {
         this.consumer = builder.build();
     }
 
-    /** Queries a broker directly, because the consumer waits for a missing topic unless it is allowed to create it. */
+    /** Queries a broker directly unless auto-creation is on, because the consumer would wait for a missing topic. */
     @Override
     public OptionalInt partitionCount(String topic) {
         if (config.client().autoCreateTopics()) {

@@ -18,7 +18,7 @@ interface RecordSource extends AutoCloseable {
 
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions);
 
-    /** Returns the offsets that are a number of records before the given ones, for partitions of views only. */
+    /** Moves each offset back by a number of records. Omits partitions that do not belong to a view. */
     default Map<TopicPartition, Long> rewindInViews(Map<TopicPartition, Long> offsets, long records) {
         return Map.of();
     }

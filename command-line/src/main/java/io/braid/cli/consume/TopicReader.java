@@ -35,12 +35,12 @@ final class TopicReader {
     private final Progress progress;
     private String topic = "";
     private StartOffset start = StartOffset.LATEST;
-    private int scanned; // the number of leading partitions that have a position
+    private int scanned; // the partitions below this index have a position
     private int[] partitions = {}; // ascending
     private long[] next = {}; // the next offset to read, per partition
     private long[] ends = {}; // the last known end offset, per partition
     private boolean mayBeView;
-    private long left; // records to print
+    private long left; // the number of records left to print
 
     /**
      * Creates a reader.
@@ -99,7 +99,7 @@ final class TopicReader {
         progress.add(chunk.size());
     }
 
-    /** A view's offsets have gaps, so subtracting from the end offset does not count its records. */
+    /** Finds the start of the last records in a view, whose offsets have gaps that rule out a simple subtraction. */
     private void rewindInView(int from, List<TopicPartition> chunk) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (int i = 0; i < chunk.size(); i++) {
@@ -170,9 +170,7 @@ final class TopicReader {
         }
     }
 
-    /**
-     * Reads the partitions in an index range up to their known end offsets, and returns whether any had new records.
-     */
+    /** Reads the partitions in an index range to their known end offsets. Returns whether any had new records. */
     private boolean readNewRecords(int from, int to, boolean notBeyond) {
         boolean any = false;
         int index = from;
@@ -206,7 +204,7 @@ final class TopicReader {
         for (int i = 0; i < indexes.length; i++) {
             source.seek(chunk.get(i), next[indexes[i]]);
         }
-        int atEnd = 0; // the number of leading partitions that have reached their end
+        int atEnd = 0; // the partitions below this index have reached their end
         while (left > 0) {
             while (untilEnds && atEnd < indexes.length && source.position(chunk.get(atEnd)) >= ends[indexes[atEnd]]) {
                 atEnd++;

@@ -50,7 +50,7 @@ interface GroupCatalog extends AutoCloseable {
 
     void describe(String group, Visitor visitor);
 
-    /** Passes the committed offsets of a group to the consumer in chunks, in partition order. A chunk may be empty. */
+    /** Passes the committed offsets of a group to {@code some} in chunks, in partition order. A chunk may be empty. */
     void committed(String group, Consumer<Map<TopicPartition, Long>> some);
 
     /** Returns whether an error was reported on standard error. */

@@ -21,10 +21,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 /** An admin client that reports per-group failures and derives the exit code from them. */
 final class GroupsClient implements AutoCloseable {
 
-    /**
-     * Long timeouts: all offsets of a group arrive in one response, and a million of them take a while on a busy broker
-     * and in this client.
-     */
+    /** The timeouts are long because all offsets of a group, possibly a million, arrive in one response. */
     private static final Map<String, Object> DEFAULTS = Map.of(
             AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
             240_000,

@@ -139,7 +139,7 @@ final class GroupsResetCommand implements Callable<Integer> {
         }
     }
 
-    /** Resolves a target that counts records for the partitions of views, whose offsets have gaps. */
+    /** Resolves {@code --shift} or {@code --to -N} for the partitions of views, whose offsets have gaps. */
     private Map<TopicPartition, Long> shiftInViews(
             GroupsClient client, Map<TopicPartition, Long> committed, Map<TopicPartition, Long> end) {
         if (target.shift.isPresent()) {

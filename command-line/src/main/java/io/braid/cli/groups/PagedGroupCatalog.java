@@ -172,7 +172,7 @@ final class PagedGroupCatalog implements GroupCatalog {
         } while (!next.isStart());
     }
 
-    /** Always false: unknown values of a partition appear as such in the output. */
+    /** Returns false, because this catalog reports an offset that it cannot determine as unknown, not as an error. */
     @Override
     public boolean failed() {
         return false;

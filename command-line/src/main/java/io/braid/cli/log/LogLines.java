@@ -22,7 +22,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * field.
  */
 final class LogLines {
-    /** Only the size of a larger key or value is printed, because escaping and formatting copy it many times. */
+    /** The largest key or value to print, since formatting makes many copies. Above it, only the size is shown. */
     private static final long MAX_PRINTED_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
     private final Console console;

@@ -64,10 +64,7 @@ final class LogOptions {
         return inside ? Optional.of(shards.getParent()) : Optional.empty();
     }
 
-    /**
-     * Runs the work while holding the directory lock, so that no node can start meanwhile. {@code --force} skips the
-     * lock.
-     */
+    /** Runs the work under the directory lock, so that no node can start. {@code --force} skips the lock. */
     void locked(Work work) throws IOException {
         Optional<Path> lock =
                 dataDirectory().map(data -> data.resolve(LOCK_FILE)).filter(Files::exists);

@@ -41,7 +41,7 @@ public final class BraidNodeLauncher implements NodeLauncher {
             node.close();
         }
 
-        /** During a clean shutdown, Ratis logs an error with a stack trace for every peer that still calls. */
+        /** Turns off Ratis logging. During a clean shutdown, it logs a stack trace for every peer that still calls. */
         private static void silenceRatis() {
             if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
                 loggers.getLoggerList().stream()

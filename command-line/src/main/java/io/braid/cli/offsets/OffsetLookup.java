@@ -26,9 +26,9 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Looks up log start offsets, log end offsets and offsets by timestamp. Prefers Braid's own client, because Kafka's
- * fetches the metadata of entire topics, however large; Kafka's is used only if the options require it. Confined to one
- * thread; methods block.
+ * Looks up log start offsets, log end offsets and offsets by timestamp. Uses Kafka's admin client only if the options
+ * require it, because that client fetches the metadata of entire topics, however large. Otherwise uses Braid's own
+ * client. Confined to one thread; methods block.
  */
 public final class OffsetLookup implements AutoCloseable {
     public static final long LATEST = -1;
@@ -91,7 +91,10 @@ public final class OffsetLookup implements AutoCloseable {
         return offsets;
     }
 
-    /** Moves offsets by a number of records, for partitions of views only. Kafka's client cannot do that, so the result is empty if it is used. */
+    /**
+     * Moves offsets by a number of records, and omits partitions that do not belong to a view. The result is empty if
+     * Kafka's admin client is in use, because it does not support this.
+     */
     public Map<TopicPartition, Long> shiftInViews(Map<TopicPartition, Long> offsets, long records) {
         return admin == null ? ViewShifts.shift(cluster, IsolationLevel.READ_UNCOMMITTED, offsets, records) : Map.of();
     }

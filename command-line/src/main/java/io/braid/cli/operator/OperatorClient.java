@@ -114,17 +114,14 @@ public final class OperatorClient implements AutoCloseable {
     /**
      * Describes the brokers, pools and shards.
      *
-     * @param topic a topic whose pools should be returned with all their topics, or "" for none
+     * @param topic a topic for which the response also lists its pools and the topics in them, or "" for none
      */
     public DescribeShardsResponse describe(String topic) throws IOException, InterruptedException {
         return checked(
                 request(OperatorApis.DESCRIBE_SHARDS, new DescribeShardsRequest(topic), DescribeShardsResponse.class));
     }
 
-    /**
-     * Returns the status of each replica on the unfenced brokers, by broker id and shard id. Omits brokers that do not
-     * respond.
-     */
+    /** Returns the status of each replica by broker id and shard id. Omits fenced and unresponsive brokers. */
     Map<Integer, Map<Integer, ShardStatus>> stats(DescribeShardsResponse cluster)
             throws IOException, InterruptedException {
         Map<Integer, Map<Integer, ShardStatus>> stats = new TreeMap<>();

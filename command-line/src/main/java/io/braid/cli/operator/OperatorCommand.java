@@ -44,7 +44,6 @@ public abstract class OperatorCommand implements Callable<Integer> {
         console.line(line);
     }
 
-    /** Flushes standard output. */
     public void flush() {
         console.flush();
     }

@@ -61,9 +61,7 @@ final class OperatorOptions {
         }
     }
 
-    /**
-     * Diagnoses a security mismatch. In that case brokers just close the connection, which does not reveal the cause.
-     */
+    /** Diagnoses security settings that do not match the listener. A broker just closes such a connection. */
     private Optional<String> mismatch() {
         return brokers().stream()
                 .flatMap(broker -> security.mismatch(broker, Map.of()).stream())

@@ -102,10 +102,7 @@ public final class ShardView {
         return line;
     }
 
-    /**
-     * Adds the progress of the slowest new replica, as a percentage of the leader's entries, and the estimated time
-     * until it catches up.
-     */
+    /** Adds the percentage of the leader's entries that the slowest new replica has, and its estimated time left. */
     private void progress(ShardImage shard, Map<String, Object> line) {
         Optional<ShardStatus> leader = of(now, shard.leader(), shard.id());
         if (leader.isEmpty() || shard.adding().isEmpty()) {

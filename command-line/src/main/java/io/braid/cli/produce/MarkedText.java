@@ -85,7 +85,7 @@ final class MarkedText extends InputStream {
         return new SequenceInputStream(consumed, in);
     }
 
-    /** Almost any bytes decode as UTF-16, so a final single-byte newline also indicates binary data. */
+    /** Returns whether a line is text. Almost any bytes decode as UTF-16, so a one-byte newline also rules it out. */
     private boolean isText(byte[] line) {
         boolean foreignNewline = line.length > 0 && line[line.length - 1] == '\n' && !endsWithNewline(line);
         return line.length <= maxLineBytes
@@ -125,7 +125,7 @@ final class MarkedText extends InputStream {
         return count;
     }
 
-    /** Reads a line including its newline, or stops just beyond the limit. Returns no bytes at the end of the input. */
+    /** Reads a line with its newline, stopping just beyond the limit. Returns no bytes at the end of the input. */
     private byte[] readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         byte[] unit = new byte[newline.length];

@@ -111,7 +111,8 @@ final class QuorumOptions {
         }
         List<HostPort> controllers =
                 Endpoint.CONTROLLERS.resolve(controller, Map.of(), security.source(), System.getenv());
-        // The client finds the active controller through any other; the last address is left to report the failure.
+        // Any controller leads to the active one. The last address is not probed, so that the client reports the
+        // failure.
         return controllers.subList(0, controllers.size() - 1).stream()
                 .filter(QuorumOptions::isReachable)
                 .findFirst()

@@ -15,9 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * An in-process cluster of three combined broker and controller nodes on free loopback ports. Confined to one thread.
- */
+/** An in-process cluster of three broker and controller nodes on free loopback ports. Confined to one thread. */
 final class RehearsedCluster implements AutoCloseable {
     private static final int NODES = 3;
 

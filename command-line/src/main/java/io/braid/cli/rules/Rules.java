@@ -55,13 +55,13 @@ final class Rules implements AutoCloseable {
         return settings(List.of(prefix)).get(prefix);
     }
 
-    /** Passes the rules with matching prefixes to the consumer, sorted by prefix. */
+    /** Passes the rules with matching prefixes to {@code each}, sorted by prefix. */
     void forEach(Predicate<String> prefixes, BiConsumer<String, Map<String, String>> each)
             throws InterruptedException, ExecutionException {
         List<String> wanted = prefixes().stream().filter(prefixes).sorted().toList();
         for (int from = 0; from < wanted.size(); from += PAGE) {
             settings(wanted.subList(from, Math.min(wanted.size(), from + PAGE))).forEach((prefix, settings) -> {
-                if (!settings.isEmpty()) { // an empty rule was just deleted
+                if (!settings.isEmpty()) { // an empty rule has just been deleted
                     each.accept(prefix, settings);
                 }
             });
@@ -97,10 +97,7 @@ final class Rules implements AutoCloseable {
                 .toList();
     }
 
-    /**
-     * Lists the rules with Braid's own client, because Kafka's admin client can only list them together with all
-     * topics.
-     */
+    /** Lists the rules with Braid's own client. Kafka's admin client can only list them along with all topics. */
     private List<ConfigResource> listRuleResources() {
         ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(TIMEOUT);
         options.setUp(config);

@@ -16,9 +16,7 @@ public final class SecretFile {
 
     private SecretFile() {}
 
-    /**
-     * Replaces the file with one that only its owner can read. The permissions are set before the content is written.
-     */
+    /** Replaces the file with one that only its owner can read, setting the permissions before writing content. */
     public static void write(Path file, String text) throws IOException {
         Files.deleteIfExists(file);
         Files.createFile(file);

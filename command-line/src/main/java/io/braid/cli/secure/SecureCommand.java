@@ -25,10 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * Generates the certificates, credentials and configuration with which a new cluster, its nodes and its clients
- * authenticate each other.
- */
+/** Generates the certificates, credentials and configuration that secure a new cluster. */
 @Command(
         name = "secure",
         description = {

@@ -114,10 +114,7 @@ public final class KafkaSettings {
         return supported;
     }
 
-    /**
-     * Returns the duration given for a key in milliseconds, if any. Braid's clients require durations to be positive
-     * and finite.
-     */
+    /** Returns the duration given for a key, if any, clamped to the positive, finite range of Braid's clients. */
     Optional<Duration> takeTime(String key) {
         return has(key) ? Optional.of(takeTimeOrDefault(key)) : Optional.empty();
     }

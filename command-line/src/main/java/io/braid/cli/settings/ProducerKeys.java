@@ -73,8 +73,8 @@ final class ProducerKeys {
     }
 
     /**
-     * The delivery timeout must cover the linger time plus the request timeout. Unless it is set explicitly, it is
-     * raised to their sum.
+     * Maps the time settings. The delivery timeout must be at least the linger time plus the request timeout. Unless it
+     * is set explicitly, it is raised to that sum if necessary.
      */
     private void times(ProducerBuilder<?, ?> producer) {
         settings.takeWithin(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0, Integer.MAX_VALUE)

@@ -136,10 +136,7 @@ final class ShardsThrottleCommand implements Callable<Integer> {
         return new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET);
     }
 
-    /**
-     * Prints the values that each broker reports. They may be briefly stale, because a broker applies a change with its
-     * next metadata update.
-     */
+    /** Prints each broker's values. They may be briefly stale, until the broker's next metadata update. */
     private void show(TopicsClient client, List<Integer> running) throws InterruptedException, ExecutionException {
         List<ConfigResource> resources =
                 running.stream().map(id -> resource(Integer.toString(id))).toList();

@@ -5,9 +5,7 @@ import java.util.Optional;
 
 /** Warns about topics that exceed the limits of third-party clients. */
 final class ClientLimits {
-    /**
-     * {@code RD_KAFKAP_PARTITIONS_MAX}. Above it, librdkafka and all clients built on it reject the topic's metadata.
-     */
+    /** librdkafka's {@code RD_KAFKAP_PARTITIONS_MAX}. Clients built on it reject the metadata of a larger topic. */
     static final int LIBRDKAFKA_PARTITIONS = 100_000;
 
     private ClientLimits() {}

@@ -44,10 +44,7 @@ final class PagedTopicCatalog implements TopicCatalog {
     private static final int DELETION_MS = 1000;
     /** The number of topic names per request. The request for each page repeats them. */
     private static final int NAMES_PER_REQUEST = 500;
-    /**
-     * Sorts before every character that is legal in a topic name, so appending it to a name gives a lower bound for the
-     * next name.
-     */
+    /** Sorts before every legal character, so a topic name plus this suffix is a lower bound for the next name. */
     private static final String SUCCESSOR_SUFFIX = "!";
 
     private static final int DESCRIBE_CONFIGS_VERSIONS = 4;
@@ -148,7 +145,8 @@ final class PagedTopicCatalog implements TopicCatalog {
          * Passes the contents of a page to the visitor.
          *
          * @param started the topic that the previous page left unfinished
-         * @param next the topic at which the next page starts, at {@code nextPartition}
+         * @param next the topic at which the next page starts
+         * @param nextPartition the partition at which the next page starts
          */
         private void visitPage(
                 DescribeTopicPartitionsResponseData page, String started, String next, int nextPartition) {
@@ -237,7 +235,8 @@ final class PagedTopicCatalog implements TopicCatalog {
     /**
      * Describes the configs of topics.
      *
-     * @param keys the keys to describe with their synonyms, by topic; empty for all keys without synonyms
+     * @param keys the keys to describe for each topic, in which case the response includes synonyms. If the map is
+     *     empty, all keys are described and synonyms are omitted
      */
     private List<DescribeConfigsResult> describeConfigs(Collection<String> topics, Map<String, List<String>> keys) {
         DescribeConfigsRequestData request = new DescribeConfigsRequestData().setIncludeSynonyms(!keys.isEmpty());

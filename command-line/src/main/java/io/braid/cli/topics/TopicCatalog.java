@@ -86,7 +86,7 @@ public interface TopicCatalog extends AutoCloseable {
         return open(options, PagedTopicCatalog::isSupported);
     }
 
-    /** Opens a catalog for {@link #count} and {@link #delete}, which run on the brokers if they support it. */
+    /** Opens a catalog for {@link #count} and {@link #delete}, which the brokers execute if they support that. */
     static TopicCatalog openToDelete(ClientOptions options) {
         return open(options, PagedTopicCatalog::supportsDeletion);
     }

@@ -21,7 +21,7 @@ final class TopicUsage {
     private final String prefix;
     private final String separator;
     private final boolean stored;
-    private TopicSum open = TopicSum.none(""); // may continue in the next range
+    private TopicSum open = TopicSum.none(""); // the sum in progress, which may continue in the next range
 
     /**
      * Creates an aggregation.
@@ -38,7 +38,7 @@ final class TopicUsage {
     }
 
     /**
-     * Passes the sums to the consumer in prefix order, or none if no topic matches.
+     * Passes the sums to {@code each} in prefix order, or none if no topic matches.
      *
      * @param progress counts the topics
      */

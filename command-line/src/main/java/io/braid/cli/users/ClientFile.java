@@ -65,7 +65,7 @@ final class ClientFile {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
-    /** Escapes a value so that every properties parser can read it, including those that support only Latin-1. */
+    /** Escapes a value so that every properties parser can read it, even one that supports only Latin-1. */
     private static String escaped(String value) {
         return value.chars()
                 .mapToObj(c ->

@@ -40,7 +40,6 @@ final class UsersListCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the names of the user's mechanisms. */
     static List<String> mechanisms(UserScramCredentialsDescription description) {
         return description.credentialInfos().stream()
                 .map(info -> info.mechanism())

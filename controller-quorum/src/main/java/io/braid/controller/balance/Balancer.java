@@ -77,10 +77,7 @@ public final class Balancer {
         return new BalancePlan(layout.moves(), layout.bytesToMove(), bound, before, layout.brokerLoads(), stuck);
     }
 
-    /**
-     * Moves a replica to the least-loaded of the brokers that give the best rack diversity. Returns false if no broker
-     * is available.
-     */
+    /** Moves a replica to the best broker by rack diversity, then by load. Returns false if there is none. */
     private boolean leave(int shard, int from) {
         int best = -1;
         for (int to : layout.eligibleBrokers()) {
@@ -99,8 +96,6 @@ public final class Balancer {
         }
         return best >= 0;
     }
-
-    // ---- balancing
 
     private void weigh() {
         layout.eligibleBrokers().forEach(broker -> weights.put(broker, 0.0));
@@ -122,9 +117,7 @@ public final class Balancer {
         }
     }
 
-    /**
-     * Moves the replica that helps most. Returns false if no move helps, or if all brokers are within the tolerance.
-     */
+    /** Makes the move that helps most. Returns false if none helps, or if all brokers are within the tolerance. */
     private boolean moveOne(boolean overshoot) {
         List<Integer> byWeight = new ArrayList<>(layout.eligibleBrokers());
         byWeight.sort(
@@ -183,8 +176,6 @@ public final class Balancer {
         }
         return best;
     }
-
-    // ---- lower bound
 
     private Map<Integer, List<Integer>> held() {
         Map<Integer, List<Integer>> held = new HashMap<>();

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The planned replicas of each shard while a plan is computed. A shard that is already moving counts at its target and
- * is not changed. Owned by one thread.
+ * The planned replicas of each shard while a plan is computed. A shard that is already moving is treated as if its move
+ * had completed, and the plan does not change it. Owned by one thread.
  */
 final class Layout {
     private final Map<Integer, ShardLoad> loads;
@@ -75,7 +75,7 @@ final class Layout {
         return racks(shard, from, to) >= racks(shard, from, from);
     }
 
-    /** Returns the shard's rack count if one broker replaced another. */
+    /** Returns the number of racks that the shard would span if broker {@code to} replaced broker {@code from}. */
     int racks(int shard, int from, int to) {
         Set<String> distinct = new HashSet<>();
         for (int broker : replicas.get(shard)) {

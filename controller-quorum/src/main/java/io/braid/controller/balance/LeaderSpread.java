@@ -30,7 +30,7 @@ final class LeaderSpread {
         }
     }
 
-    /** Terminates because every path moves one leadership to a broker that has at least two fewer. */
+    /** Balances the leaders. Terminates because each path moves a leadership to a broker with at least two fewer. */
     void even() {
         while (giveOneAway()) {
             // Each iteration starts with the broker that leads the most shards.

@@ -7,6 +7,6 @@ package io.braid.controller.balance;
  * @param bytesPerSecond its write rate
  */
 public record ShardLoad(long bytes, double bytesPerSecond) {
-    /** The load of a shard without statistics, which has no log. */
+    /** The load of a shard that has no statistics because it has no log. */
     public static final ShardLoad NONE = new ShardLoad(0, 0);
 }

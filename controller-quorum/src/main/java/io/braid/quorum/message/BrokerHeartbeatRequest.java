@@ -25,11 +25,7 @@ public final class BrokerHeartbeatRequest extends VendorMessage {
         super(VendorApis.BROKER_HEARTBEAT);
     }
 
-    /**
-     * Creates a heartbeat.
-     *
-     * @param version the metadata version that the broker has
-     */
+    /** Creates a heartbeat. {@code version} is the version of the broker's metadata image. */
     public BrokerHeartbeatRequest(int brokerId, long brokerEpoch, long version, DesiredState desiredState) {
         this();
         this.brokerId = brokerId;

@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Reports whether the broker is fenced, and the metadata version that reflects this. */
+/** Reports whether the broker is fenced, and the image version that reflects this. */
 public final class BrokerHeartbeatResponse extends VendorResponse {
     private boolean fenced = true;
     private long version;

@@ -17,11 +17,7 @@ public final class FetchMetadataRequest extends VendorMessage {
         super(VendorApis.FETCH_METADATA);
     }
 
-    /**
-     * Creates a request.
-     *
-     * @param afterVersion the version of the broker's image
-     */
+    /** Creates a request. {@code afterVersion} is the version of the broker's metadata image. */
     public FetchMetadataRequest(int brokerId, long afterVersion, int maxWaitMs, int maxBytes) {
         this();
         this.brokerId = brokerId;

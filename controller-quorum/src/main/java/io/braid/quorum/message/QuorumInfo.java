@@ -31,7 +31,7 @@ public record QuorumInfo(
     /**
      * A broker, which follows the metadata but does not vote.
      *
-     * @param logEndIndex the index after the latest metadata version that it reported
+     * @param logEndIndex the index after the latest image version that it reported
      * @param silentMs the time since its last heartbeat
      */
     public record ObserverInfo(int nodeId, long logEndIndex, long silentMs) {}

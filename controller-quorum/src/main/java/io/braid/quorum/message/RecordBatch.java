@@ -6,12 +6,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 
-/**
- * The records of one command.
- *
- * @param before the metadata version that they apply to
- * @param version the resulting version
- */
+/** The metadata records of one command, which advance the image from version {@code before} to {@code version}. */
 public record RecordBatch(long before, long version, List<MetadataRecord> records) {
     public RecordBatch {
         records = List.copyOf(records);

@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 import java.util.Objects;
 
-/** Registers a broker with the active controller, which from then on associates the connection with the broker. */
+/** Registers a broker with the active controller, which then associates the connection with that broker. */
 public final class RegisterBrokerRequest extends VendorMessage {
     private byte[] proposal = {};
     private String clusterId = "";

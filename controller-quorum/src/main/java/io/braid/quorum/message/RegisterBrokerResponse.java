@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The broker epoch, and the metadata version that reflects the registration. */
+/** The broker epoch, and the image version that reflects the registration. */
 public final class RegisterBrokerResponse extends VendorResponse {
     private long brokerEpoch = -1;
     private long version;

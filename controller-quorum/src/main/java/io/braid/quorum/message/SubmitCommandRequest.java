@@ -12,11 +12,7 @@ public final class SubmitCommandRequest extends VendorMessage {
         super(VendorApis.SUBMIT_COMMAND);
     }
 
-    /**
-     * Creates a request.
-     *
-     * @param proposal an encoded command with its request id
-     */
+    /** Creates a request. {@code proposal} is an encoded command with its request id. */
     public SubmitCommandRequest(byte[] proposal) {
         this();
         this.proposal = proposal;

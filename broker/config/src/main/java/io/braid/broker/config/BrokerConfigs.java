@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * The configuration of this broker: the static values, overridden by the dynamic values from AlterConfigs. Immutable.
- */
+/** This broker's configuration: the static values, overridden by dynamic values from AlterConfigs. Immutable. */
 public final class BrokerConfigs {
 
     private static final int MAX_UNKNOWN_NAME = 250;

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param view the key as DescribeConfigs shows it under the alias
  * @param key the key that the alias sets
- * @param factor the multiplier for values; 1 if the unit is the same
+ * @param factor the multiplier that converts the alias's unit to the key's unit; 1 if they are the same
  */
 record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
 
@@ -55,7 +55,7 @@ record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
         return Long.toString(count < 0 ? count : Math.multiplyExact(count, factor));
     }
 
-    /** Converts a value of the key to a value of the alias, or to an empty string if the conversion is not exact. */
+    /** Converts a value of the key to the alias's unit. Returns an empty string if the conversion is not exact. */
     String fromKey(String text) {
         return factor == 1 ? text : divided(text, factor);
     }

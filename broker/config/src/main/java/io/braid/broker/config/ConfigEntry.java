@@ -27,10 +27,7 @@ public record ConfigEntry(
         return new ConfigEntry(key, effective.value(), effective.source(), readOnly, understood);
     }
 
-    /**
-     * Returns a copy without the default among its synonyms, for keys that do not inherit their default from another
-     * key.
-     */
+    /** Returns a copy without the default among its synonyms. Used for keys that inherit from no other key. */
     ConfigEntry withoutDefault() {
         return new ConfigEntry(
                 key,

@@ -80,9 +80,7 @@ public final class ConfigKey<T> {
         return new ConfigKey<>(name, type, key.defaultText(), unit, doc, change, key.name(), ignored);
     }
 
-    /**
-     * Returns a copy that is accepted for compatibility but has no effect; {@code reason} explains what happens instead.
-     */
+    /** Returns a copy that is accepted for compatibility but has no effect, for the given reason. */
     ConfigKey<T> ignored(String reason) {
         return new ConfigKey<>(name, type, defaultText, unit, doc, change, brokerKey, reason);
     }
@@ -125,7 +123,7 @@ public final class ConfigKey<T> {
         return brokerKey.isEmpty() ? Optional.empty() : Optional.of(brokerKey);
     }
 
-    /** Returns the reason why the key has no effect, or empty if it has one. */
+    /** Returns the reason why the key has no effect, or empty if the key is effective. */
     public Optional<String> ignored() {
         return ignored.isEmpty() ? Optional.empty() : Optional.of(ignored);
     }

@@ -86,7 +86,7 @@ public final class ConfigTable {
             return this;
         }
 
-        /** Rejects unknown keys that start with the prefix, giving {@code why} as the reason. */
+        /** Rejects unknown keys that start with the prefix, and reports {@code reason} to the user. */
         Builder reject(String prefix, String reason) {
             unsupportedPrefixes.add(new UnsupportedPrefix(prefix, reason));
             return this;
@@ -162,7 +162,7 @@ public final class ConfigTable {
         return Optional.of(checkUnsupported(name, text).orElseGet(() -> unknown(name, text)));
     }
 
-    /** Returns the problem for an unsupported key, regardless of its value, or empty if the key is merely unknown. */
+    /** Returns the problem if the key is unsupported, whatever its value, or empty if it is merely unknown. */
     Optional<ConfigProblem> checkUnsupported(String name, String text) {
         return unsupportedPrefixes.stream()
                 .filter(rejection -> name.startsWith(rejection.prefix()))
@@ -170,10 +170,7 @@ public final class ConfigTable {
                 .map(rejection -> new ConfigProblem(name, text, rejection.why()));
     }
 
-    /**
-     * Returns the name of the key that {@code name} refers to and all its aliases, or only {@code name} if there is no
-     * such key.
-     */
+    /** Returns all names of a key, given its main name or an alias. An unknown name is returned by itself. */
     Set<String> names(String name) {
         String key = aliases.stream()
                 .filter(alias -> alias.name().equals(name))

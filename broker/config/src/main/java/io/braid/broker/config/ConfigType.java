@@ -46,7 +46,7 @@ public final class ConfigType<T> {
          * Parses a value.
          *
          * @param text the trimmed value, never null
-         * @throws IllegalArgumentException if the value is invalid; the user sees the message only for a
+         * @throws IllegalArgumentException if the value is invalid; the user sees the message only for an
          *     {@link InvalidValueException}
          */
         T parse(String text);
@@ -120,7 +120,6 @@ public final class ConfigType<T> {
         });
     }
 
-    /** Any string. */
     public static ConfigType<String> text() {
         return of(Wire.STRING, "a string", text -> text);
     }

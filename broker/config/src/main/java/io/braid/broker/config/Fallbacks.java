@@ -20,7 +20,7 @@ final class Fallbacks {
 
     private Fallbacks() {}
 
-    /** Returns the fallbacks that apply, given the user's settings in Braid's own keys. */
+    /** Returns the fallbacks that apply, given the user's settings after translation to Braid's keys. */
     static Map<String, String> applicable(Map<String, String> fallbacks, Map<String, String> given) {
         Map<String, String> used = new HashMap<>(fallbacks);
         used.keySet().removeIf(key -> NodeKeys.TABLE.names(key).stream().anyMatch(given::containsKey));
@@ -70,7 +70,7 @@ final class Fallbacks {
         });
     }
 
-    /** Configurations written for Kafka often give port 9094 or 9095 to clients. */
+    /** Moves fallback peer listeners off client ports. Kafka configurations often give 9094 or 9095 to clients. */
     private static void avoidClientPorts(Map<String, String> used, RawSettings node) {
         for (ConfigKey<HostPort> key : List.of(NodeKeys.RAFT_LISTENER, NodeKeys.INTER_BROKER_LISTENER)) {
             HostPort address = node.get(key);
@@ -87,7 +87,7 @@ final class Fallbacks {
         }
     }
 
-    /** Without TLS among nodes, peer listeners bypass authentication, so a secured single node does not expose them. */
+    /** Drops the fallback peer addresses of a secured single node: without TLS, they would bypass authentication. */
     private static void keepPeerListenersLocal(Map<String, String> used, RawSettings node) {
         int voters = node.get(QuorumKeys.VOTERS).size();
         String advertised = NodeKeys.ADVERTISED_INTER_BROKER_LISTENER.name();
@@ -107,8 +107,9 @@ final class Fallbacks {
     }
 
     /**
-     * Returns the fallback for {@code log.dirs} if it holds a node's data and the given directories do not. Images up to
-     * 0.2.0 stored their data there even if the file or a {@code KAFKA_*} variable named other directories.
+     * Returns the fallback for {@code log.dirs} if it holds a node's data and the given directories do not. Container
+     * images up to release 0.2.0 stored their data in the fallback directory even if the configuration file or a
+     * {@code KAFKA_*} variable named other directories.
      */
     static Optional<String> directoriesWithData(Map<String, String> fallbacks, String given) {
         return Optional.ofNullable(fallbacks.get(NodeKeys.LOG_DIRS.name()))

@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The configuration of groups (resource GROUP): the group's override if it has one, otherwise the broker's value.
- * Immutable.
- */
+/** The configuration of groups (resource GROUP). Unset keys use the broker's values. Immutable. */
 public final class GroupConfigs {
 
     /** The broker keys that limit a group's override. */

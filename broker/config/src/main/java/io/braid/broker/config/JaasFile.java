@@ -24,7 +24,7 @@ final class JaasFile {
 
     private static final String SECTION = "KafkaServer";
 
-    /** The login module of each mechanism that has options on a broker. SCRAM users are stored in the metadata. */
+    /** The login module of each mechanism that has JAAS options. SCRAM has none: its users are in the metadata. */
     private static final Map<String, String> MODULES =
             Map.of("PLAIN", "PlainLoginModule", "GSSAPI", "Krb5LoginModule", "OAUTHBEARER", "OAuthBearerLoginModule");
 
@@ -84,7 +84,7 @@ final class JaasFile {
         return entries == null ? List.of() : List.of(entries);
     }
 
-    /** Formats the entries of one module as a single entry; the first entry that has an option determines its value. */
+    /** Merges the entries of one module into a single entry. If several set an option, the first one wins. */
     private static Optional<String> module(List<AppConfigurationEntry> section, String simpleName) {
         List<AppConfigurationEntry> entries = section.stream()
                 .filter(entry -> entry.getLoginModuleName().endsWith("." + simpleName))

@@ -49,8 +49,9 @@ final class KafkaControllers {
     }
 
     /**
-     * A voter uses the port after its controller port for Raft, which configurations for Kafka often give to clients. The
-     * only controller needs no Raft port if it is not listed as a voter.
+     * Removes a sole controller from the voters if its Raft port collides with a client listener. By default, a voter
+     * uses its controller port plus one for Raft, and Kafka configurations often give that port to clients. A sole
+     * controller that is not listed as a voter needs no Raft port.
      */
     private static void freeRaftPort(Map<String, String> texts) {
         RawSettings node = new RawSettings(texts);
@@ -71,7 +72,7 @@ final class KafkaControllers {
         }
     }
 
-    /** Like Kafka, advertises the machine's canonical name for listeners without a host if nothing is advertised. */
+    /** Advertises the machine's canonical name for listeners without a host, as Kafka does by default. */
     private static void advertiseHostName(Map<String, String> texts) {
         RawSettings node = new RawSettings(texts);
         if (node.has(NodeKeys.ADVERTISED_LISTENERS)) {

@@ -33,7 +33,7 @@ final class KafkaVariables {
             "KAFKA_SSL_KEY_CREDENTIALS", "ssl.key.password",
             "KAFKA_SSL_TRUSTSTORE_CREDENTIALS", "ssl.truststore.password");
 
-    /** Unsupported keys that restrict clients, or that change the meaning of other values. */
+    /** Prefixes of unsupported keys that are unsafe to ignore: they restrict clients or reinterpret other values. */
     private static final List<String> NEVER_IGNORED = List.of(
             ListenerConfig.PREFIX,
             "principal.builder.class",
@@ -115,7 +115,6 @@ final class KafkaVariables {
         variables.put(key, variable);
     }
 
-    /** Returns the values by key. */
     Map<String, String> settings() {
         return settings;
     }

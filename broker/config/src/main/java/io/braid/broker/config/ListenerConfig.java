@@ -62,7 +62,7 @@ public final class ListenerConfig {
 
     /**
      * Returns the listener's protocol from {@code listener.security.protocol.map}, or else the protocol that matches
-     * its name. For any other name, returns PLAINTEXT if the node has no security settings, and empty if it has.
+     * its name. For any other name, returns PLAINTEXT if the node has no security settings, and otherwise empty.
      */
     static Optional<SecurityProtocol> protocol(ConfigValues values, Listener listener) {
         Map<String, SecurityProtocol> protocols = values.get(ListenerKeys.PROTOCOLS);
@@ -117,10 +117,7 @@ public final class ListenerConfig {
         return get(key, "");
     }
 
-    /**
-     * Returns the value for this listener and a SASL mechanism. {@code listener.name.NAME.MECHANISM.KEY} takes
-     * precedence.
-     */
+    /** Returns the value for this listener and mechanism. {@code listener.name.NAME.MECHANISM.KEY} wins if set. */
     public <T> T get(ConfigKey<T> key, String mechanism) {
         String own = prefix() + prefixOf(mechanism) + key.name();
         return values.get(key.named(values.isSet(own) ? own : nameOf(key)));

@@ -77,7 +77,7 @@ public final class MemoryKeys {
         return Runtime.getRuntime().maxMemory() / 100 * values.get(percent);
     }
 
-    /** Returns the memory limit of one shard for producer sequence numbers. */
+    /** Returns the memory limit, in bytes, for the producer sequence numbers of one shard. */
     static long producerBytesPerShard(ConfigValues values) {
         long most = values.get(NodeKeys.PRODUCER_STATE_MAX_BYTES);
         if (values.isSet(NodeKeys.PRODUCER_STATE_MAX_BYTES.name())) {

@@ -65,7 +65,7 @@ final class NodeConfigChecks {
         distinctPorts(clients);
     }
 
-    /** Kafka configurations list the controller listeners among the client listeners. */
+    /** Rejects a client listener that is also named in {@code controller.listener.names}. */
     private void controllers(List<Listener> clients) {
         List<String> names = values.get(KafkaKeys.CONTROLLER_LISTENER_NAMES);
         for (Listener listener : clients) {

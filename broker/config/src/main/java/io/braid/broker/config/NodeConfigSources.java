@@ -93,7 +93,7 @@ public final class NodeConfigSources {
         List<ConfigKey<?>> withKafka = restrictions();
         add(given, from);
         List<ConfigKey<?>> remaining = restrictions();
-        // KAFKA_* variables may be meant for another program, so a conflict with them never resolves to an open node.
+        // KAFKA_* variables may be meant for another program, so a conflict with them must never disable security.
         for (ConfigKey<?> key : List.of(NodeKeys.LISTENERS, AccessKeys.AUTHORIZER, SslKeys.CLIENT_AUTH)) {
             boolean changedByKafka = ofFile.contains(key) != withKafka.contains(key);
             boolean repeatedByKafka =
@@ -220,7 +220,7 @@ public final class NodeConfigSources {
         return all;
     }
 
-    /** Returns the values by key, without fallbacks and the JAAS file. */
+    /** Returns the values by key, excluding those from the fallbacks and the JAAS file. */
     public Map<String, String> texts() {
         return Map.copyOf(texts);
     }

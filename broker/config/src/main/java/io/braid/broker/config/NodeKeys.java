@@ -25,7 +25,6 @@ public final class NodeKeys {
             ConfigType.of(Wire.STRING, "host:port, where port 0 selects a free port", HostPort::parse);
     private static final String NAMED_ADDRESSES = "a list of NAME://host:port with unique names";
 
-    // ---- node
     public static final ConfigKey<Integer> NODE_ID = key(
             "node.id",
             integer(0, Integer.MAX_VALUE),
@@ -45,7 +44,6 @@ public final class NodeKeys {
             "",
             "The rack or availability zone of this node. Replicas are spread across racks.");
 
-    // ---- listeners
     public static final ConfigKey<List<Listener>> LISTENERS = key(
             "listeners",
             listOf(NAMED_ADDRESSES, false, Listener::parse),
@@ -114,7 +112,6 @@ public final class NodeKeys {
             "The memory limit for HTTP request bodies and unsent responses. The effective limit is at"
                     + " least 32 MiB. One authenticated user may use half of it.");
 
-    // ---- log
     public static final ConfigKey<List<String>> LOG_DIRS = key(
             "log.dirs",
             listOf("a list of directories", false, t -> t),
@@ -207,7 +204,6 @@ public final class NodeKeys {
             "ms",
             "The interval at which the broker checks for records that are eligible for deletion.");
 
-    // ---- network
     public static final ConfigKey<Integer> NUM_NETWORK_THREADS = key(
                     "num.network.threads",
                     integer(0, 256),
@@ -302,7 +298,6 @@ public final class NodeKeys {
             "The maximum size of the unsent responses on one connection. Above the limit, the node stops"
                     + " reading from the connection until they drain.");
 
-    // ---- produce and fetch
     public static final ConfigKey<Integer> SHARD_THREADS = key(
             "shard.threads",
             integer(1, 256),

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * A view of a node's settings before they are validated, for decisions that combine several sources. An invalid value
- * reads as the default here; validation reports it later.
+ * A node's settings before validation, for decisions that combine several sources. The default is returned in place of
+ * an invalid value, which validation reports later.
  */
 record RawSettings(Map<String, String> texts) {
 

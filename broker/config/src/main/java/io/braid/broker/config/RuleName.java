@@ -5,7 +5,8 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The names of prefix rules in config requests. A rule is addressed as a topic whose name ends in an asterisk, which is
+ * Converts between topic name prefixes and the resource names of their rules. A rule holds the settings for all topics
+ * whose names start with a prefix. Config requests address it as a topic whose name ends in an asterisk, which is
  * illegal in real topic names. Stateless.
  */
 public final class RuleName {
@@ -26,9 +27,7 @@ public final class RuleName {
         return prefix + STAR;
     }
 
-    /**
-     * Returns the synonym name for a value that a topic inherits from a rule, such as {@code devices.*:retention.ms}.
-     */
+    /** Returns the synonym name of a value inherited from a rule, such as {@code devices.*:retention.ms}. */
     static String of(PrefixRules.Rule rule, ConfigKey<?> key) {
         return of(rule.prefix()) + COLON + key.name();
     }

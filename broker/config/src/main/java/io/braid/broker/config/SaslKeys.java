@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Kafka's keys for SASL authentication. Each can be set per listener and per mechanism. See {@link ListenerConfig}. */
+/** Kafka's keys for SASL. Each can be set per listener and per mechanism. See {@link ListenerConfig}. */
 public final class SaslKeys {
     private static final Set<String> KNOWN = Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
 

@@ -13,9 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/**
- * Reads user-edited text files, in UTF-8 or in the encoding that a byte order mark indicates. Stateless and blocking.
- */
+/** Reads user-edited text files as UTF-8, or as a byte order mark indicates. Stateless and blocking. */
 public final class TextFile {
     static final int MAX_BYTES = 16 << 20;
 

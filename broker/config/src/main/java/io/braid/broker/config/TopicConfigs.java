@@ -88,7 +88,7 @@ public final class TopicConfigs {
     /**
      * Like {@link #describe}, but for a rule.
      *
-     * @param shorter the rules whose prefixes are shorter prefixes of this rule's prefix
+     * @param shorter the rules from which this rule inherits, because its prefix starts with theirs
      */
     public List<ConfigEntry> describeRule(
             Map<String, String> own, List<PrefixRules.Rule> shorter, DynamicConfigs dynamic) {
@@ -155,7 +155,7 @@ public final class TopicConfigs {
         for (PrefixRules.Rule rule : rules) {
             String value = rule.settings().get(key.name());
             if (value != null) {
-                // The protocol has no source for rules. A dynamic default for many topics is the closest match.
+                // The protocol has no config source for rules. A dynamic cluster-wide default is the closest match.
                 synonyms.add(new Synonym(RuleName.of(rule, key), value, ConfigSource.DYNAMIC_DEFAULT_BROKER));
             }
         }

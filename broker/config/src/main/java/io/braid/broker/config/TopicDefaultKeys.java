@@ -144,7 +144,7 @@ public final class TopicDefaultKeys {
                     "The default compression.type for topics.")
             .atRunTime();
 
-    // ---- accepted without effect, like the topic keys that inherit from them
+    // The following keys are accepted but have no effect, like the topic keys that inherit from them.
     static final String PASSED_THROUGH =
             "Batches that are recompressed because of compression.type use the codec's default level.";
     static final String SHARED_LOG =

@@ -25,7 +25,6 @@ public final class TopicKeys {
                 return replica;
             });
 
-    // ---- retention and compaction
     public static final ConfigKey<List<String>> CLEANUP = key(
                     "cleanup.policy",
                     TopicDefaultKeys.LOG_CLEANUP_POLICY.type(),
@@ -80,7 +79,6 @@ public final class TopicKeys {
                     "The fraction of a partition that must be uncompacted before the partition is compacted again.")
             .defaultFrom(TopicDefaultKeys.LOG_CLEANER_MIN_CLEANABLE_RATIO);
 
-    // ---- produce requests
     public static final ConfigKey<Integer> MAX_MESSAGE_BYTES = key(
                     "max.message.bytes", integer(0, Integer.MAX_VALUE), "", "bytes", TopicDefaultKeys.LARGEST_BATCH)
             .defaultFrom(TopicDefaultKeys.MESSAGE_MAX_BYTES);
@@ -129,7 +127,6 @@ public final class TopicKeys {
                     "The maximum amount by which a producer's timestamp can be later than the broker's clock.")
             .defaultFrom(TopicDefaultKeys.LOG_TIMESTAMP_AFTER_MAX_MS);
 
-    // ---- segments
     public static final ConfigKey<Long> SEGMENT_MS = key(
                     "segment.ms",
                     longInteger(1, Long.MAX_VALUE),
@@ -158,7 +155,6 @@ public final class TopicKeys {
             "",
             "Whether remote storage is enabled for the topic.");
 
-    // ---- views
     static final ConfigKey<String> VIEW_OF = key(
             TopicImage.VIEW_OF,
             ConfigType.of(ConfigType.Wire.STRING, "a topic name prefix", text -> {
@@ -285,7 +281,7 @@ public final class TopicKeys {
 
     private TopicKeys() {}
 
-    /** Creates an ignored topic key from the ignored broker key that supplies its default. */
+    /** Creates a topic key that has no effect, like the broker key from which it inherits its default. */
     private static <T> ConfigKey<T> like(String name, ConfigKey<T> broker) {
         return key(name, broker.type(), "", broker.unit(), broker.doc())
                 .defaultFrom(broker)

@@ -9,7 +9,6 @@ public enum ViewRecords {
     /** Records stay in the batches in which they were produced. */
     AS_STORED("as-stored");
 
-    /** The name of the configuration key. */
     public static final String KEY = "view.records";
 
     private final String value;
@@ -18,7 +17,6 @@ public enum ViewRecords {
         this.value = value;
     }
 
-    /** Returns the configuration value. */
     public String value() {
         return value;
     }

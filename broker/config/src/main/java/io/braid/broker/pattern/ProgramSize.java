@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * expands anything. Used once, by one thread.
  */
 final class ProgramSize {
-    /** A counted repetition. RE2/J treats a brace as a literal in any other form, such as {@code {,5}} or {@code {05}}. */
+    /** A counted repetition. RE2/J treats any other form, such as {@code {,5}} or {@code {05}}, as literal text. */
     private static final Pattern REPETITION = Pattern.compile("\\{(0|[1-9][0-9]{0,3})(,(0|[1-9][0-9]{0,3})?)?}");
 
     /** RE2/J loops forever when it folds the case of these Cyrillic letters, which are newer than its tables. */
@@ -19,7 +19,10 @@ final class ProgramSize {
 
     static final int LAST_UNFOLDABLE = 0x1C88;
 
-    /** RE2/J folds a range one character at a time up to this code point, unless the range includes all from 'A' to here. */
+    /**
+     * RE2/J case-folds a range one character at a time up to this code point, unless the range covers everything from
+     * 'A' to this code point.
+     */
     private static final int LAST_FOLDED = 0x1044F;
 
     private static final int MAX_FOLDED_CHARACTERS = 1 << 18;
@@ -59,7 +62,7 @@ final class ProgramSize {
     /** An open group, or the entire pattern. */
     private static final class Group {
         private Size closed;
-        /** The operand of a repetition that follows; null at the start of an alternative. */
+        /** The size of the last atom, to which a following repetition applies; null at the start of an alternative. */
         private Size last;
 
         Group(Size overhead) {
@@ -83,7 +86,7 @@ final class ProgramSize {
     private Group group = new Group(CHARACTER.times(2));
 
     private int at;
-    /** Stays set after the scope of the flag ends, which errs on the safe side. */
+    /** Whether the flag {@code i} has appeared. It stays set after the flag's scope ends, which is conservative. */
     private boolean ignoresCase;
 
     private long foldedCharacters;
@@ -190,7 +193,7 @@ final class ProgramSize {
         group.add(CHARACTER);
     }
 
-    /** Reads a character or an escape. Returns its code point, {@link #CLASS}, or 0 for an escape such as {@code \n}. */
+    /** Reads a character or an escape and returns its code point, {@link #CLASS}, or 0 for {@code \n} and the like. */
     private int character() {
         if (!accept("\\")) {
             return codePoint();

@@ -64,7 +64,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
     private final OpenConnections connections;
     private final Duration timeout;
     private final ReadGate gate = new ReadGate();
-    /** The rest of the slice that the decoder was working on when the gate closed. */
+    /** Messages decoded from the rest of the current input slice after the {@link ReadGate} was paused. */
     private final ArrayDeque<HttpObject> decoded = new ArrayDeque<>();
 
     private Future<?> deadline;
@@ -139,8 +139,6 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // ---- reading
-
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (closing || !(message instanceof HttpObject object)) {
@@ -151,7 +149,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         advance();
     }
 
-    /** Consumes decoded input as far as the current request allows, then opens or closes the gate. */
+    /** Consumes decoded input as far as the current request allows, then pauses or resumes the gate. */
     private void advance() {
         while (wantsInput() && !decoded.isEmpty()) {
             HttpObject next = decoded.remove();
@@ -217,8 +215,6 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // ---- rejecting
-
     private void reject(Throwable cause) {
         if (cause instanceof TooLongHttpLineException) {
             reject(
@@ -260,7 +256,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
                 .addListener(sent -> finishOutput());
     }
 
-    /** Closing a socket with unread input would reset the connection, and the client could lose the response. */
+    /** Closes only the output. A full close with unread input causes a reset, which can lose the response. */
     private void finishOutput() {
         channel.shutdownOutput();
     }
@@ -417,7 +413,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             }
         }
 
-        /** Dedicates the connection to events. It keeps reading, because only a read detects that the client has disconnected. */
+        /** Dedicates the connection to an event stream. Reading continues, because only a read detects a disconnect. */
         private void stream(Response response, Consumer<EventStream> source, Runnable done) {
             responded = true;
             sent = true;

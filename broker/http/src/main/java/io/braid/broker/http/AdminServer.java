@@ -47,7 +47,7 @@ public final class AdminServer implements AutoCloseable {
 
     private static final long CLOSE_MS = 2000;
     private static final String API_PREFIX = "/v1";
-    /** Limits the input that a connection holds while its request is in flight. */
+    /** Limits the unprocessed input that a connection buffers while its request is in flight. */
     private static final int MAX_READ_BYTES = 16 << 10;
 
     /** Writes the metrics. */
@@ -105,10 +105,7 @@ public final class AdminServer implements AutoCloseable {
         return start(address, metrics, notReady, failure, security, CONNECTION_TIMEOUT);
     }
 
-    /**
-     * Starts a server with a custom timeout for receiving the next request of a connection, handling it and sending the
-     * response.
-     */
+    /** Starts a server with a custom timeout for receiving a request, handling it and sending the response. */
     static AdminServer start(
             InetSocketAddress address,
             Scrape metrics,
@@ -155,7 +152,6 @@ public final class AdminServer implements AutoCloseable {
                 new DefaultThreadFactory(name, true));
     }
 
-    /** Returns the bound address. */
     public InetSocketAddress localAddress() {
         return (InetSocketAddress) acceptor.localAddress();
     }

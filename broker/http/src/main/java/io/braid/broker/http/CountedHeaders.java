@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 
-/** Request headers with a limited number of fields. A four-byte field occupies more than a hundred bytes of heap. */
+/** Request headers with a limited number of fields, because even a four-byte field takes over 100 bytes of heap. */
 final class CountedHeaders extends DefaultHttpHeaders {
     static final HttpHeadersFactory FACTORY = new HttpHeadersFactory() {
         @Override

@@ -8,7 +8,7 @@ import java.util.function.IntConsumer;
 public interface Exchange {
     Request request();
 
-    /** Marks the request as authenticated and within its user's limits, so that its connection is not closed to make room for others. */
+    /** Marks the request as authenticated and within its user's limits, which exempts its connection from eviction. */
     void admit();
 
     /**
@@ -26,7 +26,7 @@ public interface Exchange {
      */
     void respond(Response response, Runnable sent);
 
-    /** Runs an action when the connection has closed. For event streams, which are the last use of their connection. */
+    /** Runs an action when the connection closes. Intended for event streams, which end with their connection. */
     void onClose(Runnable action);
 
     default void respond(Response response) {

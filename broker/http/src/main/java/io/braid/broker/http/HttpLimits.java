@@ -12,16 +12,16 @@ public final class HttpLimits {
     /** The limit for a request body on any other path, where it is ignored. */
     public static final int MAX_IGNORED_BODY_BYTES = 16 << 10;
 
-    /** Fits a full page of records that ends with the largest record, if JSON doubles the size of each. */
+    /** The limit for a response. A full page plus the largest record fits, even if JSON doubles their size. */
     public static final int MAX_RESPONSE_BYTES = 24 << 20;
 
     /** The limit for list elements or records in one response. */
     public static final int MAX_PAGE_ELEMENTS = 1000;
 
-    /** A page of records ends with the record that exceeds this size. */
+    /** The limit for a page of records. The record that crosses the limit is the last one on the page. */
     public static final int MAX_PAGE_BYTES = 4 << 20;
 
-    /** A larger batch or record is reported with its size only. */
+    /** The limit for a returned batch or record. For a larger one, only the size is reported. */
     public static final int MAX_RECORD_BYTES = 8 << 20;
 
     /** The limit for log bytes that one read scans for matching records. */
@@ -31,7 +31,7 @@ public final class HttpLimits {
     public static final int MAX_RESET_PARTITIONS = 10_000;
     public static final int MAX_CONNECTIONS = 1000;
 
-    /** The limit for unsent responses that require no authentication, such as metrics, across all connections. */
+    /** The limit for the total size of unsent responses that need no authentication, such as metrics. */
     public static final int MAX_PUBLIC_RESPONSE_BYTES = 8 << 20;
 
     /** The limit for in-flight requests under {@code /v1}, across all users. */
@@ -40,10 +40,7 @@ public final class HttpLimits {
     /** The limit for event streams, across all users. */
     public static final int MAX_STREAMS = 200;
 
-    /**
-     * The minimum memory budget, regardless of heap size. It fits the largest response plus the reserve for other
-     * users.
-     */
+    /** The minimum memory budget on any heap. It fits the largest response plus the reserve for other users. */
     public static final int MIN_MEMORY_BYTES = 32 << 20;
 
     /** The share of each global limit that one authenticated user may hold. */

@@ -12,15 +12,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Limits the connections of the listener and the responses that they hold without authentication. It closes old connections instead of rejecting new ones,
- * so that clients who only occupy connections cannot lock out probes, scrapers or users. Owned by the listener's only event loop.
+ * Limits the number of connections and the memory of unsent public responses, which need no authentication. At a limit,
+ * it closes old connections instead of rejecting new ones, so that idle clients cannot lock out probes, scrapers or
+ * users. Owned by the listener's only event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure to close is harmless
 final class OpenConnections {
-    /**
-     * This many responses may be unsent regardless of their size. Otherwise a few scrapers of large metrics would evict
-     * one another.
-     */
+    /** The number of unsent responses allowed at any size, so that a few large scrapes do not evict one another. */
     private static final int MIN_UNSENT = 4;
 
     private final Map<Channel, InetAddress> open = new HashMap<>();
@@ -31,7 +29,7 @@ final class OpenConnections {
 
     private long unsentBytes;
 
-    /** Adds a connection. At the limit, closes the oldest evictable connection of the address that has the most. */
+    /** Adds a connection. At the limit, evicts the oldest connection of the address with the most evictable ones. */
     void add(SocketChannel channel) {
         open.put(channel, channel.remoteAddress().getAddress());
         onIdle(channel);
@@ -51,7 +49,7 @@ final class OpenConnections {
         });
     }
 
-    /** Counts a response that required no authentication. Over the limit, closes the connections whose responses have waited longest. */
+    /** Tracks an unsent public response. Over the limit, closes the connections with the oldest unsent responses. */
     void onPublicResponse(Channel channel, int bytes) {
         if (!open.containsKey(channel)) {
             return;
@@ -72,7 +70,7 @@ final class OpenConnections {
         }
     }
 
-    /** Closes below the TLS handler, which would keep the unsent bytes while it waits to send its closing alert. */
+    /** Closes a connection, bypassing the TLS handler, which would keep unsent bytes until it sends its close alert. */
     private void evict(Channel channel) {
         remove(channel);
         var first = channel.pipeline().firstContext();

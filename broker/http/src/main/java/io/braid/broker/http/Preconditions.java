@@ -62,7 +62,7 @@ public final class Preconditions {
         return ifNoneMatch.filter(Tags::any).isPresent();
     }
 
-    /** Returns the strong tags of {@code If-Match}, one of which must be current; empty if the header is absent or {@code *}. */
+    /** Returns the strong tags of {@code If-Match}; one must be current. Empty if the header is absent or {@code *}. */
     public Optional<List<String>> requiredTags() {
         return ifMatch.filter(tags -> !tags.any()).map(Tags::values);
     }

@@ -6,8 +6,9 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 
 /**
- * Keeps bytes from the HTTP decoder while a request is in flight. Decoded requests need many times the memory of their bytes, so pipelined requests wait
- * here, or in the socket, and reach the decoder in small slices. Owned by the event loop of its connection.
+ * Withholds input from the HTTP decoder while a request is in flight. Decoded requests need many times the memory of
+ * their bytes, so pipelined requests wait here, or in the socket, and reach the decoder in small slices. Owned by the
+ * event loop of its connection.
  */
 final class ReadGate extends ChannelDuplexHandler {
     private static final int SLICE_BYTES = 1 << 10;
@@ -38,7 +39,7 @@ final class ReadGate extends ChannelDuplexHandler {
         drain();
     }
 
-    /** Drops the reads that the decoder requests on its own while the gate is closed. */
+    /** Drops the reads that the decoder requests on its own while the gate is paused. */
     @Override
     public void read(ChannelHandlerContext ignored) {
         if (!paused) {

@@ -66,12 +66,12 @@ public final class Request {
         return Optional.ofNullable(headers.get(name));
     }
 
-    /** Returns the values of all fields with a name as one comma-separated list. */
+    /** Returns the values of all header fields with this name as one comma-separated list. */
     Optional<String> list(CharSequence name) {
         return header(name).map(first -> String.join(",", headers.getAll(name)));
     }
 
-    /** Returns the path prefix that a reverse proxy removed and reported in {@code X-Forwarded-Prefix}, or "". It has no trailing slash. */
+    /** Returns the path prefix from a reverse proxy's {@code X-Forwarded-Prefix}, without a trailing slash, or "". */
     public String prefix() {
         return header("x-forwarded-prefix")
                 .filter(prefix -> PREFIX.matcher(prefix).matches())

@@ -28,7 +28,7 @@ public final class Client implements AutoCloseable {
 
     private static final String LISTENER = "HTTP";
 
-    /** Connection ids. They start high because those of real connections start at 1. */
+    /** The source of connection ids. They start high to avoid the ids of real connections, which start at 1. */
     private static final AtomicLong IDS = new AtomicLong(1L << 48);
 
     private final Gateway gateway;
@@ -74,8 +74,8 @@ public final class Client implements AutoCloseable {
 
     /**
      * Sends idempotent batches, whose bytes count toward quotas. Retries once on NOT_ENOUGH_REPLICAS, because a
-     * partition that has expired the producer's state accepts only the second attempt. The other partitions recognize
-     * their batches as duplicates.
+     * partition on which the producer's state has expired accepts only the second attempt. The other partitions
+     * recognize the resent batches as duplicates.
      */
     public <R extends ApiMessage> CompletableFuture<R> send(
             ApiMessage request, int version, int recordBytes, Class<R> type) {

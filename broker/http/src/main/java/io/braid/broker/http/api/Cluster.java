@@ -11,8 +11,8 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * This broker's view of the cluster, for the routes that expose it. Routes must consult the authorizer before they
- * expose anything.
+ * Gives routes access to this broker's cluster metadata. Routes must consult the authorizer before they expose any of
+ * it.
  *
  * @param nodeId the id of this broker
  */

@@ -86,9 +86,7 @@ final class CrossSiteCheck {
         return end <= 0 ? host : host.substring(0, end);
     }
 
-    /**
-     * Returns whether a host belongs to this node. Any IP address is accepted, because DNS rebinding requires a name.
-     */
+    /** Returns whether a host belongs to this node. Any IP address passes, because DNS rebinding needs a name. */
     private boolean isOurs(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return lower.equals("localhost")

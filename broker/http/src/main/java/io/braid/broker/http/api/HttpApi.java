@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class HttpApi implements HttpService, AutoCloseable {
     private static final int MAX_SECONDS = 45;
 
-    /** A request or stream that needs no more memory than this is bounded by its slot alone. */
+    /** Requests and streams up to this size bypass the memory budget, because their number is already limited. */
     private static final int SMALL_BYTES = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
@@ -151,10 +151,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
                             threads);
         }
 
-        /**
-         * Charges a response to the memory budget until it is sent. The response to a write is never rejected, because
-         * the write has already happened.
-         */
+        /** Charges a response to the memory budget until it is sent. Never rejects the response to a write. */
         private Response reserve(Response built) {
             if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
                 bytes.force(built.bodyBytes());

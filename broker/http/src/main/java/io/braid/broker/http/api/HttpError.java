@@ -73,7 +73,7 @@ public final class HttpError extends RuntimeException {
         return of(Errors.INVALID_REQUEST, message);
     }
 
-    /** Reports that {@code If-Match} or {@code If-None-Match} is false. */
+    /** Creates the error for a failed {@code If-Match} or {@code If-None-Match} condition. */
     public static HttpError preconditionFailed(String message) {
         return new HttpError(HttpResponseStatus.PRECONDITION_FAILED, "PRECONDITION_FAILED", message);
     }

@@ -45,7 +45,7 @@ public final class JsonInput {
 
     private JsonInput() {}
 
-    /** A shared table of field names would retain the names that clients send. */
+    /** Creates a factory without a shared table of field names, which would retain the names that clients send. */
     private static JsonFactory factory(StreamReadConstraints.Builder limits) {
         return JsonFactory.builder()
                 .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -53,14 +53,14 @@ public final class JsonInput {
                 .build();
     }
 
-    /** Parses a small JSON object, or throws a {@link HttpError}. */
+    /** Parses a small JSON object, or throws an {@link HttpError}. */
     static ObjectNode tree(InputStream body) {
         ObjectNode tree = parse(TREES.getFactory(), body, parser -> TREES.<ObjectNode>readTree(parser));
         checkStrings(tree);
         return tree;
     }
 
-    /** Passes a JSON object of any size to a reader, or throws a {@link HttpError}. */
+    /** Passes a JSON object of any size to a reader, or throws an {@link HttpError}. */
     public static <T> T stream(InputStream body, ObjectReader<T> reader) {
         return parse(STREAMS, body, reader);
     }
@@ -89,7 +89,7 @@ public final class JsonInput {
         }
     }
 
-    /** The parser counts characters, and Kafka's protocol counts bytes. */
+    /** Checks the length of all strings in bytes, as Kafka's protocol does. The parser counts only characters. */
     private static void checkStrings(JsonNode node) {
         if (node.isTextual()) {
             checkString(node.textValue());

@@ -21,7 +21,6 @@ public final class OpenApiFile {
                         .with("x-content-type-options", "nosniff")));
     }
 
-    /** Returns the contents of the file. */
     public static byte[] read() {
         try (InputStream file = OpenApiFile.class.getResourceAsStream(FILE)) {
             if (file == null) {

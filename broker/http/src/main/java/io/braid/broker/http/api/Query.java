@@ -17,7 +17,7 @@ public final class Query {
         this.values = values;
     }
 
-    /** @param known the valid parameter names; any other is rejected, because it would be ignored silently */
+    /** Parses a query string. Rejects parameters that are not in {@code known} instead of ignoring them. */
     static Query parse(String text, Set<String> known) {
         Map<String, String> values = new LinkedHashMap<>();
         UrlDecoding.query(text).forEach((name, given) -> {
@@ -85,7 +85,7 @@ public final class Query {
         throw HttpError.invalid(name + "=" + text + " is not one of " + String.join(", ", words));
     }
 
-    /** Parses a time to search for. A time before 1970 becomes 0, because ListOffsets gives negative timestamps other meanings. */
+    /** Parses a timestamp for ListOffsets. Times before 1970 become 0, because negative values are special there. */
     public static long searchTime(String text) {
         return Math.max(0, time(text));
     }

@@ -17,7 +17,7 @@ public record Route(String method, String template, Set<String> parameters, Hand
     @FunctionalInterface
     public interface Handler {
         /**
-         * Returns the response, or throws or fails with a {@link HttpError}. Runs on an HTTP worker thread, so it may
+         * Returns the response, or throws or fails with an {@link HttpError}. Runs on an HTTP worker thread, so it may
          * compute but must not block.
          */
         CompletableFuture<Response> handle(Call call);

@@ -14,11 +14,7 @@ public final class Router {
         this.routes = List.copyOf(routes);
     }
 
-    /**
-     * A matched route.
-     *
-     * @param path the decoded values of the route's path variables
-     */
+    /** A matched route, with the decoded values of its path variables. */
     record Match(Route route, Map<String, String> path) {}
 
     /** Returns the matching route, or throws a 404 or 405 error. */

@@ -9,10 +9,10 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A capacity that users share: request slots, streams or memory. One user may hold {@link HttpLimits#USER_PERCENT} of
- * it, or more for a single request. The last quarter is reserved for users who hold little, so that several busy users
- * cannot lock out another. ANONYMOUS represents all clients of a node without authentication and may hold everything.
- * Thread-safe.
+ * A limited resource that users share: request slots, streams or memory. One user may hold
+ * {@link HttpLimits#USER_PERCENT} percent of it, or more for a single request. The last quarter is reserved for users
+ * who hold little, so that several busy users cannot lock out another. ANONYMOUS is exempt from both rules, because it
+ * represents all clients of a node that has no authentication. Thread-safe.
  */
 public final class SharedCapacity {
     private final String unit;
@@ -25,7 +25,7 @@ public final class SharedCapacity {
      * Creates an unused capacity.
      *
      * @param unit the name of the resource in error messages
-     * @param exempt a lease up to this size is not counted and is never rejected
+     * @param exempt the size up to which a lease is neither counted nor rejected
      */
     SharedCapacity(String unit, long total, long exempt) {
         this.unit = unit;
@@ -48,14 +48,14 @@ public final class SharedCapacity {
             this.user = user;
         }
 
-        /** Grows the lease, or throws a {@link HttpError}. */
+        /** Grows the lease, or throws an {@link HttpError}. */
         public void add(long more) {
             synchronized (SharedCapacity.this) {
                 resize(size + more);
             }
         }
 
-        /** Changes the size, or throws a {@link HttpError}. Shrinking always succeeds. */
+        /** Changes the size, or throws an {@link HttpError}. Shrinking always succeeds. */
         public void resize(long wanted) {
             synchronized (SharedCapacity.this) {
                 Optional<HttpError> rejection = check(counted(wanted) - counted(size));

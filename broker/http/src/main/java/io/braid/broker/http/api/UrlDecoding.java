@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Decodes query strings and path segments. Netty would silently replace invalid UTF-8, so it decodes to Latin-1, one character per byte,
- * and the result is then decoded strictly. Stateless.
+ * Decodes query strings and path segments. Netty would silently replace invalid UTF-8, so this class has Netty decode
+ * to Latin-1, one character per byte, and then decodes those bytes strictly. Stateless.
  */
 final class UrlDecoding {
     private UrlDecoding() {}

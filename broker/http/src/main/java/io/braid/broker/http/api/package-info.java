@@ -1,6 +1,6 @@
 /**
  * The infrastructure of the REST API under {@code /v1}. {@link io.braid.broker.http.api.HttpApi} authenticates a
- * request, finds its route and sends the response. All errors are reported as a
+ * request, finds its route and sends the response. All errors are reported as an
  * {@link io.braid.broker.http.api.HttpError}.
  *
  * <p>A route translates its request into Kafka and Braid protocol requests, which

@@ -27,11 +27,7 @@ public final class ClusterRoutes {
     private final CoordinatorMemory coordinators;
     private final String version;
 
-    /**
-     * Creates the routes.
-     *
-     * @param version the version of this release, or "" if it is unknown
-     */
+    /** Creates the routes. {@code version} is the release version, or "" if it is unknown. */
     public ClusterRoutes(Cluster cluster, RecentTraffic history, CoordinatorMemory coordinators, String version) {
         this.coordinators = coordinators;
         this.cluster = cluster;

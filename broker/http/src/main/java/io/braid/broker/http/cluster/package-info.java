@@ -1,4 +1,2 @@
-/**
- * The REST routes for the cluster: an overview with health issues, brokers, shards, the quorum and the configuration.
- */
+/** The REST routes for the cluster overview, health issues, brokers, shards, quorum and configuration. */
 package io.braid.broker.http.cluster;

@@ -61,10 +61,7 @@ public final class GroupRoutes {
         return GroupView.of(cluster, call);
     }
 
-    /**
-     * Fails fast if the offsets topic does not exist yet. No broker is a coordinator then, so the request would retry
-     * until it timed out.
-     */
+    /** Fails fast if the offsets topic does not exist yet, because without a coordinator the request would time out. */
     private void checkOffsetsTopicExists(Call call) {
         if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
             throw HttpError.of(
@@ -115,7 +112,7 @@ public final class GroupRoutes {
                 });
     }
 
-    /** A group has no ETag, so only {@code *} can match. */
+    /** Checks the request's preconditions. A group has no ETag, so only {@code *} can match. */
     private static void checkPreconditions(Call call, boolean exists) {
         Preconditions conditions = call.preconditions();
         if (exists ? !conditions.holdFor(List.of()) : conditions.hasIfMatch()) {
@@ -123,8 +120,6 @@ public final class GroupRoutes {
                     + (exists ? " exists and has no ETag" : " does not exist"));
         }
     }
-
-    // ---- resetting offsets
 
     private CompletableFuture<Response> reset(Call call) {
         authorize(call, AclOperation.READ);

@@ -36,10 +36,7 @@ final class GroupView {
     /** The maximum number of pages, of 50,000 partitions each, that contribute to the total lag. */
     private static final int MAX_SUMS = 2;
 
-    /**
-     * The fetch budget for the timestamps of unconsumed records. All topics of a page share it, because they are
-     * fetched concurrently.
-     */
+    /** The byte limit for fetching timestamps of unconsumed records. The topics of a page share it equally. */
     private static final int MAX_FETCH_BYTES = 2 << 20;
 
     private final Cluster cluster;
@@ -107,8 +104,6 @@ final class GroupView {
         });
     }
 
-    // ---- time lag
-
     /**
      * Returns the timestamp of the first unconsumed record of each partition. A partition is omitted if the client may
      * not read it or a single fetch does not return the record.
@@ -143,8 +138,6 @@ final class GroupView {
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(done -> since);
     }
-
-    // ---- response
 
     private CompletableFuture<Response> respond(GroupMembersResponse members, GroupPartitionsResponse page, Lag lag) {
         List<Row> rows = new ArrayList<>();

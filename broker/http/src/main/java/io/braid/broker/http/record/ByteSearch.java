@@ -2,7 +2,10 @@ package io.braid.broker.http.record;
 
 import java.nio.ByteBuffer;
 
-/** Searches for a byte string in linear time (Knuth-Morris-Pratt), so that a long filter cannot occupy an HTTP thread for minutes. Immutable. */
+/**
+ * Searches for a byte string in linear time (Knuth-Morris-Pratt), so that a long search string cannot occupy an HTTP
+ * thread for minutes. Immutable.
+ */
 final class ByteSearch {
     private final byte[] wanted;
     /** For each number of matched bytes, the number that still match after a mismatch. */

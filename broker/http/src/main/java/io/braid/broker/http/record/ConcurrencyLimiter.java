@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Limits concurrent tasks. Waiting users take turns, so the tasks of one user delay another user by one task each. Callers bound the queue. Thread-safe. */
+/**
+ * Limits the number of concurrent tasks. Waiting users are served round-robin, so a user's next task waits for at most
+ * one queued task of each other user. Callers must bound the queue. Thread-safe.
+ */
 final class ConcurrencyLimiter {
     private final Map<Principal, ArrayDeque<Runnable>> waiting = new LinkedHashMap<>(); // guarded by this
     private int free; // guarded by this
@@ -52,7 +55,7 @@ final class ConcurrencyLimiter {
         }
     }
 
-    /** Removes the first task of the first user, and moves that user to the end. */
+    /** Removes the first task of the first waiting user, and moves that user to the end of the queue. */
     private Runnable poll() {
         Principal user = waiting.keySet().iterator().next();
         ArrayDeque<Runnable> tasks = waiting.remove(user);

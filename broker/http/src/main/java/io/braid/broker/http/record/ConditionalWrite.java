@@ -12,8 +12,9 @@ import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Applies HTTP preconditions to a write. A partition checks one end offset atomically, so this class tries an offset that satisfies the preconditions, and
- * tries again if the partition reports another end that satisfies them too. Immutable.
+ * Applies HTTP preconditions to a write. A conditional append can require only one end offset, so this class tries an
+ * offset that satisfies the preconditions. If the partition reports a different end offset that also satisfies them, it
+ * retries with that offset. Immutable.
  */
 final class ConditionalWrite {
     private static final int MAX_ATTEMPTS = 20;
@@ -29,10 +30,7 @@ final class ConditionalWrite {
         this.writing = writing;
     }
 
-    /**
-     * Returns whether a write may create its topic. A missing topic is treated as an empty partition for
-     * {@code If-Match: "0"}.
-     */
+    /** Returns whether a write may create its topic. A missing topic satisfies {@code If-Match: "0"}. */
     static boolean allowsCreation(Preconditions conditions) {
         return !conditions.hasIfMatch()
                 || conditions.requiredTags().orElse(List.of()).contains("0");

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * partitions are read from the beginning. Stateless.
  */
 final class Positions {
-    /** Matched against each pair, because a repeated group would recurse once per pair. */
+    /** One partition and offset. A pattern for the entire list would recurse once per pair. */
     private static final Pattern PAIR = Pattern.compile("[0-9]{1,9}:[0-9]{1,18}");
     /** Positions in the form of a JSON object. */
     private static final Pattern OBJECT = Pattern.compile("\\{[0-9:,\"\\s]*}");

@@ -63,10 +63,7 @@ final class ProducerIdPool {
                 });
     }
 
-    /**
-     * Returns a producer id to the pool. Call it only if the outcome of every write is known, because sequence numbers
-     * must have no gaps.
-     */
+    /** Returns a producer id to the pool. All its writes need a known outcome, or sequence numbers could have gaps. */
     void release(Writer writer) {
         if (writer.next.size() < MAX_SEQUENCES) {
             free.add(writer);

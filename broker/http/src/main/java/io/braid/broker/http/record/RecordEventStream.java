@@ -140,11 +140,9 @@ final class RecordEventStream {
         CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS).execute(this::next);
     }
 
-    // ---- events
-
     /**
-     * Charges a chunk to the memory budget until it is sent. If the budget is exhausted, drops the chunk so that its
-     * records are fetched again later.
+     * Encodes a chunk and charges it to the memory budget until it is sent. If the budget is exhausted, restores the
+     * positions and throws, so that the records are fetched again later.
      */
     private ByteArrayOutputStream encodeWithinBudget(List<Fetched> all) {
         Map<Integer, Long> before = Map.copyOf(positions);
@@ -225,9 +223,7 @@ final class RecordEventStream {
         chunk.writeBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /**
-     * Clamps the positions to the available range, after retention has deleted unread records or the log was truncated.
-     */
+    /** Clamps the positions to the available range after retention or truncation has removed records. */
     private CompletableFuture<Void> clampPositions() {
         return source.offsets(positions.keySet(), RecordSource.EARLIEST)
                 .thenCompose(starts -> source.offsets(positions.keySet(), RecordSource.LATEST)

@@ -41,10 +41,7 @@ final class RecordMerge {
         from.forEach((partition, offset) -> buffers.put(partition, new PartitionBuffer(offset, ends.get(partition))));
     }
 
-    /**
-     * Returns the partitions that must be fetched, with their fetch offsets. Empty if every partition has ended or has
-     * a buffered record.
-     */
+    /** Returns the fetch offset of each partition that has no buffered record and has not reached its end. */
     Map<Integer, Long> wanted() {
         Map<Integer, Long> wanted = new TreeMap<>();
         buffers.forEach((partition, lane) -> {

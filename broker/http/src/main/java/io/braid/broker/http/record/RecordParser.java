@@ -44,10 +44,7 @@ public final class RecordParser {
         this.nowMs = nowMs;
     }
 
-    /**
-     * Parses a body that is either a single record or an object with a {@code records} array. Throws a {@link HttpError}
-     * for anything else.
-     */
+    /** Parses a single record or an object with a {@code records} array. Otherwise throws an {@link HttpError}. */
     static List<NewRecord> parse(InputStream body, long nowMs) {
         return JsonInput.stream(body, parser -> new RecordParser(parser, nowMs).body());
     }
@@ -75,7 +72,7 @@ public final class RecordParser {
         return records;
     }
 
-    /** Starts at the first token after the opening brace. */
+    /** Parses one record. The parser must be at the first token after the opening brace. */
     private NewRecord record(String path) throws IOException {
         byte[] key = null;
         byte[] value = null;
@@ -184,7 +181,10 @@ public final class RecordParser {
         return new RecordHeader(name, value);
     }
 
-    /** Returns null for null, a string as UTF-8, {@code {"base64": "..."}} decoded, and any other value as compact JSON. */
+    /**
+     * Converts the current value: null stays null, a string becomes UTF-8, {@code {"base64": "..."}} is decoded, and
+     * any other value becomes compact JSON.
+     */
     private byte[] bytes(String fieldPath) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
             return null;

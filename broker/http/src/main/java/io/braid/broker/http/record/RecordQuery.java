@@ -72,7 +72,7 @@ record RecordQuery(
     }
 
     /**
-     * Parses a query. A position in a deleted topic of the same name means the beginning of this topic.
+     * Parses a query. If the position refers to a deleted topic of the same name, the read starts at the beginning.
      *
      * @param last the id of the last event that a reconnecting client received
      */

@@ -26,7 +26,7 @@ import org.apache.kafka.common.record.internal.Record;
 final class RecordReading {
     private static final int FIRST_BYTES = 128 << 10;
     private static final int LARGEST_BYTES = 2 << 20;
-    /** The limit for records that are buffered while other partitions are fetched. */
+    /** The heap limit for records that are buffered while other partitions are fetched. */
     private static final int MAX_HELD_BYTES = 4 << 20;
 
     private static final int MAX_PAGE_BYTES = HttpLimits.MAX_PAGE_BYTES;
@@ -98,8 +98,6 @@ final class RecordReading {
         return CompletableFuture.completedFuture(from);
     }
 
-    // ---- reading
-
     private CompletableFuture<Response> step() {
         Map<Integer, Long> wanted = merge.wanted();
         while (wanted.isEmpty() && !isFull()) {
@@ -132,7 +130,7 @@ final class RecordReading {
                 .thenCompose(taken -> step());
     }
 
-    /** Ends the page early, so that the client gets the records that its quota was charged for. */
+    /** Ends the page early on a quota violation, so that the client gets the records already charged to its quota. */
     private Void endIfOverQuota(Throwable failure) {
         overQuota = scannedBytes > 0
                 && failure.getCause() instanceof HttpError rejection
@@ -207,8 +205,6 @@ final class RecordReading {
                 headers,
                 record.sizeInBytes());
     }
-
-    // ---- response
 
     private Response toResponse() {
         Map<Integer, Long> next = merge.positions();

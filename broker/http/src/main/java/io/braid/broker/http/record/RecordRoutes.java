@@ -98,8 +98,6 @@ public final class RecordRoutes {
                 + "; read it from the beginning";
     }
 
-    // ---- one record
-
     private CompletableFuture<Response> readOne(Call call) {
         TopicImage topic = cluster.topic(call);
         long partition = call.number("partition");
@@ -145,8 +143,6 @@ public final class RecordRoutes {
         return found.stream().findFirst();
     }
 
-    // ---- writing
-
     private CompletableFuture<Response> write(Call call) {
         String name = call.path("topic");
         cluster.authorize(call, AclOperation.WRITE, name);
@@ -171,7 +167,7 @@ public final class RecordRoutes {
         });
     }
 
-    /** Parses a body, whose records then replace it in the memory budget. */
+    /** Parses a body, and charges the records to the memory budget in place of the body. */
     private CompletableFuture<List<NewRecord>> parse(Call call, ByteArrayInputStream body) {
         Supplier<CompletableFuture<List<NewRecord>>> parsing = () -> {
             List<NewRecord> records = RecordParser.parse(body, System.currentTimeMillis());

@@ -98,7 +98,7 @@ final class RecordScan {
         return next;
     }
 
-    /** Returns whether the codec, a decompressed record or its headers would need too much memory. */
+    /** Returns whether decoding a batch needs too much memory for the codec, a record or its headers. */
     private static boolean isTooLarge(RecordBatch batch, ByteBuffer batches, int at) {
         if (!batch.isCompressed() && batch.sizeInBytes() <= 2 * MAX_HEADERS) { // a header has at least two bytes
             return false;

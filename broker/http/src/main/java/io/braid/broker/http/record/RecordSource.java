@@ -66,7 +66,7 @@ public final class RecordSource {
                 response -> OptionalLong.of(response.offset()));
     }
 
-    /** Counts the records in partitions of a view. A partition is omitted if its leader runs a release that cannot count. */
+    /** Counts the records in each partition of a view. Omits partitions whose leader is too old to support this. */
     public CompletableFuture<Map<Integer, Long>> viewRecords(Collection<Integer> partitions) {
         return listOffsets(
                 partitions,
@@ -74,7 +74,7 @@ public final class RecordSource {
                 ViewQuery::recordsIn);
     }
 
-    /** Returns the offsets at which the last records of a view's partitions start. */
+    /** Returns the offset that is {@code records} records before the end of each partition of a view. */
     CompletableFuture<Map<Integer, Long>> viewTails(Map<Integer, Long> ends, long records) {
         return listOffsets(
                 ends.keySet(),
@@ -113,8 +113,8 @@ public final class RecordSource {
     }
 
     /**
-     * Fetches the batches at or after the positions. While the client's quota allows no records, a fetch without a wait
-     * retries for {@link #MAX_QUOTA_WAIT_MS} and then fails with THROTTLING_QUOTA_EXCEEDED.
+     * Fetches the batches at or after the positions. If {@code maxWaitMs} is 0 and the client is throttled, retries for
+     * up to {@link #MAX_QUOTA_WAIT_MS} and then fails with THROTTLING_QUOTA_EXCEEDED.
      *
      * @param maxWaitMs the maximum time to wait for the first batch
      */

@@ -72,10 +72,7 @@ final class RecordWriting {
         this.expectedEnd = expectedEnd;
     }
 
-    /**
-     * @param onlyAt the end offset that the partition must have for the write to succeed; empty for an
-     *     unconditional write
-     */
+    /** Prepares a write. If {@code onlyAt} is present, the write succeeds only if the partition ends there. */
     static RecordWriting of(
             Client client,
             ProducerIdPool writers,
@@ -99,7 +96,7 @@ final class RecordWriting {
         return writeFrom(0).thenApply(done -> toResponse());
     }
 
-    /** Fails the condition without writing, and reports the partition's current end offset. */
+    /** Fails with a precondition error that reports the partition's current end offset. Writes nothing. */
     CompletableFuture<Response> reject(String reason) {
         int partition = records.get(0).partition;
         return new RecordSource(client, topic)
@@ -217,8 +214,6 @@ final class RecordWriting {
     private boolean isOnePartition() {
         return records.stream().allMatch(one -> one.partition == records.get(0).partition);
     }
-
-    // ---- response
 
     private Response toResponse() {
         Optional<HttpError> rejection =

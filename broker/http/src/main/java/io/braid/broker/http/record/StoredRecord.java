@@ -28,12 +28,7 @@ record StoredRecord(
 
     record Header(String name, Optional<Bytes> value) {}
 
-    /**
-     * A byte string that may be truncated.
-     *
-     * @param retained the retained bytes, read-only
-     * @param truncated whether bytes were dropped
-     */
+    /** A read-only byte string, and whether it was truncated. */
     record Bytes(ByteBuffer retained, boolean truncated) {
         /** Copies up to {@code max} bytes, so that the enclosing buffer can be released. */
         static Optional<Bytes> of(ByteBuffer bytes, int max) {

@@ -21,9 +21,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Computes the stored totals of very many partitions. That takes longer than a request may last, so the totals are
- * computed on demand in the background, one range of partitions at a time with pauses in between. The first request
- * receives no total. Thread-safe.
+ * Computes the record and byte totals of topics and prefixes with very many partitions. That takes longer than a
+ * request may last, so the totals are computed on demand in the background, one range of partitions at a time with
+ * pauses in between, and then cached. The first request receives no total. Thread-safe.
  */
 final class LargeSums {
     private static final long FRESH_NS = TimeUnit.MINUTES.toNanos(2);
@@ -58,7 +58,7 @@ final class LargeSums {
         this.cluster = cluster;
     }
 
-    /** Returns the sum of the topics with a prefix that the client may see. */
+    /** Returns the cached total of the topics with a prefix, counting only those that the client may see. */
     Optional<TopicSum> below(Client client, String prefix) {
         String viewer = client.caller().principal() + "@"
                 + client.caller().remoteAddress().getAddress();
@@ -90,8 +90,6 @@ final class LargeSums {
         sum.ifPresent(found -> known.put(subject, new CachedSum(found, System.nanoTime())));
     }
 
-    // ---- summing one range at a time
-
     private CompletableFuture<TopicSum> add(Client client, Key subject, PartitionCursor from, TopicSum before) {
         return page(client, cluster.nodeId(), subject, from, subject.end()).thenCompose(here -> {
             PartitionCursor next = here.next();
@@ -110,10 +108,7 @@ final class LargeSums {
         });
     }
 
-    /**
-     * Sums the records and bytes that the other brokers store in a range. Topics and partitions are counted by this
-     * broker only.
-     */
+    /** Sums the records and bytes that other brokers store in a range, but not their topic or partition counts. */
     private CompletableFuture<TopicSum> others(Client client, Key subject, PartitionCursor from, PartitionCursor end) {
         ClusterImage image = cluster.image();
         List<CompletableFuture<TopicSumsResponse>> responses = new ArrayList<>();

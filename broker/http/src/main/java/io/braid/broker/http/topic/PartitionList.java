@@ -81,7 +81,7 @@ final class PartitionList {
         });
     }
 
-    /** Returns the sizes of non-empty partitions. Brokers that do not respond or that deny the request are ignored. */
+    /** Returns the sizes of non-empty partitions. Ignores brokers that deny the request or do not respond. */
     private CompletableFuture<Map<Integer, Long>> stored(int from, int to) {
         Map<Integer, Long> found = new HashMap<>();
         if (topic.isView()) {
@@ -124,8 +124,6 @@ final class PartitionList {
         response.results().forEach(directory -> directory.topics().forEach(one -> one.partitions()
                 .forEach(partition -> found.merge(partition.partitionIndex(), partition.partitionSize(), Math::max))));
     }
-
-    // ---- response
 
     private CompletableFuture<Response> respond() {
         Collection<Integer> shown = List.copyOf(sizes.keySet());

@@ -24,8 +24,8 @@ final class StoredSums {
     private StoredSums() {}
 
     /**
-     * Groups the topics in a range by the name component after the prefix, and sums each group. Topics and partitions
-     * are not counted.
+     * Groups the topics in a range by the name component after the prefix, and sums the records and bytes of each
+     * group. The topic and partition counts in the result are 0.
      *
      * @return an empty map if there are too many partitions or a broker does not respond
      */

@@ -51,7 +51,7 @@ final class TopicChanges {
         this.cluster = cluster;
     }
 
-    /** The name is in the body, so only a caller who may create no topic at all is rejected before the body is read. */
+    /** Creates a topic. Its name is in the body, so the early check only denies callers who may create no topic. */
     CompletableFuture<Response> create(Call call) {
         if (!cluster.authorizer().quietly().allowsOnCluster(call.caller(), AclOperation.CREATE)
                 && !cluster.authorizer().allowsOnSome(call.caller(), AclOperation.CREATE, ResourceType.TOPIC)) {
@@ -145,7 +145,7 @@ final class TopicChanges {
         });
     }
 
-    /** The tags of a topic are its id and, if it has one partition, the ETag of the end of its records. */
+    /** Checks the preconditions against the topic id and, with one partition, the ETag of its end offset. */
     private static CompletableFuture<Void> checkPreconditions(Call call, TopicImage topic) {
         Preconditions conditions = call.preconditions();
         String id = topic.id().toString();
@@ -216,7 +216,7 @@ final class TopicChanges {
                         .forEach(result -> HttpError.check(result.errorCode(), result.errorMessage())));
     }
 
-    /** With a precondition, deletes by id, so that a new topic of the same name is safe. */
+    /** Deletes a topic. With a precondition, deletes by id, so that a new topic of the same name is not affected. */
     CompletableFuture<Response> delete(Call call) {
         String name = call.path("topic");
         if (call.preconditions().isEmpty()) {

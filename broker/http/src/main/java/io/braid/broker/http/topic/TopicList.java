@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Lists the topics with a prefix in pages. A page costs its own size plus the hidden topics that it skips, which it never reveals. */
+/**
+ * Lists the topics with a prefix in pages. The time to build a page is proportional to its size plus the number of
+ * topics that it skips because they are hidden from the caller.
+ */
 final class TopicList {
     private final Cluster cluster;
 

@@ -21,11 +21,11 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Lists topics as a tree, grouped by the name component between a prefix and the next separator. The cost of a page
- * depends on its number of entries, not on the topics under them. Small totals are computed immediately and large ones
- * in the background.
+ * depends on its number of entries, not on the number of topics under them. Totals of few partitions are computed
+ * immediately, and the others in the background.
  */
 final class TopicTree {
-    /** The limit for topics per page whose partitions are counted individually. */
+    /** The maximum number of topics that one page visits to add up partition counts. */
     private static final int MAX_COUNTED = 20_000;
 
     /**
@@ -77,7 +77,7 @@ final class TopicTree {
         return found >= 0 ? found : -found - 1;
     }
 
-    /** Returns empty if the caller may describe none of the topics. */
+    /** Summarizes one branch or topic. Returns empty if the caller may describe none of its topics. */
     private Optional<Level> level(
             Call call, ClusterImage image, List<String> names, String text, boolean isTopic, int room) {
         boolean seesAll = !isTopic
@@ -103,12 +103,7 @@ final class TopicTree {
         return topics == 0 ? Optional.empty() : Optional.of(new Level(text, isTopic, topics, partitions));
     }
 
-    // ---- stored totals
-
-    /**
-     * Returns the totals by level name. Levels are omitted if they have very many partitions or a broker does not
-     * respond.
-     */
+    /** Returns the totals by level name. Omits a level if it has too many partitions or a broker does not respond. */
     private static CompletableFuture<Map<String, TopicSum>> stored(
             Client client, ClusterImage image, String prefix, String separator, List<Level> levels) {
         Map<String, TopicSum> sums = new HashMap<>();
