@@ -7,7 +7,7 @@ package io.braid.protocol.records;
 final class Crc32cShift {
     private static final int POLYNOMIAL = 0x82F63B78; // reflected
     private static final int ONE = 1 << 31; // x^0, reflected
-    private static final int[] X_TO_POWER_OF_TWO = new int[32]; // x^(2^n)
+    private static final int[] X_TO_POWER_OF_TWO = new int[Integer.SIZE + 3]; // x^(2^n)
 
     static {
         int power = 1 << 30; // x^1
@@ -32,7 +32,7 @@ final class Crc32cShift {
         int n = 3; // a byte is x^8 = x^(2^3)
         for (int rest = bytes; rest != 0; rest >>>= 1) {
             if ((rest & 1) != 0) {
-                result = multiply(X_TO_POWER_OF_TWO[n & 31], result);
+                result = multiply(X_TO_POWER_OF_TWO[n], result);
             }
             n++;
         }
