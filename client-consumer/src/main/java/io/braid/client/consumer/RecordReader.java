@@ -201,7 +201,7 @@ final class RecordReader {
             return List.of();
         }
         if (count < 0 || count > Math.min(MAX_HEADERS, body.remaining())) {
-            throw new IOException(count + " headers");
+            throw new IOException("invalid number of record headers: " + count);
         }
         List<RecordHeader> headers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -19,7 +19,8 @@ public final class ListedTopic extends TopicRoute {
     public ListedTopic(String name, Uuid id, int[] leaders, int[] epochs) {
         super(name, id, leaders.length);
         if (epochs.length != leaders.length) {
-            throw new IllegalArgumentException(leaders.length + " leaders, " + epochs.length + " epochs");
+            throw new IllegalArgumentException("each partition needs a leader and an epoch, but there are "
+                    + leaders.length + " leaders and " + epochs.length + " epochs");
         }
         this.leaders = leaders;
         this.epochs = epochs;

@@ -65,7 +65,7 @@ final class AppendedOrder {
             long fromEntry = lsn;
             long needed = length <= 0 ? 0 : take(chunk(view, (int) length), endLsn, pass);
             if (position == from && length == left && lsn < endLsn && pass.canContinue()) {
-                throw corruption("no entry " + lsn + " at position " + position);
+                throw corruption("no entry with LSN " + lsn + " at position " + position);
             }
             wanted = Math.max(needed, position == from ? 2 * wanted : CHUNK_BYTES);
             pass.onRead(lsn == fromEntry ? 0 : position - from);

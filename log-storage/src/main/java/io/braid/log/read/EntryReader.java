@@ -257,7 +257,7 @@ public final class EntryReader {
                             alloc);
                 }
                 if (length == endPosition - position) {
-                    throw new CorruptRunException("no entry " + lsn + " at position " + position);
+                    throw new CorruptRunException("no entry with LSN " + lsn + " at position " + position);
                 }
                 wanted = Math.max(walk.bytesNeeded(), wanted + EntryHeader.SIZE);
             } finally {
@@ -273,7 +273,7 @@ public final class EntryReader {
             SegmentFile file, long nextLsn, long entryEnd, long endOfDocument, long endPosition, ByteBufAllocator alloc)
             throws IOException {
         if (entryEnd > endPosition) {
-            throw new CorruptRunException("no entry " + lsn + " at position " + position);
+            throw new CorruptRunException("no entry with LSN " + lsn + " at position " + position);
         }
         EntryRun run = new EntryRun(lsn, nextLsn, bytes(file, (int) (entryEnd - position), alloc));
         moveTo(nextLsn, entryEnd, endOfDocument > entryEnd ? endOfDocument : 0);

@@ -58,7 +58,7 @@ final class CommitsCommand extends PerfCommand {
     public Integer call() throws Exception {
         require(
                 groups >= 1 && partitions >= 1 && rate >= 0 && warmUpSeconds >= 0 && seconds >= 1,
-                "numeric options must be positive");
+                "--groups, --partitions and --seconds must be positive; the rate and warm-up must not be negative");
         String run = Long.toString(System.nanoTime(), 36);
         String topic = "commits-" + run;
         Map<String, Object> client = options.brokers().forKafka();

@@ -51,7 +51,7 @@ final class ManyCommand extends PerfCommand {
     public Integer call() throws Exception {
         require(
                 groups >= 1 && partitions >= 1 && seconds >= 1 && warmUpSeconds >= 0,
-                "numeric options must be positive");
+                "--groups, --partitions and --seconds must be positive; the warm-up must not be negative");
         String run = "many-" + Long.toString(System.nanoTime(), 36);
         Map<String, Object> client = options.brokers().forKafka();
         try (Admin admin = Admin.create(client)) {

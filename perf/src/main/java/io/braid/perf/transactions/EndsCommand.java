@@ -81,7 +81,7 @@ final class EndsCommand extends PerfCommand {
     public Integer call() throws Exception {
         require(
                 records >= 1 && partitions >= 1 && perTopic >= 1 && replicas >= 1 && seconds >= 1 && warmUpSeconds >= 0,
-                "numeric options must be positive");
+                "counts and --seconds must be positive; the warm-up must not be negative");
         String run = "transactions-" + Long.toString(System.nanoTime(), 36);
         LoadTopics topics = new LoadTopics(run, partitions, Math.min(perTopic, partitions), replicas);
         Map<String, Object> client = options.brokers().forKafka();

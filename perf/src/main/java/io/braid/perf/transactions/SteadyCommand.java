@@ -77,7 +77,7 @@ final class SteadyCommand extends PerfCommand {
         boolean positive = partitions > 0 && replicas > 0 && size > 0 && batch > 0 && reps > 0 && seconds > 0;
         require(
                 positive && warmUpSeconds >= 0 && intervalsMs.stream().noneMatch(ms -> ms < 0),
-                "numeric options must be positive");
+                "counts and --seconds must be positive; the warm-up and intervals must not be negative");
         for (int rep = 0; rep < reps; rep++) {
             for (int intervalMs : intervalsMs) {
                 measure(intervalMs);

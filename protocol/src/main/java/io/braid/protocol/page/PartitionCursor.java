@@ -16,7 +16,7 @@ public record PartitionCursor(String topic, int partition) implements Comparable
     public PartitionCursor {
         Objects.requireNonNull(topic);
         if (partition < 0) {
-            throw new IllegalArgumentException("partition=" + partition);
+            throw new IllegalArgumentException("the partition must not be negative: " + partition);
         }
     }
 

@@ -14,8 +14,8 @@ import java.util.Map;
 public final class MemoryAccount {
     /** The error message for responses that have a message field. */
     public static final String EXHAUSTED =
-            "The coordinator has no memory for more group state. Delete unused groups, or raise the"
-                    + " broker's heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";
+            "The coordinator has no memory for more group state. Delete unused groups, give the"
+                    + " broker a larger heap, or raise " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";
 
     /** A partition whose state is smaller than the ceiling divided by this number always loads. */
     private static final int ALWAYS_LOADS = 1024;

@@ -51,7 +51,7 @@ record PemKey(String type, String text) {
     static PrivateKey plain(String pem) throws GeneralSecurityException {
         PemKey key = in(pem);
         if (!key.type.isEmpty()) {
-            throw new InvalidKeySpecException("must be a PRIVATE KEY, not an " + key.type
+            throw new InvalidKeySpecException("must be a PRIVATE KEY, but is of type " + key.type
                     + " PRIVATE KEY; convert it with openssl pkcs8 -topk8 -nocrypt");
         }
         return key.read("");

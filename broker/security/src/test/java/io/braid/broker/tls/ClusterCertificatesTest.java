@@ -51,7 +51,7 @@ class ClusterCertificatesTest {
         assertThat(problem(missing, certificate, authority)).isEqualTo(KEY + "=" + missing + ": no such file");
         assertThat(problem(traditional, certificate, authority))
                 .startsWith(KEY + "=" + traditional
-                        + ": must be a PRIVATE KEY, not an RSA PRIVATE KEY; convert it with openssl ");
+                        + ": must be a PRIVATE KEY, but is of type RSA PRIVATE KEY; convert it with openssl ");
         assertThat(problem(key, key, authority)).isEqualTo(CERTIFICATE + "=" + key + ": contains no certificate");
         assertThat(problem(key, certificate, empty)).isEqualTo(AUTHORITY + "=" + empty + ": the file is empty");
         assertThat(problem(oldKey, certificate, authority))
