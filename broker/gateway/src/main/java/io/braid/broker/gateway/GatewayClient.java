@@ -2,7 +2,6 @@ package io.braid.broker.gateway;
 
 import io.braid.broker.gateway.ForwardResult.Result;
 import io.braid.broker.peer.ClientNotice;
-import io.braid.broker.peer.ClientNotice.Type;
 import io.braid.broker.peer.ClientRequest;
 import io.braid.broker.peer.RemoteClient;
 import io.braid.protocol.network.ConnectionState;
@@ -53,7 +52,8 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         connection.onClose(() -> {
             pipeline.onClosed();
             fetches.onClosed();
-            known.forEach(broker -> links.sendNotice(broker, new ClientNotice(connection.id(), Type.DISCONNECTED)));
+            known.forEach(broker ->
+                    links.sendNotice(broker, new ClientNotice(connection.id(), ClientNotice.Type.DISCONNECTED)));
         });
     }
 
@@ -127,7 +127,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         known.add(broker);
         Long rejection = rejections.remove(broker);
         if (rejection != null) { // the pipeline has seen the rejection, so requests from now on are in order
-            links.sendNotice(broker, new ClientNotice(connection.id(), Type.RESUME, rejection));
+            links.sendNotice(broker, new ClientNotice(connection.id(), ClientNotice.Type.RESUME, rejection));
         }
         RemoteClient client = new RemoteClient(
                 connection.id(),
@@ -171,7 +171,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         if (broker == gateway.brokerId()) {
             gateway.endFetchWait(connection);
         } else {
-            links.sendNotice(broker, new ClientNotice(connection.id(), Type.COMPLETE_FETCH));
+            links.sendNotice(broker, new ClientNotice(connection.id(), ClientNotice.Type.COMPLETE_FETCH));
         }
     }
 

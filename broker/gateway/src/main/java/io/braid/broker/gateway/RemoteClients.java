@@ -4,7 +4,6 @@ import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.ClientLink;
 import io.braid.broker.peer.ClientNotice;
-import io.braid.broker.peer.ClientNotice.Type;
 import io.braid.broker.peer.ClientRequest;
 import io.braid.broker.peer.ClientResponse;
 import io.braid.broker.peer.ClientResponse.Outcome;
@@ -80,7 +79,7 @@ public final class RemoteClients implements RequestHandler {
         } else {
             ClientNotice notice = (ClientNotice) context.body();
             context.replyNothing();
-            if (notice.type() == Type.RESUME) {
+            if (notice.type() == ClientNotice.Type.RESUME) {
                 link.onNotice(notice, endFetchWait); // not queued, because requests are rejected on arrival
             } else {
                 link.inOrder(() -> true, 0, () -> link.onNotice(notice, endFetchWait));

@@ -6,7 +6,6 @@ import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.ClientLink;
 import io.braid.broker.peer.ClientNotice;
-import io.braid.broker.peer.ClientNotice.Type;
 import io.braid.broker.peer.ClientRequest;
 import io.braid.broker.peer.ClientResponse;
 import io.braid.broker.peer.ClientResponse.Outcome;
@@ -133,11 +132,15 @@ class RemoteClientsTest {
         heartbeat(gateway, "a", HERE, 0);
         memory.releaseHold(1000);
         heartbeat(gateway, "b", HERE, 0);
-        receive(gateway, new ClientNotice(7, Type.RESUME, responses.get(0).rejection()));
+        receive(
+                gateway,
+                new ClientNotice(7, ClientNotice.Type.RESUME, responses.get(0).rejection()));
         heartbeat(gateway, "c", HERE, 0); // sent before the gateway saw the second rejection
         assertThat(served).isEmpty();
 
-        receive(gateway, new ClientNotice(7, Type.RESUME, responses.get(2).rejection()));
+        receive(
+                gateway,
+                new ClientNotice(7, ClientNotice.Type.RESUME, responses.get(2).rejection()));
         heartbeat(gateway, "a", HERE, 0);
         heartbeat(gateway, "b", HERE, 0);
         assertThat(served).containsExactly("a", "b");
