@@ -12,7 +12,6 @@ import com.tngtech.archunit.core.domain.AccessTarget.ConstructorCallTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -33,7 +32,7 @@ import java.util.concurrent.Executor;
 /**
  * Checks the dependencies between packages and the purity of the deterministic cores (docs/internals/architecture.md).
  */
-@AnalyzeClasses(packages = "io.braid", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.braid", importOptions = ProductionClasses.class)
 class ArchitectureTest {
 
     private static final String PROTOCOL = "io.braid.protocol..";

@@ -7,9 +7,9 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethod;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.braid.broker.ProductionClasses;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.TestCoordinatorMemory;
 import io.braid.broker.group.GroupStats;
@@ -48,7 +48,7 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
  * refers to, calls exactly those with sample arguments, and expects each metric to change. A metric fails if no method updates
  * it, or if nothing calls that method. If your method takes a new type of argument, add a value to {@link #SAMPLES}.
  */
-@AnalyzeClasses(packages = "io.braid", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.braid", importOptions = ProductionClasses.class)
 class LiveMetricsTest {
     private static final Map<Class<?>, Object> SAMPLES = Map.ofEntries(
             Map.entry(short.class, (short) 1),
