@@ -29,10 +29,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients with more topics than fit in a metadata watch. */
+@Tag("long")
 class ManyTopicsTest {
     private static final int BEYOND = 2_000;
     private static final List<String> NAMES = IntStream.range(0, WatchApi.MAX_TOPICS + BEYOND)

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three controllers, and brokers with sessions to all of them over sockets. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("long")
 class BrokersAndControllersTest {
     @TempDir
     Path directory;

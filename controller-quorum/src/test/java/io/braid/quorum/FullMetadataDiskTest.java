@@ -16,12 +16,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a controller whose file system is filled by other data. Skipped if a tmpfs cannot be mounted. */
 @Timeout(180)
+@Tag("long")
 class FullMetadataDiskTest {
     @TempDir
     Path directory;

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * slow link.
  */
 @Timeout(240)
+@Tag("long")
 class SilentHostsTest {
     private static final int VOTERS = 3;
     private static final int SNAPSHOT_ENTRIES = 20;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes in this JVM, replication factor 3, with real clients. */
 @Timeout(180)
 @Tag("cluster")
+@Tag("long")
 class ClusterTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 24;

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes that use TLS with real certificates on every listener except the client listener. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("long")
 class ClusterTlsTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 12;

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A topic is deleted only after it has been empty for the time that its rule specifies. */
 @Timeout(480)
+@Tag("long")
 class EmptyTopicsTest {
     @TempDir
     Path data;
@@ -98,8 +99,7 @@ class EmptyTopicsTest {
      * recreates deleted topics, and a topic that has a record must not be deleted.
      */
     @Test
-    @Tag("long")
-    void emptyTopicDeletionLosesNoAcknowledgedRecord() throws Exception {
+        void emptyTopicDeletionLosesNoAcknowledgedRecord() throws Exception {
         Random random = new Random(3);
         try (TestCluster<NodeProcess> cluster = TestCluster.processes(data, 3, "auto.create.topics.enable", "false");
                 KafkaProducer<byte[], byte[]> producer = producer(cluster.bootstrap())) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("cluster")
+@Tag("long")
 class HttpRaceTest {
     private static final int OFFSETS = 60;
 
