@@ -233,9 +233,8 @@ final class WatchDuty implements MetadataDuty {
         link.send(WatchApi.KEY, WatchApi.VERSION, request, GRACE.plusMillis(WAIT_MS))
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
-                        log.debug(
-                                "metadata watch failed cause={}",
-                                failure.toString()); // the connection is closed as well
+                        // The connection is closed as well.
+                        log.debug("metadata watch failed cause={}", failure.toString());
                     } else if (sentOn == connection) {
                         taker.accept(accepted((MetadataWatchResponse) response));
                     }
@@ -347,8 +346,9 @@ final class WatchDuty implements MetadataDuty {
                     if (failure == null) {
                         MetadataRequests.failUnusableTopics(state, response);
                         missing.forEach(this::dropUnused);
+                        // The watch does not cover them.
                         state.requestAgain(
-                                missing.stream().filter(others::contains).toList()); // the watch does not cover them
+                                missing.stream().filter(others::contains).toList());
                     }
                     wake.run();
                 });

@@ -124,9 +124,10 @@ class ManyPartitionsCommandsTest {
                     .allMatch(name -> name.startsWith("tenant."));
             assertThat(done(node, "topics", "list", "--prefix", "tenant.20", "--property", "client.id=x"))
                     .isEqualTo(done(node, "topics", "list", "--prefix", "tenant.20"));
+            // 200 and 2000 to 2009.
             assertThat(done(node, "topics", "describe", "--prefix", "tenant.200")
                             .lines())
-                    .hasSize(2 * 11); // 200 and 2000 to 2009
+                    .hasSize(2 * 11);
             assertThat(done(node, "topics", "describe", "--prefix", "none")).isEmpty();
 
             try (var producer = node.producer()) {

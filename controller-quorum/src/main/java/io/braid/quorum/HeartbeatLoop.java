@@ -98,9 +98,8 @@ final class HeartbeatLoop implements AutoCloseable {
             for (ControllerChannel controller : controllers.get()) {
                 controller.send(heartbeat, config.requestTimeout()).thenAccept(response -> {
                     if (response instanceof BrokerHeartbeatResponse reply) {
-                        if (reply.error()
-                                != Errors.NOT_CONTROLLER) { // a controller that is still starting does not count toward
-                            // the majority
+                        // A controller that is still starting does not count toward the majority.
+                        if (reply.error() != Errors.NOT_CONTROLLER) {
                             lastResponseNs.put(controller, System.nanoTime());
                         }
                         listener.onResponse(controller, heartbeat, reply);

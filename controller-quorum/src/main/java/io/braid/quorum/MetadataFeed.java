@@ -80,8 +80,8 @@ public final class MetadataFeed {
      * Returns at least one batch, and more only within both {@code maxBytes} and {@value #MAX_RESPONSE_BYTES} bytes.
      */
     public Optional<List<byte[]>> after(long version, int maxBytes) {
-        Deque<Kept> newer =
-                new ArrayDeque<>(); // Search from the newest batch, since most requests need only the last few.
+        // Search from the newest batch, since most requests need only the last few.
+        Deque<Kept> newer = new ArrayDeque<>();
         for (Iterator<Kept> each = kept.descendingIterator(); each.hasNext(); ) {
             Kept next = each.next();
             if (next.batch.before() < version) {

@@ -56,8 +56,8 @@ final class MetadataFiles {
     static void check(QuorumConfig config) throws IOException {
         Path current = current(config);
         if (!RaftSetup.formatted(config.directory())) {
-            FileUtils.deleteFully(
-                    current.getParent().toFile()); // Leftovers of an interrupted first start, or of a deleted log.
+            // Leftovers of an interrupted first start, or of a deleted log.
+            FileUtils.deleteFully(current.getParent().toFile());
             Files.deleteIfExists(config.directory().resolve(END_FILE));
             Files.deleteIfExists(config.directory().resolve(RaftStateBackup.FILE));
             return;

@@ -133,8 +133,8 @@ class SilentHostsTest {
         List<QuorumNode> others = new ArrayList<>(nodes);
         others.remove(behind);
         int topics = 0;
-        for (QuorumNode each :
-                List.of(others.get(0), others.get(1), others.get(0))) { // only entire segments are purged
+        // Only entire segments are purged.
+        for (QuorumNode each : List.of(others.get(0), others.get(1), others.get(0))) {
             TestQuorum.await(
                     "the node is not the leader",
                     () -> each.leads() || leader(others).handOver(each.self()).join());

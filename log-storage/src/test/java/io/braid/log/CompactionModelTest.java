@@ -383,8 +383,8 @@ class CompactionModelTest {
                 .filter(record -> record.timestamp() == greatest)
                 .map(Record::offset)
                 .findFirst();
-        if (model.logStart
-                == 0) { // otherwise a record before the log start offset may have its batch's highest timestamp
+        // Otherwise a record before the log start offset may have its batch's highest timestamp.
+        if (model.logStart == 0) {
             assertThat(view.maxTimestamp(Long.MAX_VALUE).map(OffsetAndTimestamp::offset))
                     .isEqualTo(newest);
         }

@@ -82,8 +82,8 @@ final class Closing {
         handlers.ifPresent(PushDelivery::end);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         parts.cluster.eventLoop().execute(() -> {
-            parts.member.ifPresent(
-                    GroupMember::abandon); // closes the member's own connections if it did not leave in time
+            // Closes the member's own connections if it did not leave in time.
+            parts.member.ifPresent(GroupMember::abandon);
             parts.loop.close();
             ended.complete(null);
         });

@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The records returned by a poll. The records of each partition are in offset order. Immutable. */
 public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V>> {
-    private final List<List<ConsumerRecord<K, V>>>
-            runs; // each run is non-empty and from one partition; a partition may have several
+    // Each run is non-empty and from one partition; a partition may have several.
+    private final List<List<ConsumerRecord<K, V>>> runs;
     private final int count;
 
     private ConsumerRecords(List<List<ConsumerRecord<K, V>>> runs) {

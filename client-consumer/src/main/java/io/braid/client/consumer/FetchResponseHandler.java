@@ -161,8 +161,8 @@ final class FetchResponseHandler {
     }
 
     private void onOutOfRange(AssignedPartition partition, long nowNs) {
-        if (partition.preferred
-                != AssignedPartition.NO_BROKER) { // the follower may be lagging, so check with the leader
+        // The follower may be lagging, so check with the leader.
+        if (partition.preferred != AssignedPartition.NO_BROKER) {
             partition.preferred = AssignedPartition.NO_BROKER;
             sessions.place(partition, nowNs);
             return;

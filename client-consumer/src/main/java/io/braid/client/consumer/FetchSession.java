@@ -42,8 +42,8 @@ final class FetchSession {
     final int broker;
     private final List<AssignedPartition> members = new ArrayList<>();
     private final Set<AssignedPartition> changed = new LinkedHashSet<>();
-    private final Map<TopicPartition, AssignedPartition> forgotten =
-            new LinkedHashMap<>(); // still in the broker's session
+    // Still in the broker's session.
+    private final Map<TopicPartition, AssignedPartition> forgotten = new LinkedHashMap<>();
     private int id = NO_SESSION;
     private int epoch = INITIAL_EPOCH;
     private boolean byIds; // whether the session identifies topics by id

@@ -26,8 +26,8 @@ public final class PartitionSet {
 
     private static final Uuid LEAST_ID = new Uuid(Long.MIN_VALUE, Long.MIN_VALUE);
 
-    private final NavigableMap<Topic, int[]>
-            ranges; // pairs of from and to (exclusive); ascending, non-empty and non-adjacent
+    // Pairs of from and to (exclusive); ascending, non-empty and non-adjacent.
+    private final NavigableMap<Topic, int[]> ranges;
     private final int size;
 
     /** Identifies a topic in the set. */

@@ -17,8 +17,8 @@ import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 final class ReceivedChunks {
     private final PrefetchBudget budget;
     private final int copiedBytes;
-    private final ArrayDeque<AssignedPartition> ready =
-            new ArrayDeque<>(); // may contain partitions that are no longer readable
+    // May contain partitions that are no longer readable.
+    private final ArrayDeque<AssignedPartition> ready = new ArrayDeque<>();
     private final Set<AssignedPartition> holding = new LinkedHashSet<>(); // partitions with queued chunks
     private long bufferedBytes;
 

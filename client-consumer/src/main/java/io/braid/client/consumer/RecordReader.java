@@ -27,8 +27,8 @@ final class RecordReader {
     private final ByteBuffer buffer;
     private final boolean checkCrc;
     private final AbortedTransactions aborted; // null with read_uncommitted
-    private BufferSupplier buffers =
-            BufferSupplier.NO_CACHING; // codec buffers; cached from the first compressed batch on
+    // Codec buffers; cached from the first compressed batch on.
+    private BufferSupplier buffers = BufferSupplier.NO_CACHING;
 
     // The current batch.
     private int batch; // its position in the buffer

@@ -65,8 +65,8 @@ class FetchLoopTest {
             case API_VERSIONS -> CATALOG.apiVersionsResponse();
             case METADATA -> metadata((MetadataRequestData) request.body());
             case LIST_OFFSETS -> end();
-            default ->
-                new FetchResponseData().setThrottleTimeMs(60_000); // an empty response that delays the next fetch
+            // An empty response that delays the next fetch.
+            default -> new FetchResponseData().setThrottleTimeMs(60_000);
         };
     }
 

@@ -24,8 +24,8 @@ class FetcherPropertyTest {
     private static final int BROKERS = 3;
     private static final long PREFETCH = 8_000;
     private static final int FETCH = 2_000;
-    private static final int LARGEST_RESPONSE =
-            FETCH + 700; // a broker exceeds the limit by less than one partition's data
+    // A broker exceeds the limit by less than one partition's data.
+    private static final int LARGEST_RESPONSE = FETCH + 700;
 
     private static final FetchSettings SETTINGS =
             new FetchSettings(FETCH, 600, PREFETCH, 300, 20, 100, 500, false, false, OffsetReset.earliest());

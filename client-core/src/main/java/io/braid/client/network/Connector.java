@@ -95,8 +95,8 @@ final class Connector {
         if (failure instanceof AuthenticationException
                 || hasCause(failure, SocketException.class)
                 || isTimeout(failure)) {
-            return CompletableFuture.completedFuture(
-                    failure); // the cause is already clear, or there is no listener to probe
+            // The cause is already clear, or there is no listener to probe.
+            return CompletableFuture.completedFuture(failure);
         }
         if (hasCause(failure, CertificateException.class)) {
             return CompletableFuture.completedFuture(new SslAuthenticationException(failure.getMessage(), failure));

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ConditionalAppendFuture extends CompletableFuture<List<RecordMetadata>> implements SendCallback {
     private final int count;
-    private final List<RecordMetadata> written =
-            new ArrayList<>(); // written by one thread, because the records share a batch
+    // Written by one thread, because the records share a batch.
+    private final List<RecordMetadata> written = new ArrayList<>();
 
     ConditionalAppendFuture(int count) {
         this.count = count;

@@ -142,8 +142,8 @@ public final class Compactor {
         OffsetMap map = new OffsetMap(limits.mapBytes(), limits.mapLoadFactor(), salt);
         try (Pass pass = new Pass(view, map, allowed, nowMs)) {
             if (!found.jobs().isEmpty()) {
-                flusher.flush(); // the entries that made data dead must be durable before segments without that data
-                // take effect
+                // The entries that made data dead must be durable before segments without that data take effect.
+                flusher.flush();
             }
             for (PartitionJob job : found.jobs()) {
                 pass.compact(job, policy.removesAbortMarkers());

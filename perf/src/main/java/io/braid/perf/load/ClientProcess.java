@@ -69,8 +69,8 @@ final class ClientProcess implements AutoCloseable {
         Process process = new ProcessBuilder(line)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(process::destroyForcibly)); // Ctrl-C does not reach another session.
+        // Ctrl-C does not reach another session.
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         ClientProcess other = new ClientProcess(process);
         if (!READY.equals(other.output.readLine())) {
             other.close();

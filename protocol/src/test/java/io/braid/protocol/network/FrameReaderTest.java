@@ -243,9 +243,8 @@ class FrameReaderTest {
         int came = socket.position();
         assertThat(came).isLessThanOrEqualTo(FrameReader.MAX_TRUST_BYTES + 4);
         assertThat(reader.waitsForMemory()).isTrue();
-        ByteBuf late = allocator
-                .directBuffer()
-                .writeBytes(socket.slice(came, 5_000)); // TLS delivers data even while reading is paused
+        // TLS delivers data even while reading is paused.
+        ByteBuf late = allocator.directBuffer().writeBytes(socket.slice(came, 5_000));
         socket.position(came + 5_000);
         reader.onRead(late);
 

@@ -125,8 +125,8 @@ public final class ListOffsetsHandler implements ApiHandler {
             try {
                 found = find(a, committed);
                 if (found.equals(UNKNOWN) && !a.snapshot.settled() && !isTiered(a.request.timestamp())) {
-                    a.error = Errors.OFFSET_NOT_AVAILABLE; // the offset may be among records not yet known to be
-                    // committed
+                    // The offset may be among records not yet known to be committed.
+                    a.error = Errors.OFFSET_NOT_AVAILABLE;
                 } else if (a.request.timestamp() == LATEST
                         && a.request.query().isPresent()
                         && a.snapshot.view().orElse(null) instanceof ViewedLog log) {

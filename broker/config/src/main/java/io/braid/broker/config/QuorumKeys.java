@@ -75,7 +75,7 @@ public final class QuorumKeys {
             integer(1, 86_400),
             "10",
             "s",
-            "The time for which the preferred leader of a shard must be in sync before leadership returns" + " to it.");
+            "The time for which the preferred leader of a shard must be in sync before leadership returns to it.");
     public static final ConfigKey<String> RAFT_TLS_KEY = key(
             "raft.tls.key.file",
             text(),

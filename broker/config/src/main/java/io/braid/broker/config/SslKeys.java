@@ -43,7 +43,7 @@ public final class SslKeys {
             secret(),
             "",
             "",
-            "The password of the private key, if it has a separate one. It is required for an encrypted" + " PEM key.");
+            "The password of the private key, if it has a separate one. It is required for an encrypted PEM key.");
     public static final ConfigKey<String> KEYSTORE_KEY = key(
             "ssl.keystore.key",
             secret(),

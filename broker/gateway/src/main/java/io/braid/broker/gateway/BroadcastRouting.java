@@ -43,9 +43,8 @@ final class BroadcastRouting<R extends ApiMessage> implements Routing {
     @Override
     public Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request) {
         Map<Integer, ApiMessage> parts = new LinkedHashMap<>();
-        map.brokers()
-                .forEach(broker -> parts.put(
-                        broker, (ApiMessage) request.duplicate())); // parts are matched to responses by identity
+        // Parts are matched to responses by identity.
+        map.brokers().forEach(broker -> parts.put(broker, (ApiMessage) request.duplicate()));
         return parts.isEmpty() ? Map.of(map.self(), request) : parts;
     }
 

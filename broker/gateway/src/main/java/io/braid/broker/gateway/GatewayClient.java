@@ -238,9 +238,8 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
                 case LOST -> pipeline.onLost(forwarded, part, nowMs());
                 case CLOSED -> {
                     if (part instanceof ProduceRequestData && broker != gateway.brokerId()) {
-                        pipeline.onLost(
-                                forwarded, part,
-                                nowMs()); // that broker is cut off from the cluster, but this one is not
+                        // That broker is cut off from the cluster, but this one is not.
+                        pipeline.onLost(forwarded, part, nowMs());
                         return;
                     }
                     if (!pending.ended) {

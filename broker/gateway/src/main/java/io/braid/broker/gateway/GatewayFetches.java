@@ -169,9 +169,8 @@ final class GatewayFetches {
             }
             if (!sending) {
                 if (!fetchSession.hasUpdates() && fetchSession.needsRetry() && !inFlight.isEmpty()) {
-                    client.onChange(
-                            GatewayClient.RETRY_MS,
-                            this::endWaits); // otherwise a moved partition would wait for the other leaders
+                    // Otherwise a moved partition would wait for the other leaders.
+                    client.onChange(GatewayClient.RETRY_MS, this::endWaits);
                 }
                 completeOrRetry();
             }

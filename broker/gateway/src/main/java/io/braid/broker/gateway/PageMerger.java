@@ -70,9 +70,8 @@ final class PageMerger {
     static TopicSumsResponse sums(List<TopicSumsResponse> responses) {
         PartitionCursor next = responses.get(0).next();
         if (!responses.stream().allMatch(response -> response.next().equals(next))) {
-            return new TopicSumsResponse(
-                    Errors.COORDINATOR_NOT_AVAILABLE); // some brokers do not know a new topic yet, so the client must
-            // retry
+            // Some brokers do not know a new topic yet, so the client must retry.
+            return new TopicSumsResponse(Errors.COORDINATOR_NOT_AVAILABLE);
         }
         TreeMap<String, TopicSum> sums = new TreeMap<>();
         responses.get(0).sums().forEach(sum -> sums.put(sum.prefix(), sum));

@@ -140,8 +140,8 @@ final class PeerLinks {
                     .sendLeased(ReplicationApis.CLIENT_REQUEST, VERSION, request, REQUEST_TIMEOUT)
                     .whenComplete((response, failure) -> {
                         if (failure != null && !(failure instanceof IllegalArgumentException)) {
-                            to.close(); // close before the client's frame is released, because parts of it may
-                            // still be queued
+                            // Close before the client's frame is released, because parts of it may still be queued.
+                            to.close();
                         }
                         responded.accept(response, failure);
                     });

@@ -279,8 +279,8 @@ final class RequestPipeline<T> {
             while (!requests.isEmpty() && requests.get(0).stage == Stage.DONE) {
                 requests.remove(0);
             }
-            requests.forEach(
-                    later -> later.retryReady = true); // a request that was rejected as out of order may now succeed
+            // A request that was rejected as out of order may now succeed.
+            requests.forEach(later -> later.retryReady = true);
         }
         shell.respond(forwarded.request(), forwarded.response());
     }

@@ -18,8 +18,8 @@ enum RouteKind {
         @Override
         boolean moved(ClusterMap map, RoutedItem<?> row, Errors error) {
             boolean lagging = error == Errors.UNKNOWN_TOPIC_OR_PARTITION || error == Errors.UNKNOWN_TOPIC_ID;
-            return LEADER_MOVED.contains(error)
-                    || (lagging && map.has(row.name(), row.topicId(), row.partition())); // the broker's metadata lags
+            // The broker's metadata lags.
+            return LEADER_MOVED.contains(error) || (lagging && map.has(row.name(), row.topicId(), row.partition()));
         }
 
         @Override

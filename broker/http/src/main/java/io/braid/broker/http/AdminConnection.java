@@ -55,8 +55,8 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             .setTrailersFactory(CountedHeaders.FACTORY)
             .setStrictLineParsing(false); // requests typed into nc end their lines with a bare LF
 
-    private static final Logger LOG =
-            LoggerFactory.getLogger(AdminServer.class); // repeated lines of this logger are rate-limited
+    // Repeated lines of this logger are rate-limited.
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
     private final SocketChannel channel;
     private final HttpService service;

@@ -35,12 +35,8 @@ final class TlsOrPlain extends ByteToMessageDecoder {
         if (rejected) {
             in.skipBytes(in.readableBytes());
         } else if (in.getUnsignedByte(in.readerIndex()) == HANDSHAKE) {
-            context.pipeline()
-                    .replace(
-                            this,
-                            null,
-                            handshakes.handler(
-                                    context.executor(), () -> tls)); // the TLS handler receives the buffered bytes
+            // The TLS handler receives the buffered bytes.
+            context.pipeline().replace(this, null, handshakes.handler(context.executor(), () -> tls));
         } else if (wantsCertificate(context)) {
             rejected = true;
             onRejected.accept(context, "received plaintext on a port that requires TLS with a client certificate");

@@ -279,7 +279,7 @@ enum Metric {
             "braid.coordinator.state.bytes",
             Kind.GAUGE,
             "bytes",
-            "The estimated heap usage of the groups, offsets and transactional ids that this broker" + " coordinates."),
+            "The estimated heap usage of the groups, offsets and transactional ids that this broker coordinates."),
     COORDINATOR_BUDGET(
             "braid.coordinator.budget.bytes",
             Kind.GAUGE,

@@ -32,8 +32,8 @@ final class Batches {
         CompressionType codec = choices.pick(CompressionType.values());
         if (choices.oneIn(200)) {
             int mebibytes = choices.pick(4, 12, 20, 60, 300);
-            CompressionType dense =
-                    (choices.oneIn(3) && mebibytes < 100) ? CompressionType.GZIP : CompressionType.ZSTD; // gzip is slow
+            // Gzip is slow.
+            CompressionType dense = (choices.oneIn(3) && mebibytes < 100) ? CompressionType.GZIP : CompressionType.ZSTD;
             boolean inKey = choices.oneIn(2);
             return batch(
                     dense,

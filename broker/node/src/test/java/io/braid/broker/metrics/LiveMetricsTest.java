@@ -180,8 +180,8 @@ class LiveMetricsTest {
             if (type == boolean.class) {
                 arguments.add(flag);
             } else if (type == long.class) {
-                arguments.add(
-                        1_000_000L * (types.length - arguments.size())); // distinct, so that differences are not 0
+                // Distinct, so that differences are not 0.
+                arguments.add(1_000_000L * (types.length - arguments.size()));
             } else if (type.isRecord() && !SAMPLES.containsKey(type)) {
                 Constructor<?> constructor = type.getConstructors()[0];
                 arguments.add(constructor.newInstance(samples(constructor.getParameterTypes(), flag)));

@@ -125,8 +125,8 @@ class FetchRoundsTest {
                     ApiKeys.FETCH, BY_ID, request(session, 1, view.at(0)).setMaxBytes(1));
             FetchResponseData next = connection.call(ApiKeys.FETCH, BY_ID, request(session, 2, filler.at(1)));
             for (int epoch = 3; view.batchesIn(next).isEmpty(); epoch++) {
-                next = connection.call(
-                        ApiKeys.FETCH, BY_ID, request(session, epoch)); // segments changed during the read
+                // Segments changed during the read.
+                next = connection.call(ApiKeys.FETCH, BY_ID, request(session, epoch));
             }
 
             assertThat(filler.batchesIn(full)).containsExactly(1);

@@ -294,8 +294,8 @@ class HttpLimitsTest {
             producer.send(new ProducerRecord<>("large", 0, null, new byte[HttpLimits.MAX_RECORD_BYTES + 1]))
                     .get();
             ProducerRecord<byte[], byte[]> escaped = new ProducerRecord<>("large", 1, null, null);
-            escaped.headers()
-                    .add("\1".repeat(HttpLimits.MAX_RESPONSE_BYTES / 6 + 10_000), null); // six bytes each in JSON
+            // Six bytes each in JSON.
+            escaped.headers().add("\1".repeat(HttpLimits.MAX_RESPONSE_BYTES / 6 + 10_000), null);
             producer.send(escaped).get();
             for (int i = 0; i < 6; i++) {
                 producer.send(new ProducerRecord<>("large", 2, null, new byte[HttpLimits.MAX_PAGE_BYTES / 4]))

@@ -55,8 +55,8 @@ public final class HandlerTable implements RequestHandler {
         }
         try {
             handler.handle(request);
-        } catch (RuntimeException
-                | StackOverflowError e) { // a forwarded request must not close the gateway's connection
+            // A forwarded request must not close the gateway's connection.
+        } catch (RuntimeException | StackOverflowError e) {
             request.fail(e);
         }
     }

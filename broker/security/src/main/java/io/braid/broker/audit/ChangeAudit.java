@@ -42,8 +42,8 @@ public final class ChangeAudit implements RequestHandler {
     @Override
     public void handle(RequestContext request) {
         if (CHANGES.contains(request.apiKey()) && AuditLog.LOG.isInfoEnabled()) {
-            String description =
-                    ChangeSummary.of(request.body()); // The request's buffer is released when the response is sent.
+            // The request's buffer is released when the response is sent.
+            String description = ChangeSummary.of(request.body());
             request.beforeResponse(response -> write(request, description, response));
         }
         next.handle(request);

@@ -101,8 +101,8 @@ public final class InitialUsers {
         try {
             if (password.matches()) {
                 int iterations = password.group(1) == null ? ITERATIONS : Integer.parseInt(password.group(1));
-                requireIterations(
-                        mechanism, iterations); // Checked first, because the hashing time grows with the count.
+                // Checked first, because the hashing time grows with the count.
+                requireIterations(mechanism, iterations);
                 return new ScramFormatter(mechanism).generateCredential(password.group(2), iterations);
             }
             ScramCredential stored = ScramCredentialUtils.credentialFromString(options);

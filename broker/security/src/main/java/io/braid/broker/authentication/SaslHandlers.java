@@ -100,9 +100,8 @@ public final class SaslHandlers implements AutoCloseable {
     }
 
     public void addTo(HandlerTable.Builder builder) {
-        builder.kafka(
-                ApiKeys.SASL_HANDSHAKE,
-                this::handshake); // librdkafka authenticates only if all versions are advertised.
+        // Librdkafka authenticates only if all versions are advertised.
+        builder.kafka(ApiKeys.SASL_HANDSHAKE, this::handshake);
         builder.kafka(ApiKeys.SASL_AUTHENTICATE, this::authenticate);
         builder.kafka(
                 ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(metadata, authorizer));

@@ -176,8 +176,8 @@ public final class LogCleaner implements AutoCloseable {
             return Optional.of(result);
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
-        } catch (SegmentDeletedException
-                | ClosedChannelException e) { // Retention or truncation removed the segment first.
+            // Retention or truncation removed the segment first.
+        } catch (SegmentDeletedException | ClosedChannelException e) {
             LOG.debug("event=compaction_deferred shard={} reason=\"{}\"", shard, e.getMessage());
         } catch (IOException | RuntimeException e) {
             events.onFailed(shard);

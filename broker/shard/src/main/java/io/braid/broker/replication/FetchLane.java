@@ -41,8 +41,8 @@ final class FetchLane {
     private static final Logger LOG = LoggerFactory.getLogger(FetchLane.class);
 
     private static final short VERSION = 0;
-    private static final int MAX_OUTSTANDING =
-            4; // The leader parks at most two, so a slot for an ack is always free soon.
+    // The leader parks at most two, so a slot for an ack is always free soon.
+    private static final int MAX_OUTSTANDING = 4;
     private static final long INITIAL_BACKOFF_MS = 20;
     private static final long MAX_BACKOFF_MS = 1000;
     private static final long REJECTED_RETRY_MS = 100;

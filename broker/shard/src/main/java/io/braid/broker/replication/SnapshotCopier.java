@@ -40,8 +40,8 @@ final class SnapshotCopier implements AutoCloseable {
 
     private static final short VERSION = 0;
     private static final int CHUNK_BYTES = 1 << 20;
-    private static final Duration MANIFEST_TIMEOUT =
-            Duration.ofSeconds(60); // The leader reads all files to compute their CRCs.
+    // The leader reads all files to compute their CRCs.
+    private static final Duration MANIFEST_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
     private static final long CONNECT_TIMEOUT_S = 6;
     private static final long THROTTLE_STEP_MS = 10;

@@ -11,8 +11,8 @@ import java.util.concurrent.LinkedBlockingQueue;
  * appended during the current one, which results in a group commit.
  */
 final class FlushThread implements Runnable {
-    private final LinkedBlockingQueue<Optional<ShardHost>> requests =
-            new LinkedBlockingQueue<>(); // An empty element stops the thread.
+    // An empty element stops the thread.
+    private final LinkedBlockingQueue<Optional<ShardHost>> requests = new LinkedBlockingQueue<>();
     private final Thread thread;
     private volatile boolean running = true;
 

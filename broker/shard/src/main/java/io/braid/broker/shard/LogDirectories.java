@@ -266,10 +266,8 @@ public final class LogDirectories {
             try {
                 save();
             } catch (IOException e) {
-                LOG.warn(
-                        "event=shard_homes_not_saved shard={}",
-                        shardId,
-                        e); // The mapping can be rebuilt from the directories.
+                // The mapping can be rebuilt from the directories.
+                LOG.warn("event=shard_homes_not_saved shard={}", shardId, e);
             }
             return chosen;
         }

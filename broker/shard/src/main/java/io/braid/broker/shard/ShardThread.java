@@ -26,8 +26,8 @@ final class ShardThread implements Runnable {
 
     private final ManyToOneConcurrentArrayQueue<ShardMessage> inbox =
             new ManyToOneConcurrentArrayQueue<>(INBOX_CAPACITY);
-    private final ArrayDeque<ShardMessage> overflow =
-            new ArrayDeque<>(); // Messages from this thread to itself that overflowed the inbox.
+    // Messages from this thread to itself that overflowed the inbox.
+    private final ArrayDeque<ShardMessage> overflow = new ArrayDeque<>();
     private final List<ShardHost> hosts = new ArrayList<>();
     private final List<ShardHost> dirty = new ArrayList<>();
     private final LongSupplier clockMs;

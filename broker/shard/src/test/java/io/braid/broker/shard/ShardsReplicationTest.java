@@ -289,9 +289,8 @@ class ShardsReplicationTest {
     @Test
     void appendsThatPrecedeTheElectionUpdateWaitForItInOrder() throws Exception {
         CountDownLatch updated = new CountDownLatch(1);
-        brokers.follower.run(
-                brokers.shard,
-                nowMs -> TwoBrokers.awaitLatch(updated)); // The remaining messages are processed in one poll.
+        // The remaining messages are processed in one poll.
+        brokers.follower.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(updated));
         CompletableFuture<PartitionAppend> first = brokers.append(brokers.follower, TestBatches.plain(0, 3, 1));
         CompletableFuture<PartitionAppend> second = brokers.append(brokers.follower, TestBatches.plain(0, 2, 1));
         brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
@@ -338,9 +337,8 @@ class ShardsReplicationTest {
     void canceledLeadershipTransferAppendsHeldBatchesInOrder() throws Exception {
         brokers.follower.drain();
         CountDownLatch requested = new CountDownLatch(1);
-        brokers.leader.run(
-                brokers.shard,
-                nowMs -> TwoBrokers.awaitLatch(requested)); // The remaining messages are processed in one poll.
+        // The remaining messages are processed in one poll.
+        brokers.leader.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(requested));
         var unused = brokers.leader.quiesce(List.of(brokers.shard), TwoBrokers.TIMEOUT_S * 1000);
         CompletableFuture<PartitionAppend> first = brokers.append(TestBatches.plain(0, 3, 1));
         CompletableFuture<PartitionAppend> second = brokers.append(TestBatches.plain(0, 2, 1));

@@ -21,8 +21,8 @@ final class ClassicGroupTopics {
     private Optional<Set<String>> matching = Optional.empty();
     private Set<String> led = Set.of();
     private boolean leads;
-    private Optional<Map<String, Integer>> counts =
-            Optional.empty(); // partition counts of the group's topics at the last lookup
+    // Partition counts of the group's topics at the last lookup.
+    private Optional<Map<String, Integer>> counts = Optional.empty();
     private long nextNs;
 
     /** @param ageNs the refresh interval */

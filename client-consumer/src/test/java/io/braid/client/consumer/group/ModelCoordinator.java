@@ -87,8 +87,8 @@ final class ModelCoordinator {
         if (request.topicPartitions() != null) {
             TreeSet<Integer> owned = new TreeSet<>();
             request.topicPartitions().forEach(topic -> owned.addAll(topic.partitions()));
-            member.given.retainAll(union(
-                    owned, member.target)); // partitions that are neither owned nor in the target have been revoked
+            // Partitions that are neither owned nor in the target have been revoked.
+            member.given.retainAll(union(owned, member.target));
         }
         boolean gaveUp = member.target.containsAll(member.given);
         if (gaveUp) {

@@ -68,8 +68,8 @@ public final class FindCoordinatorHandler
         ResourceType resource = ofGroups ? ResourceType.GROUP : ResourceType.TRANSACTIONAL_ID;
         Errors forbidden = ofGroups ? Errors.GROUP_AUTHORIZATION_FAILED : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
         Optional<GatewayView.Node> gateway = gateways.apply(caller.listener());
-        String listener =
-                gateway.isPresent() ? ReplicationApis.LISTENER : caller.listener(); // every broker has this listener
+        // Every broker has this listener.
+        String listener = gateway.isPresent() ? ReplicationApis.LISTENER : caller.listener();
         CompletableFuture<List<Coordinator>> coordinators =
                 ofGroups ? groups.find(keys, listener) : transactions.find(keys, listener);
         return coordinators.thenApply(found -> {

@@ -96,8 +96,8 @@ final class ClassicMembers {
         if (isLastConsumer(group, present)) {
             updater.write(new Subscribed(group.groupId(), memberId, subscription));
             ClassicConversion.downgrade(updater);
-            return ClassicResponses.joinFailed(
-                    request.memberId(), Errors.REBALANCE_IN_PROGRESS); // the member retries in the classic group
+            // The member retries in the classic group.
+            return ClassicResponses.joinFailed(request.memberId(), Errors.REBALANCE_IN_PROGRESS);
         }
         Member now =
                 update(updater, present, memberId, subscription, decoded.get().owned());

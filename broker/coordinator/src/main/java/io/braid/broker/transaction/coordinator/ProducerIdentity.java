@@ -7,8 +7,8 @@ record ProducerIdentity(long id, short epoch) {
     /** Checks that this producer owns the transactional id, and returns the same errors as Kafka if it does not. */
     Errors check(TransactionState state) {
         if (id != state.producerId()) {
-            boolean next = id == state.nextProducerId()
-                    && epoch == 0; // the producer already uses its new id while the previous transaction completes
+            // The producer already uses its new id while the previous transaction completes.
+            boolean next = id == state.nextProducerId() && epoch == 0;
             return next ? Errors.NONE : Errors.INVALID_PRODUCER_ID_MAPPING;
         }
         return epoch == state.producerEpoch() ? Errors.NONE : Errors.PRODUCER_FENCED;

@@ -96,9 +96,8 @@ public final class Query {
             return Long.parseLong(text);
         }
         try {
-            return OffsetDateTime.parse(text.replace(' ', '+'))
-                    .toInstant()
-                    .toEpochMilli(); // an unescaped + was decoded as a space
+            // An unescaped + was decoded as a space.
+            return OffsetDateTime.parse(text.replace(' ', '+')).toInstant().toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             throw HttpError.invalid(
                     "\"" + text + "\" is neither epoch milliseconds nor a timestamp such as 2026-12-31T23:59:59Z");

@@ -129,8 +129,8 @@ final class RecordEventStream {
             retryAfter(RETRY_MS);
             return;
         }
-        if (!(cause instanceof HttpError
-                || cause instanceof RejectedExecutionException)) { // the latter occurs during shutdown
+        // The latter occurs during shutdown.
+        if (!(cause instanceof HttpError || cause instanceof RejectedExecutionException)) {
             LOG.error("event=follow_failed topic={}", source.topic().name(), cause);
         }
         stream.end(); // the client receives the error when it reconnects
@@ -193,8 +193,8 @@ final class RecordEventStream {
         }
         if (chunk.size() == 0 && moved) {
             position(chunk); // the filter matched no record
-        } else if (chunk.size() == 0
-                && problem != Errors.NONE) { // if there are events to send, the next fetch reports the error again
+            // If there are events to send, the next fetch reports the error again.
+        } else if (chunk.size() == 0 && problem != Errors.NONE) {
             throw HttpError.of(problem);
         } else if (chunk.size() == 0) {
             text(chunk, ":\n\n");

@@ -182,8 +182,8 @@ final class RecordReading {
                             (offset, timestampMs, size) ->
                                     merge.add(StoredRecord.large(fetched.partition(), offset, timestampMs, size))));
         }
-        if (scannedBytes
-                == before) { // the leader returned nothing below the end offset; a leader election may be in progress
+        // The leader returned nothing below the end offset; a leader election may be in progress.
+        if (scannedBytes == before) {
             throw HttpError.of(Errors.OFFSET_NOT_AVAILABLE, "the leader does not have all records yet");
         }
     }

@@ -39,8 +39,8 @@ enum ValueFormat {
         if (text.isEmpty()) {
             writeBinary(out, bytes.get().retained());
         } else if (this != TEXT && !bytes.get().truncated() && isJson(text.get())) {
-            out.writeRawValue(
-                    text.get().replace('\n', ' ').replace('\r', ' ')); // JSON strings cannot contain raw line breaks
+            // JSON strings cannot contain raw line breaks.
+            out.writeRawValue(text.get().replace('\n', ' ').replace('\r', ' '));
         } else {
             out.writeString(text.get());
         }

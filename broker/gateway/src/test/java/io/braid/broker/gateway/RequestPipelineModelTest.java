@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * of memory. Changes to the same partition, group or transactional id must take effect in request order, and at most
  * once.
  */
-class LaneModelTest {
+class RequestPipelineModelTest {
     private static final int SEEDS = 250;
     private static final int STEPS = 250;
     private static final int IN_FLIGHT = 5;
