@@ -38,11 +38,11 @@ def scaled(value, unit):
     if unit == "percentunit":
         return f"{value * 100:.0f} %"
     if unit in ("bytes", "Bps"):
-        for suffix in ["", "k", "M", "G", "T"]:
-            if abs(value) < 1000:
-                break
+        suffixes = ["", "k", "M", "G", "T"]
+        while abs(value) >= 1000 and len(suffixes) > 1:
+            suffixes.pop(0)
             value /= 1000
-        return f"{value:.3g} {suffix}{UNITS[unit]}"
+        return f"{value:.3g} {suffixes[0]}{UNITS[unit]}"
     return f"{value:.4g}{' s' if unit == 's' else ''}"
 
 
