@@ -97,6 +97,7 @@ final class ReplicaServing {
      */
     void onRoleChanged(long nowMs) {
         waiting.values().forEach(served -> replica.onFetch(served.fetch(), nowMs));
+        fetches.forEach(served -> replica.onFetch(served.fetch(), nowMs));
         serveWaiting();
     }
 

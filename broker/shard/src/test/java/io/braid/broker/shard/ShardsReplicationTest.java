@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests replication between the shards of two brokers, and what clients observe. */
 class ShardsReplicationTest {
@@ -252,8 +254,9 @@ class ShardsReplicationTest {
     }
 
     /** The former leader learns of the election first. */
-    @Test
-    void fetchThatPrecedesTheElectionUpdateWaitsForIt() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fetchThatPrecedesTheElectionUpdateWaitsForIt(boolean inOnePoll) throws Exception {
         while (brokers.replicate()) {}
         brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
         brokers.register(brokers.followerId());
@@ -262,11 +265,18 @@ class ShardsReplicationTest {
         brokers.swap();
         ReplicaFetch early =
                 brokers.position().fetch(brokers.followerId(), brokers.brokerEpochs[brokers.followerId()], 1 << 20);
+        CountDownLatch updated = new CountDownLatch(1);
+        if (inOnePoll) {
+            brokers.leader.run(brokers.shard, nowMs -> TwoBrokers.awaitLatch(updated));
+        }
         CompletableFuture<FetchResult> waiting = brokers.waitingFetch(early, (id, epoch, lsn) -> {});
-        brokers.leader.drain();
+        if (!inOnePoll) {
+            brokers.leader.drain();
+        }
         assertThat(waiting).isNotDone();
 
         brokers.leader.apply(brokers.controller.image());
+        updated.countDown();
         var unused = brokers.append(TestBatches.plain(0, 3, 1));
 
         FetchResult response = waiting.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
