@@ -276,7 +276,7 @@ final class WatchDuty implements MetadataDuty {
         }
     }
 
-    /** Publishes the table, without the response's topics that are no longer in use. */
+    /** Publishes the updated routing table. Topics that the client no longer uses are removed from it first. */
     private void publish(RoutingTable table, MetadataWatchResponse response) {
         state.publish(table.without(response.topics().stream()
                 .map(MetadataWatchResponse.Topic::name)

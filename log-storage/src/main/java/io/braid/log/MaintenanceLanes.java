@@ -274,7 +274,7 @@ final class MaintenanceLanes {
             } catch (LogFullException e) {
                 directory.pollSpace();
             } catch (CorruptIndexException e) {
-                // The segment has been marked. Its index is rebuilt next, and then this task is retried.
+                // The index was marked as corrupt. It is rebuilt next, and then this task is retried.
             } catch (IOException | RuntimeException e) {
                 directory.onWorkFailed(e);
             } finally {

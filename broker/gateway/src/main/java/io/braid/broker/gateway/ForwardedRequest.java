@@ -177,7 +177,11 @@ final class ForwardedRequest<T> {
         return keys;
     }
 
-    /** Fails the parts that would undo later requests. {@code overtaken} holds the keys that those requests changed. */
+    /**
+     * Fails the unsent parts whose retry would undo a later request.
+     *
+     * @param overtaken the keys that later requests have already changed
+     */
     void failOvertaken(ClusterMap map, Set<OrderingKey> overtaken) {
         List<UnsentPart> left = new ArrayList<>(unsent.size());
         for (UnsentPart one : unsent) {

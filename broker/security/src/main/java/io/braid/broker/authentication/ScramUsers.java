@@ -85,8 +85,8 @@ public final class ScramUsers {
     }
 
     /**
-     * Returns the command that sets each credential that is present and deletes each one that is empty. The first items
-     * of its result correspond to the users.
+     * Returns the command that stores the given credentials and deletes those given as an empty {@code Optional}. The
+     * command's result starts with one item per user.
      */
     static Command alter(ClusterImage image, Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
         List<ConfigChange> changes = new ArrayList<>();

@@ -48,7 +48,7 @@ public class FetchAnswerBenchmark {
     private TemporaryLog temporary;
     private FetchSession session;
 
-    /** True for the first seconds. Later the records are old, and the check queries the page cache. */
+    /** Whether the records are in memory. After the first seconds of a run, finding out requires a page cache query. */
     boolean hot;
 
     @Setup(Level.Iteration)
