@@ -99,7 +99,7 @@ class EmptyTopicsTest {
      * recreates deleted topics, and a topic that has a record must not be deleted.
      */
     @Test
-        void emptyTopicDeletionLosesNoAcknowledgedRecord() throws Exception {
+    void emptyTopicDeletionLosesNoAcknowledgedRecord() throws Exception {
         Random random = new Random(3);
         try (TestCluster<NodeProcess> cluster = TestCluster.processes(data, 3, "auto.create.topics.enable", "false");
                 KafkaProducer<byte[], byte[]> producer = producer(cluster.bootstrap())) {
