@@ -29,7 +29,7 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void nodeIsKilledAndRestarted() throws Exception {
+    void nodeIsKilledAndComesBack() throws Exception {
         try (Workload load = new Workload("killed", cluster.bootstrap())) {
             load.awaitProgress("before");
 
@@ -46,7 +46,7 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void nodeIsPausedAndResumed() throws Exception {
+    void nodeIsPausedAndGoesOn() throws Exception {
         try (Workload load = new Workload("paused", cluster.bootstrap())) {
             load.awaitProgress("before");
 
@@ -82,7 +82,7 @@ class ClusterFaultsTest {
     }
 
     @Test
-    void networkBetweenTwoNodesFailsInOneDirection() throws Exception {
+    void nodeDoesNotReachAnotherWhichReachesIt() throws Exception {
         try (Workload load = new Workload("one-way", cluster.bootstrap())) {
             load.awaitProgress("before");
 
