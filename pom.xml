@@ -101,6 +101,7 @@
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-coordinator</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mirror</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-http</artifactId><version>${project.version}</version></dependency>

@@ -19,6 +19,7 @@
     <module>coordinator</module>
     <module>api</module>
     <module>gateway</module>
+    <module>mirror</module>
     <module>schema</module>
     <module>http</module>
     <module>node</module>

@@ -54,8 +54,11 @@ public final class MetadataVersion {
     /** From this level on, coordinators store streams groups. */
     public static final short STREAMS_GROUPS = 10;
 
+    /** From this level on, the metadata stores mirror links, and logs store copied batches. */
+    public static final short MIRRORING = 11;
+
     /** The latest level that this release supports. */
-    public static final short LATEST = STATE_ON_DISK;
+    public static final short LATEST = MIRRORING;
 
     private MetadataVersion() {}
 
