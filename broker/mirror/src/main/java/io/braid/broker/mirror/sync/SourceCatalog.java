@@ -1,0 +1,47 @@
+package io.braid.broker.mirror.sync;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Reads the topics and group offsets of a source, either completely or by change. Owned by the link's sync thread.
+ * Methods block, and throw a {@link SyncException} if the source is unavailable. After an exception, also from a
+ * callback, the next call has {@code all} set.
+ */
+public interface SourceCatalog extends AutoCloseable {
+    /** Receives group offsets. */
+    interface OffsetSink {
+        /** Receives some or all offsets of a group. Keep a call below about 10,000 offsets where possible. */
+        void onOffsets(String groupId, List<SourceOffset> offsets);
+
+        /** Reports a group that cannot be read for a lasting reason, such as a missing permission. */
+        void onNote(SyncNote note);
+    }
+
+    /**
+     * Passes the topics that were created, changed or deleted since the previous call to {@code pages}, about 1,000 at
+     * a time and in any order. It may pass unchanged topics too.
+     *
+     * @param wanted selects the topics by name; it depends only on the link's prefixes
+     * @param all whether to pass every topic
+     * @return whether every topic was passed, so that the others do not exist
+     */
+    boolean topics(Predicate<String> wanted, boolean all, Consumer<List<SourceTopic>> pages);
+
+    /** Returns the current state of up to 1,000 topics, with {@link SourceTopic#missing} for unknown ones. */
+    List<SourceTopic> describe(List<String> topics);
+
+    /**
+     * Passes the offsets that were committed since the previous call to the sink. It may pass unchanged offsets too.
+     * The caller itself retries offsets that it could not apply yet.
+     *
+     * @param all whether to pass every offset of every classic, consumer and streams group
+     * @param stable whether to wait for offsets that an open transaction may change, and to fail if one stays open
+     * @return whether every offset was passed
+     */
+    boolean offsets(boolean all, boolean stable, OffsetSink sink);
+
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,22 @@
+package io.braid.broker.mirror.sync;
+
+import java.util.List;
+
+/**
+ * The outcome of a link's latest rounds.
+ *
+ * @param topicsSyncedMs when the last complete round for topics started, in epoch milliseconds, or -1
+ * @param offsetsSyncedMs the same for group offsets
+ * @param error why the latest round for topics or offsets failed, or ""
+ * @param notes a bounded list, most urgent first
+ * @param omittedNotes the number of further notes
+ */
+public record SyncStatus(
+        long topicsSyncedMs, long offsetsSyncedMs, String error, List<SyncNote> notes, long omittedNotes) {
+    /** The status before the first round. */
+    public static final SyncStatus STARTING = new SyncStatus(-1, -1, "", List.of(), 0);
+
+    public SyncStatus {
+        notes = List.copyOf(notes);
+    }
+}
