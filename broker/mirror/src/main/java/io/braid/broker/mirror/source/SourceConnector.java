@@ -1,0 +1,116 @@
+package io.braid.broker.mirror.source;
+
+import io.braid.client.network.ClientSecurity;
+import io.braid.client.network.LoginExchange;
+import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.network.ConnectOptions;
+import io.braid.protocol.network.LargeFrames;
+import io.braid.protocol.network.ProtocolClient;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Opens connections to the brokers of one link's source, with its TLS and SASL settings. Thread-safe. */
+public final class SourceConnector implements AutoCloseable {
+
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    private final SourceSettings settings;
+    private final ClientSecurity security;
+    private final ConnectOptions options;
+    private final EventLoop loop;
+
+    /**
+     * Parses the keys and fetches an OAuth token, so it may block.
+     *
+     * @param loop the link's own event loop, because resolving a host name blocks it
+     * @param largeResponses the memory that responses above 4 MiB share
+     * @throws IllegalArgumentException if a key or certificate is invalid, or the login fails
+     */
+    public SourceConnector(String link, SourceSettings settings, EventLoop loop, LargeFrames largeResponses) {
+        this.settings = settings;
+        this.security = ClientSecurity.of(settings.accepted());
+        this.options = new ConnectOptions(
+                        settings.clientId(link), CONNECT_TIMEOUT, security.tls(), security.verifiesHostname())
+                .withMemory(largeResponses);
+        this.loop = loop;
+    }
+
+    /** Returns a catalog builder with the requests that establish a connection. */
+    public static ApiCatalog.Builder catalog() {
+        return ApiCatalog.builder()
+                .kafka(ApiKeys.API_VERSIONS)
+                .kafka(ApiKeys.SASL_HANDSHAKE)
+                .kafka(ApiKeys.SASL_AUTHENTICATE);
+    }
+
+    public SourceSettings settings() {
+        return settings;
+    }
+
+    /** Returns the link's event loop, on which all futures complete. */
+    public EventLoop loop() {
+        return loop;
+    }
+
+    /**
+     * Connects, negotiates versions and authenticates.
+     *
+     * @param catalog built from {@link #catalog}
+     */
+    public CompletableFuture<SourceConnection> connect(String host, int port, ApiCatalog catalog) {
+        return ProtocolClient.connect(host, port, catalog, loop, options)
+                .thenCompose(client -> negotiate(client, host, catalog).whenComplete((connection, failure) -> {
+                    if (failure != null) {
+                        client.close();
+                    }
+                }))
+                .whenCompleteAsync((connection, failure) -> {}, loop);
+    }
+
+    private CompletableFuture<SourceConnection> negotiate(ProtocolClient client, String host, ApiCatalog catalog) {
+        Duration timeout = Duration.ofMillis(settings.requestTimeoutMs());
+        return client.send(ApiKeys.API_VERSIONS.id, (short) 0, new ApiVersionsRequestData(), timeout)
+                .thenApply(response ->
+                        new SourceConnection(client, common((ApiVersionsResponseData) response, catalog), timeout))
+                .thenCompose(connection -> security.login()
+                        .map(login -> LoginExchange.run(client, login, host, timeout))
+                        .orElse(CompletableFuture.completedFuture(null))
+                        .thenApply(done -> connection));
+    }
+
+    private static Map<Short, Short> common(ApiVersionsResponseData response, ApiCatalog catalog) {
+        Errors.forCode(response.errorCode()).maybeThrow();
+        Map<Short, Short> versions = new HashMap<>();
+        response.apiKeys().forEach(theirs -> catalog.api(theirs.apiKey()).ifPresent(ours -> {
+            short highest = (short) Math.min(ours.maxVersion(), theirs.maxVersion());
+            if (highest >= Math.max(ours.minVersion(), theirs.minVersion())) {
+                versions.put(theirs.apiKey(), highest);
+            }
+        }));
+        return versions;
+    }
+
+    /** Returns the message of a failed future in one line, for a status or a log. */
+    public static String describe(Throwable failure) {
+        Throwable cause = failure;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        return message.substring(0, Math.min(message.length(), 300)).replaceAll("\\p{Cntrl}+", " ");
+    }
+
+    /** Releases the login. Connections stay open until their owners close them. */
+    @Override
+    public void close() {
+        security.close();
+    }
+}
