@@ -353,6 +353,19 @@ public sealed interface Command {
         }
     }
 
+    /** Changes a mirror link or its topics. */
+    record Mirror(Uuid linkId, MirrorChange change) implements Command {
+        public Mirror {
+            Objects.requireNonNull(linkId);
+            Objects.requireNonNull(change);
+        }
+
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.MIRRORING;
+        }
+    }
+
     /** An ISR member with its broker epoch, which identifies the broker's incarnation (KIP-903). */
     record InSyncReplica(int brokerId, long brokerEpoch) {}
 

@@ -41,6 +41,7 @@ import java.util.Optional;
 /** The binary format of commands in Raft entries, as described in docs/internals/on-disk-format.md. */
 public final class CommandCodec {
     private static final int PROPOSAL_VERSION = 0;
+    private static final int MIRROR = 24;
 
     private static final Formats<Command> FORMATS = new Formats<Command>("command")
             .add(
@@ -277,7 +278,15 @@ public final class CommandCodec {
                         out.writeList(c.ids(), ByteWriter::writeString);
                         out.writeLong(c.maxExpiryMs());
                     },
-                    in -> new DeleteDelegationTokens(in.readList(ByteReader::readString), in.readLong()));
+                    in -> new DeleteDelegationTokens(in.readList(ByteReader::readString), in.readLong()))
+            .add(
+                    MIRROR,
+                    Command.Mirror.class,
+                    (out, c) -> {
+                        out.writeUuid(c.linkId());
+                        MirrorCodecs.CHANGES.write(out, c.change());
+                    },
+                    in -> new Command.Mirror(in.readUuid(), MirrorCodecs.CHANGES.read(in)));
 
     private CommandCodec() {}
 
@@ -320,6 +329,19 @@ public final class CommandCodec {
         } catch (IllegalArgumentException e) {
             throw new MalformedException("malformed proposal: " + e.getMessage(), e);
         }
+    }
+
+    static void writeNested(ByteWriter out, Command command) {
+        FORMATS.write(out, command);
+    }
+
+    /** Reads a command inside a mirror command. Rejects deeper nesting, which could overflow the stack. */
+    static Command readNested(ByteReader in) {
+        int type = in.readVarint();
+        if (type == MIRROR) {
+            throw new MalformedException("a mirror command contains another one");
+        }
+        return FORMATS.read(type, in);
     }
 
     private static void writeRegister(ByteWriter out, RegisterBroker c) {

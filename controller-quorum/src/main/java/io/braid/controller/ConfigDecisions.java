@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
@@ -23,7 +24,9 @@ import org.apache.kafka.common.utils.Utils;
 final class ConfigDecisions {
     private ConfigDecisions() {}
 
-    static Decision alter(Command.AlterConfigs command, ClusterImage image) {
+    /** Decides the command, except for the topics that {@code guard} rejects. */
+    static Decision alter(
+            Command.AlterConfigs command, ClusterImage image, Function<TopicImage, Optional<Item>> guard) {
         List<MetadataRecord> records = new ArrayList<>();
         List<Item> items = new ArrayList<>();
         Set<String> seen = new HashSet<>();
@@ -37,6 +40,11 @@ final class ConfigDecisions {
             Optional<TopicImage> topic = ofTopic ? image.topic(name) : Optional.empty();
             if (ofTopic && topic.isEmpty()) {
                 items.add(failed(name, Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + name + "' does not exist."));
+                continue;
+            }
+            Optional<Item> rejected = topic.flatMap(guard);
+            if (rejected.isPresent()) {
+                items.add(rejected.get());
                 continue;
             }
             Map<String, String> before = image.config(change.resourceType(), name);

@@ -3,6 +3,7 @@ package io.braid.controller;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Dispatches commands to decisions, which are pure functions of the command, the image and the Raft index. */
@@ -13,7 +14,7 @@ final class Decisions {
         return ViewShards.follow(decideAlone(command, image, index), image);
     }
 
-    private static Decision decideAlone(Command command, ClusterImage image, long index) {
+    static Decision decideAlone(Command command, ClusterImage image, long index) {
         if (command instanceof Command.CreateCluster create) {
             return createCluster(create, image);
         }
@@ -46,10 +47,10 @@ final class Decisions {
             return TopicDecisions.delete(delete, image);
         }
         if (command instanceof Command.CreatePartitions grow) {
-            return TopicDecisions.grow(grow, image);
+            return TopicDecisions.grow(grow, image, MirrorDecisions::rejectIfMirrored);
         }
         if (command instanceof Command.AlterConfigs alter) {
-            return ConfigDecisions.alter(alter, image);
+            return ConfigDecisions.alter(alter, image, topic -> Optional.empty());
         }
         if (command instanceof Command.AlterAcls alter) {
             return AclDecisions.alter(alter, image);
@@ -86,6 +87,9 @@ final class Decisions {
         }
         if (command instanceof Command.AlterControllers alter) {
             return ControllerDecisions.alter(alter, image);
+        }
+        if (command instanceof Command.Mirror mirror) {
+            return MirrorDecisions.decide(mirror, image, index);
         }
         throw new IllegalStateException("no decision for " + command.getClass().getSimpleName());
     }

@@ -90,7 +90,11 @@ final class Formats<T> {
      * @throws MalformedException if the bytes match no format, or come from a newer release
      */
     T read(ByteReader in) {
-        int type = in.readVarint();
+        return read(in.readVarint(), in);
+    }
+
+    /** Reads the rest of a value whose type has been read. */
+    T read(int type, ByteReader in) {
         int version = in.readVarint();
         List<Format<T>> versions = byType.getOrDefault(type, List.of());
         if (version < 0 || version >= versions.size()) {

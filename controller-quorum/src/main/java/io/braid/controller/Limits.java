@@ -28,5 +28,24 @@ public final class Limits {
     /** The maximum number of clients whose command results are retained to detect duplicates. */
     public static final int MAX_CLIENTS = 4_096;
 
+    /** The maximum number of mirror links. */
+    public static final int MAX_MIRROR_LINKS = 16;
+    /** The maximum number of prefixes of a mirror link. */
+    public static final int MAX_MIRROR_PREFIXES = 256;
+    /** The maximum size of the addresses and client settings of a link's source. */
+    public static final int MAX_MIRROR_SOURCE_BYTES = 512 << 10;
+    /** The maximum number of individually stopped partitions of a mirrored topic. One more stops the entire topic. */
+    public static final int MAX_MIRROR_FAULTS = 1_000;
+    /** The maximum length of the reason for a stopped partition. */
+    public static final int MAX_MIRROR_FAULT_REASON = 64;
+    /** The maximum number of promotions in progress per link. */
+    public static final int MAX_PROMOTIONS = 32;
+    /** The maximum number of separately promoted topics and prefixes per link. */
+    public static final int MAX_PROMOTED_SCOPES = 4_096;
+    /** The maximum number of lines in the report of a promotion. */
+    public static final int MAX_REPORT_LINES = 50;
+    /** The maximum length of such a line. */
+    public static final int MAX_REPORT_LINE = 600;
+
     private Limits() {}
 }

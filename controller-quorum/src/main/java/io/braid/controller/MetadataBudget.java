@@ -80,6 +80,8 @@ public final class MetadataBudget {
                     + Footprint.ofShapes(grow.topics().size());
         } else if (command instanceof Command.AlterConfigs alter) {
             return alter.changes().stream().mapToLong(MetadataBudget::estimate).sum();
+        } else if (command instanceof Command.Mirror mirror) {
+            return estimate(mirror.change());
         } else if (command instanceof Command.CreateDelegationToken create) {
             return Footprint.of(create.token());
         } else if (command instanceof Command.AlterAcls alter && alter.present()) {
@@ -89,6 +91,16 @@ public final class MetadataBudget {
                     .sum();
         }
         return 0;
+    }
+
+    /** Promotions and faults always pass: they are bounded, and a failover must work in a full cluster. */
+    private static long estimate(MirrorChange change) {
+        if (change instanceof MirrorChange.CreateMirroredTopics copies) {
+            return estimate(copies.create());
+        } else if (change instanceof MirrorChange.Sync sync) {
+            return estimate(sync.command());
+        }
+        return change instanceof MirrorChange.CreateLink ? Limits.MAX_MIRROR_SOURCE_BYTES : 0;
     }
 
     private static long estimate(ConfigChange change) {

@@ -34,6 +34,10 @@ public record NewTopic(
         Objects.requireNonNull(configs);
     }
 
+    NewTopic withId(Uuid newId) {
+        return new NewTopic(newId, name, partitionCount, replicationFactor, internal, compacted, configs);
+    }
+
     NewTopic withPartitions(int count) {
         return new NewTopic(id, name, count, replicationFactor, internal, compacted, configs);
     }

@@ -34,6 +34,12 @@ public record NewTopicDefaults(int partitions, int replicationFactor) {
 
     /** Applies these defaults to a CreateTopics command. Returns any other command unchanged. */
     public Command applyTo(Command command) {
+        if (command instanceof Command.Mirror mirror
+                && mirror.change() instanceof MirrorChange.CreateMirroredTopics copies) {
+            return new Command.Mirror(
+                    mirror.linkId(),
+                    new MirrorChange.CreateMirroredTopics((CreateTopics) applyTo(copies.create()), copies.sourceIds()));
+        }
         return command instanceof CreateTopics create && !equals(NONE)
                 ? new CreateTopics(
                         create.topics().stream().map(this::applyTo).toList(), create.policy(), create.validateOnly())

@@ -13,6 +13,8 @@ import io.braid.image.MetadataRecord.ControllersChanged;
 import io.braid.image.MetadataRecord.DelegationTokenChanged;
 import io.braid.image.MetadataRecord.DelegationTokenDeleted;
 import io.braid.image.MetadataRecord.MetadataVersionRaised;
+import io.braid.image.MetadataRecord.MirrorLinkChanged;
+import io.braid.image.MetadataRecord.MirrorLinkDeleted;
 import io.braid.image.MetadataRecord.PartitionsAdded;
 import io.braid.image.MetadataRecord.PoolChanged;
 import io.braid.image.MetadataRecord.PoolCreated;
@@ -21,6 +23,7 @@ import io.braid.image.MetadataRecord.ShardChanged;
 import io.braid.image.MetadataRecord.TopicConfigsChanged;
 import io.braid.image.MetadataRecord.TopicCreated;
 import io.braid.image.MetadataRecord.TopicDeleted;
+import io.braid.image.MetadataRecord.TopicMirrorChanged;
 import io.braid.image.Placements;
 import io.braid.image.PoolClass;
 import io.braid.image.TopicImage;
@@ -88,7 +91,21 @@ public final class RecordCodec {
                     r -> true,
                     (out, r) -> FieldCodecs.writeMovingShard(out, r.shard()),
                     in -> new ShardChanged(FieldCodecs.readMovingShard(in)))
-            .add(9, TopicCreated.class, RecordCodec::writeTopic, RecordCodec::readTopic)
+            .add(
+                    9,
+                    TopicCreated.class,
+                    r -> r.topic().mirror().isEmpty(),
+                    RecordCodec::writeTopic,
+                    RecordCodec::readTopic)
+            .add(
+                    9,
+                    TopicCreated.class,
+                    r -> true,
+                    (out, r) -> {
+                        writeTopic(out, r);
+                        MirrorCodecs.writeMirror(out, r.topic().mirror().orElseThrow());
+                    },
+                    in -> new TopicCreated(readTopic(in).topic().withMirror(MirrorCodecs.readMirror(in))))
             .add(10, TopicDeleted.class, (out, r) -> out.writeUuid(r.topicId()), in -> new TopicDeleted(in.readUuid()))
             .add(
                     11,
@@ -169,7 +186,25 @@ public final class RecordCodec {
                     20,
                     DelegationTokenDeleted.class,
                     (out, r) -> out.writeString(r.id()),
-                    in -> new DelegationTokenDeleted(in.readString()));
+                    in -> new DelegationTokenDeleted(in.readString()))
+            .add(
+                    21,
+                    MirrorLinkChanged.class,
+                    (out, r) -> MirrorCodecs.writeLink(out, r.link()),
+                    in -> new MirrorLinkChanged(MirrorCodecs.readLink(in)))
+            .add(
+                    22,
+                    MirrorLinkDeleted.class,
+                    (out, r) -> out.writeUuid(r.linkId()),
+                    in -> new MirrorLinkDeleted(in.readUuid()))
+            .add(
+                    23,
+                    TopicMirrorChanged.class,
+                    (out, r) -> {
+                        out.writeUuid(r.topicId());
+                        MirrorCodecs.writeMirror(out, r.mirror());
+                    },
+                    in -> new TopicMirrorChanged(in.readUuid(), MirrorCodecs.readMirror(in)));
 
     private RecordCodec() {}
 

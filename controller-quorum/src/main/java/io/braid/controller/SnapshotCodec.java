@@ -140,6 +140,7 @@ public final class SnapshotCodec {
             image.forEachConfig(config -> record(new ConfigsChanged(config.type(), config.name(), config.configs())));
             image.acls().forEachGrant(grant -> record(new AclsChanged(grant)));
             image.delegationTokens().forEach(token -> record(new DelegationTokenChanged(token)));
+            image.mirrorLinks().forEach(link -> record(new MetadataRecord.MirrorLinkChanged(link)));
         }
 
         void end() {

@@ -4,6 +4,7 @@ import io.braid.controller.CommandResult.Item;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
+import io.braid.image.MirrorLink;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.PoolClass;
@@ -11,6 +12,7 @@ import io.braid.image.PoolImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicLimits;
+import io.braid.image.TopicMirror;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -57,6 +60,9 @@ final class TopicCreation {
     /** Keyed by pool id. */
     private final Map<Integer, TopicSpread> spreads = new HashMap<>();
 
+    /** The mirror state of the new topics, or null for ordinary topics. */
+    private TopicMirror mirror;
+
     TopicCreation(Command.CreateTopics command, ClusterImage image) {
         this.command = command;
         this.image = image;
@@ -71,13 +77,25 @@ final class TopicCreation {
     }
 
     Decision decide() {
+        return decide(this::create);
+    }
+
+    /** Creates the topics as copies that a link maintains. */
+    Decision decideFor(MirrorLink link, boolean sourceIds) {
+        mirror = link.newTopic(sourceIds);
+        return decide(topic -> MirrorDecisions.mayCreate(link, topic)
+                ? create(topic.withId(mirror.translate(topic.id())))
+                : failed(topic, Errors.POLICY_VIOLATION, MirrorDecisions.notCopied(link, topic.name())));
+    }
+
+    private Decision decide(Function<NewTopic, Item> create) {
         Set<String> twice = duplicateNames();
         List<Item> items = new ArrayList<>(command.topics().size());
         for (NewTopic topic : command.topics()) {
             items.add(
                     twice.contains(topic.name())
                             ? failed(topic, Errors.INVALID_REQUEST, "the request names the topic more than once")
-                            : create(topic));
+                            : create.apply(topic));
         }
         return new Decision(records, CommandResult.of(items));
     }
@@ -137,8 +155,9 @@ final class TopicCreation {
         limits = limits.used(topic.name(), 1, topic.partitionCount());
         namesTaken.put(normal(topic.name()), topic.name());
         idsTaken.add(topic.id());
-        TopicImage created =
-                new TopicImage(topic.id(), topic.name(), topic.partitionCount(), topic.internal(), at, topic.configs());
+        TopicImage created = new TopicImage(
+                        topic.id(), topic.name(), topic.partitionCount(), topic.internal(), at, topic.configs())
+                .withMirror(mirror);
         if (created.isView()) {
             views.add(created);
         }

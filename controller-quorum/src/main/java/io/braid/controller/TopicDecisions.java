@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -45,6 +46,7 @@ final class TopicDecisions {
                 items.add(Item.done(topic.get().name(), topic.get().id()));
             }
         }
+        records.addAll(MirrorDecisions.afterDeleting(removed, image));
         return new Decision(records, CommandResult.of(items));
     }
 
@@ -56,6 +58,8 @@ final class TopicDecisions {
             Optional<TopicImage> topic = image.topic(each.id()).filter(found -> removed.add(each.id()));
             if (topic.isEmpty()) {
                 items.add(Item.failed("", each.id(), Errors.UNKNOWN_TOPIC_ID, "no topic has the id " + each.id()));
+            } else if (topic.get().isMirrored()) {
+                items.add(MirrorDecisions.rejectIfMirrored(topic.get()).orElseThrow());
             } else if (topic.get().isView() || !hasSameLeaders(topic.get(), each.shards(), image)) {
                 items.add(
                         Item.failed(
@@ -80,7 +84,9 @@ final class TopicDecisions {
                         && Integer.valueOf(shard.leaderEpoch()).equals(epochs.get(shard.id())));
     }
 
-    static Decision grow(Command.CreatePartitions command, ClusterImage image) {
+    /** Decides the command, except for the topics that {@code guard} rejects. */
+    static Decision grow(
+            Command.CreatePartitions command, ClusterImage image, Function<TopicImage, Optional<Item>> guard) {
         List<MetadataRecord> records = new ArrayList<>();
         List<Item> items = new ArrayList<>();
         Set<String> seen = new HashSet<>();
@@ -100,7 +106,7 @@ final class TopicDecisions {
             }
             TopicImage old = topic.get();
             Optional<Item> rejected = seen.add(each.topic())
-                    ? checkCount(old, each.partitionCount())
+                    ? guard.apply(old).or(() -> checkCount(old, each.partitionCount()))
                     : Optional.of(Item.failed(
                             old.name(),
                             old.id(),

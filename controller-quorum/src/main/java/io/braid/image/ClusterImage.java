@@ -30,6 +30,7 @@ public final class ClusterImage {
             Acls.EMPTY,
             DelegationTokens.NONE,
             List.of(),
+            List.of(),
             TopicLimits.NONE,
             PrefixRules.NONE,
             List.of(),
@@ -64,6 +65,7 @@ public final class ClusterImage {
 
     private final Acls acls;
     private final DelegationTokens delegationTokens;
+    private final List<MirrorLink> mirrorLinks;
     /** Derived from configs. */
     private final List<ResourceConfig> clientMetrics;
     /** Derived from configs and topics. */
@@ -92,6 +94,7 @@ public final class ClusterImage {
             HashTrie<ConfigKey, ResourceConfig> configs,
             Acls acls,
             DelegationTokens delegationTokens,
+            List<MirrorLink> mirrorLinks,
             List<ResourceConfig> clientMetrics,
             TopicLimits topicLimits,
             PrefixRules prefixRules,
@@ -110,6 +113,7 @@ public final class ClusterImage {
         this.configs = configs;
         this.acls = acls;
         this.delegationTokens = delegationTokens;
+        this.mirrorLinks = mirrorLinks;
         this.clientMetrics = clientMetrics;
         this.topicLimits = topicLimits;
         this.prefixRules = prefixRules;
@@ -320,6 +324,19 @@ public final class ClusterImage {
         return delegationTokens;
     }
 
+    /** Returns the mirror links in name order. Images share the list until a link changes. */
+    public List<MirrorLink> mirrorLinks() {
+        return mirrorLinks;
+    }
+
+    public Optional<MirrorLink> mirrorLink(String name) {
+        return mirrorLinks.stream().filter(link -> link.name().equals(name)).findFirst();
+    }
+
+    public Optional<MirrorLink> mirrorLink(Uuid id) {
+        return mirrorLinks.stream().filter(link -> link.id().equals(id)).findFirst();
+    }
+
     /** Returns the client metrics subscriptions in name order. Images share the list until a subscription changes. */
     public List<ResourceConfig> clientMetrics() {
         return clientMetrics;
@@ -374,6 +391,7 @@ public final class ClusterImage {
                         && controllers.equals(that.controllers)
                         && acls.equals(that.acls)
                         && delegationTokens.equals(that.delegationTokens)
+                        && mirrorLinks.equals(that.mirrorLinks)
                         && topics.sameAs(that.topics)
                         && configs.sameAs(that.configs));
     }

@@ -1,6 +1,7 @@
 package io.braid.image;
 
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Estimates the heap bytes that metadata uses. Configs are counted for each topic, even if shared. Stateless. */
 public final class Footprint {
@@ -13,6 +14,9 @@ public final class Footprint {
     private static final int HOST = 100;
     /** Includes the entries in the indexes by id, by owner and by HMAC. */
     private static final int TOKEN = 300;
+
+    private static final int LINK = 400;
+    private static final int FAULT = 100;
 
     private Footprint() {}
 
@@ -45,7 +49,8 @@ public final class Footprint {
 
     static long of(TopicImage topic) {
         return ofTopic(topic.name(), topic.configs())
-                + ofPlacements(topic.placements().size() - 1);
+                + ofPlacements(topic.placements().size() - 1)
+                + topic.mirror().map(mirror -> FAULT * mirror.faults().size()).orElse(0);
     }
 
     public static long of(DelegationToken token) {
@@ -54,6 +59,19 @@ public final class Footprint {
                 + ofText(token.owner())
                 + ofText(token.requester())
                 + token.renewers().stream().mapToLong(Footprint::ofText).sum();
+    }
+
+    public static long of(MirrorSource source) {
+        return ofText(source.bootstrapServers()) + ofConfigs(source.settings().reveal()) + ofText(source.clusterId());
+    }
+
+    static long of(MirrorLink link) {
+        Stream<String> names = Stream.concat(
+                link.prefixes().stream(), link.promoted().scopes().stream().map(TopicScope::name));
+        Stream<String> reports = link.promotions().stream().flatMap(promotion -> promotion.report().stream());
+        return (long) LINK * (1 + link.promotions().size())
+                + of(link.source())
+                + Stream.concat(names, reports).mapToLong(Footprint::ofText).sum();
     }
 
     static long of(AclGrant grant) {

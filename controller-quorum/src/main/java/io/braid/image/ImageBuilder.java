@@ -27,6 +27,7 @@ public final class ImageBuilder {
     private final HashTrie.Edit<ClusterImage.ConfigKey, ResourceConfig> configs;
     private Acls acls;
     private DelegationTokens delegationTokens;
+    private List<MirrorLink> mirrorLinks;
     private List<ResourceConfig> clientMetrics;
     private TopicLimits topicLimits;
     private PrefixRules prefixRules;
@@ -61,6 +62,7 @@ public final class ImageBuilder {
         configs = from.configs.edit();
         acls = from.acls();
         delegationTokens = from.delegationTokens();
+        mirrorLinks = from.mirrorLinks();
         clientMetrics = from.clientMetrics();
         topicLimits = from.topicLimits();
         prefixRules = from.prefixRules();
@@ -99,6 +101,7 @@ public final class ImageBuilder {
                 configs.done(),
                 acls,
                 delegationTokens,
+                mirrorLinks,
                 clientMetrics,
                 topicLimits,
                 prefixRules,
@@ -310,6 +313,27 @@ public final class ImageBuilder {
         require(token.isPresent(), "delegation token", id);
         otherBytes -= Footprint.of(token.get());
         delegationTokens = delegationTokens.without(token.get());
+    }
+
+    void putMirrorLink(MirrorLink link) {
+        removeMirrorLink(link.id());
+        otherBytes += Footprint.of(link);
+        mirrorLinks = Stream.concat(mirrorLinks.stream(), Stream.of(link))
+                .sorted(Comparator.comparing(MirrorLink::name))
+                .toList();
+    }
+
+    void removeMirrorLink(Uuid id) {
+        otherBytes -= mirrorLinks.stream()
+                .filter(link -> link.id().equals(id))
+                .mapToLong(Footprint::of)
+                .sum();
+        mirrorLinks = mirrorLinks.stream().filter(link -> !link.id().equals(id)).toList();
+    }
+
+    void setTopicMirror(Uuid id, TopicMirror now) {
+        TopicImage topic = requireTopic(id);
+        topics.replace(topic, topic.withMirror(now));
     }
 
     private TopicImage requireTopic(Uuid id) {

@@ -194,6 +194,29 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /** A mirror link was created or changed. */
+    record MirrorLinkChanged(MirrorLink link) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.putMirrorLink(link);
+        }
+    }
+
+    record MirrorLinkDeleted(Uuid linkId) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.removeMirrorLink(linkId);
+        }
+    }
+
+    /** The state or the faults of a mirrored topic changed. */
+    record TopicMirrorChanged(Uuid topicId, TopicMirror mirror) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.setTopicMirror(topicId, mirror);
+        }
+    }
+
     /** All producer ids below this one are allocated. */
     record ProducerIdsAllocated(long nextProducerId) implements MetadataRecord {
         @Override

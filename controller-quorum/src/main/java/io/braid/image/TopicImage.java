@@ -2,13 +2,14 @@ package io.braid.image;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
  * A topic. Immutable. An image stores its topics packed and usually creates this object on each lookup, so compare topics
- * with {@link #equals}. A retained object uses 48 bytes plus its name string.
+ * with {@link #equals}. A retained object uses 56 bytes plus its name string.
  */
 public final class TopicImage {
     /** The config that makes a topic a view, set at creation. Its value is the name prefix of the covered topics. */
@@ -21,6 +22,8 @@ public final class TopicImage {
     private final boolean internal;
     private final Placements placements;
     private final Configs configs;
+    /** Null unless a link created the topic. */
+    private final TopicMirror mirror;
 
     public TopicImage(
             Uuid id, String name, int partitionCount, boolean internal, Placements placements, Configs configs) {
@@ -31,7 +34,8 @@ public final class TopicImage {
                 partitionCount,
                 internal,
                 placements,
-                configs);
+                configs,
+                null);
     }
 
     private TopicImage(
@@ -41,7 +45,8 @@ public final class TopicImage {
             int partitionCount,
             boolean internal,
             Placements placements,
-            Configs configs) {
+            Configs configs,
+            TopicMirror mirror) {
         if (partitionCount < 1) {
             throw new IllegalArgumentException("partitions=" + partitionCount);
         }
@@ -52,6 +57,7 @@ public final class TopicImage {
         this.internal = internal;
         this.placements = Objects.requireNonNull(placements);
         this.configs = Objects.requireNonNull(configs);
+        this.mirror = mirror;
     }
 
     /** Returns the id, allocating a new object on each call. On hot paths, use {@link #idMsb} and {@link #idLsb}. */
@@ -87,6 +93,30 @@ public final class TopicImage {
     /** Returns the topic-level configs, without defaults. */
     public Configs configs() {
         return configs;
+    }
+
+    /** Returns the origin of a topic that a link created. A promoted topic keeps it. */
+    public Optional<TopicMirror> mirror() {
+        return Optional.ofNullable(mirror);
+    }
+
+    /** Returns whether a link created the topic and it is not promoted, so clients must not write to it. */
+    public boolean isMirrored() {
+        return mirror != null && mirror.state() != MirrorState.PROMOTED;
+    }
+
+    /** Returns whether shards accept copied batches for the topic. */
+    public boolean acceptsCopies() {
+        return mirror != null && mirror.state().acceptsCopies();
+    }
+
+    /** Returns the topic's id at its source, or zero if it has no source or the source has no topic ids. */
+    public Uuid sourceId() {
+        return mirror == null || mirror.idMask().equals(Uuid.ZERO_UUID) ? Uuid.ZERO_UUID : mirror.translate(id());
+    }
+
+    public TopicImage withMirror(TopicMirror newMirror) {
+        return new TopicImage(idMsb, idLsb, name, partitionCount, internal, placements, configs, newMirror);
     }
 
     /** Returns whether this is a view, which stores nothing but exposes the topics with the prefix {@link #viewOf}. */
@@ -131,15 +161,15 @@ public final class TopicImage {
     }
 
     TopicImage withIdentity(long newIdMsb, long newIdLsb, String newName) {
-        return new TopicImage(newIdMsb, newIdLsb, newName, partitionCount, internal, placements, configs);
+        return new TopicImage(newIdMsb, newIdLsb, newName, partitionCount, internal, placements, configs, mirror);
     }
 
     TopicImage withConfigs(Configs newConfigs) {
-        return new TopicImage(idMsb, idLsb, name, partitionCount, internal, placements, newConfigs);
+        return new TopicImage(idMsb, idLsb, name, partitionCount, internal, placements, newConfigs, mirror);
     }
 
     TopicImage withPartitions(int newCount, Placements newPlacements) {
-        return new TopicImage(idMsb, idLsb, name, newCount, internal, newPlacements, configs);
+        return new TopicImage(idMsb, idLsb, name, newCount, internal, newPlacements, configs, mirror);
     }
 
     /** Returns whether the topics are equal apart from their ids and names. */
@@ -147,7 +177,8 @@ public final class TopicImage {
         return partitionCount == other.partitionCount
                 && internal == other.internal
                 && placements.equals(other.placements)
-                && configs.equals(other.configs);
+                && configs.equals(other.configs)
+                && Objects.equals(mirror, other.mirror);
     }
 
     @Override

@@ -50,6 +50,7 @@ final class TopicShapes {
             Placement last = topic.placements().last();
             long placement = (long) ShardImage.id(last.poolId(), last.first()) << Integer.SIZE | last.modulus();
             int configs = topic.configs().isEmpty() ? 0 : topic.configs().hashCode();
+            configs += topic.mirror().hashCode();
             return TopicHashes.ofId(placement, (long) configs * MANY_PARTITIONS + topic.partitionCount());
         }
 

@@ -1,0 +1,264 @@
+package io.braid.controller;
+
+import io.braid.controller.CommandResult.Item;
+import io.braid.image.ClusterImage;
+import io.braid.image.Footprint;
+import io.braid.image.MetadataRecord;
+import io.braid.image.MetadataRecord.MirrorLinkChanged;
+import io.braid.image.MirrorLink;
+import io.braid.image.Promotion;
+import io.braid.image.TopicImage;
+import io.braid.image.TopicMirror;
+import io.braid.image.TopicScope;
+import io.braid.image.TopicScopes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides changes to mirror links and their topics. The broker validates the source's settings beforehand. */
+final class MirrorDecisions {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9._-]{0,249}");
+
+    private MirrorDecisions() {}
+
+    static Decision decide(Command.Mirror command, ClusterImage image, long index) {
+        MirrorChange change = command.change();
+        if (change instanceof MirrorChange.CreateLink create) {
+            return create(command.linkId(), create, image);
+        }
+        Optional<MirrorLink> found = image.mirrorLink(command.linkId());
+        if (found.isEmpty()) {
+            return failed(Errors.RESOURCE_NOT_FOUND, "the mirror link does not exist");
+        }
+        MirrorLink link = found.get();
+        if (change instanceof MirrorChange.AlterLink alter) {
+            return alter(link, alter, image);
+        }
+        if (change instanceof MirrorChange.DeleteLink) {
+            return delete(link, image);
+        }
+        if (change instanceof MirrorChange.CreateMirroredTopics create) {
+            return new TopicCreation(create.create(), image).decideFor(link, create.sourceIds());
+        }
+        if (change instanceof MirrorChange.Sync sync) {
+            return sync(link, sync.command(), image, index);
+        }
+        if (change instanceof MirrorChange.SetFaults set) {
+            return setFaults(link, set, image);
+        }
+        return new PromotionDecisions(link, image).decide(change, index);
+    }
+
+    private static Decision create(Uuid id, MirrorChange.CreateLink create, ClusterImage image) {
+        if (!NAME.matcher(create.name()).matches()) {
+            return failed(
+                    Errors.INVALID_REQUEST,
+                    "the name of the mirror link is invalid; use up to 64 letters, digits, '.', '_' and '-', and start"
+                            + " with a letter or digit");
+        }
+        if (image.mirrorLink(create.name()).isPresent() || image.mirrorLink(id).isPresent()) {
+            return failed(
+                    Errors.DUPLICATE_RESOURCE,
+                    "the mirror link " + create.name() + " already exists; to change it, run braid mirror alter");
+        }
+        if (image.mirrorLinks().size() >= Limits.MAX_MIRROR_LINKS) {
+            return failed(
+                    Errors.POLICY_VIOLATION,
+                    "a cluster can have at most " + Limits.MAX_MIRROR_LINKS + " mirror links; delete one first");
+        }
+        if (create.source().clusterId().equals(image.clusterId())) {
+            return failed(
+                    Errors.INVALID_REQUEST,
+                    "the source has this cluster's id, " + image.clusterId() + "; give the address of another cluster");
+        }
+        return store(
+                MirrorLink.of(id, create.name(), create.source(), create.prefixes(), create.bytesPerSecond()), image);
+    }
+
+    private static Decision alter(MirrorLink old, MirrorChange.AlterLink alter, ClusterImage image) {
+        MirrorLink link = old.with(
+                alter.source().orElse(old.source()),
+                alter.prefixes().orElse(old.prefixes()),
+                alter.bytesPerSecond().orElse(old.bytesPerSecond()),
+                alter.paused().orElse(old.paused()));
+        if (!link.source().clusterId().equals(old.source().clusterId())) {
+            return failed(
+                    Errors.INCONSISTENT_CLUSTER_ID,
+                    "the new address belongs to the cluster " + link.source().clusterId()
+                            + ", but the link copies from " + old.source().clusterId()
+                            + "; create another link for that cluster");
+        }
+        TopicScopes kept = new TopicScopes(link.scopes());
+        for (TopicScope scope : old.scopes()) {
+            Optional<TopicImage> dropped = kept.contains(scope)
+                    ? Optional.empty()
+                    : image.topicsWithPrefix(scope.name()).stream()
+                            .filter(topic -> old.mirrors(topic) && !kept.contains(topic.name()))
+                            .findFirst();
+            if (dropped.isPresent()) {
+                return failed(
+                        Errors.INVALID_REQUEST,
+                        "the new prefixes exclude the mirrored topic "
+                                + dropped.get().name() + "; keep its prefix, or promote the topic first");
+            }
+        }
+        return link.equals(old) ? Decision.unchanged(CommandResult.done(0)) : store(link, image);
+    }
+
+    private static Decision store(MirrorLink link, ClusterImage image) {
+        return problem(link, image)
+                .map(problem -> failed(Errors.INVALID_REQUEST, problem))
+                .orElseGet(() -> new Decision(List.of(new MirrorLinkChanged(link)), CommandResult.done(0)));
+    }
+
+    private static Optional<String> problem(MirrorLink link, ClusterImage image) {
+        if (link.bytesPerSecond() < 0) {
+            return Optional.of("the rate limit is negative; use 0 for no limit");
+        }
+        if (link.prefixes().size() > Limits.MAX_MIRROR_PREFIXES) {
+            return Optional.of("a mirror link can have at most " + Limits.MAX_MIRROR_PREFIXES
+                    + " prefixes; use fewer and shorter ones");
+        }
+        if (!link.prefixes().stream().allMatch(MirrorDecisions::isPrefix)) {
+            return Optional.of("a prefix cannot match any topic name; use up to 249 letters, digits, '.', '_' and '-',"
+                    + " without wildcards");
+        }
+        if (Footprint.of(link.source()) > Limits.MAX_MIRROR_SOURCE_BYTES) {
+            return Optional.of("the source's addresses and settings exceed " + Limits.MAX_MIRROR_SOURCE_BYTES
+                    + " bytes; keep only the source's CA in the trust store");
+        }
+        return image.mirrorLinks().stream()
+                .filter(other -> !other.id().equals(link.id()))
+                .flatMap(other -> overlap(link, other).stream())
+                .findFirst();
+    }
+
+    static boolean isPrefix(String prefix) {
+        return PREFIX.matcher(prefix).matches();
+    }
+
+    private static Optional<String> overlap(MirrorLink link, MirrorLink other) {
+        for (TopicScope mine : link.scopes()) {
+            for (TopicScope theirs : other.scopes()) {
+                TopicScope shared = mine.contains(theirs) ? theirs : mine;
+                if (mine.overlaps(theirs)
+                        && !link.promoted().contains(shared)
+                        && !other.promoted().contains(shared)) {
+                    return Optional.of("the mirror link " + other.name() + " already copies " + shared.describe()
+                            + "; choose prefixes that do not overlap");
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Decision delete(MirrorLink link, ClusterImage image) {
+        return image.firstTopicWithShape("", link::mirrors)
+                .map(topic -> failed(
+                        Errors.POLICY_VIOLATION,
+                        "the link still mirrors topics, such as " + topic.name() + "; to keep them, run braid mirror"
+                                + " promote " + link.name() + "; to discard them, pause the link and delete them"))
+                .orElseGet(() ->
+                        new Decision(List.of(new MetadataRecord.MirrorLinkDeleted(link.id())), CommandResult.done(0)));
+    }
+
+    private static Decision sync(MirrorLink link, Command command, ClusterImage image, long index) {
+        if (link.paused() || link.finished()) {
+            return failed(Errors.POLICY_VIOLATION, "the mirror link " + link.name() + " is paused or fully promoted");
+        }
+        Function<TopicImage, Optional<Item>> guard =
+                topic -> link.mirrors(topic) && link.stateOf(topic).acceptsCopies()
+                        ? Optional.empty()
+                        : Optional.of(Item.failed(
+                                topic.name(), topic.id(), Errors.POLICY_VIOLATION, notCopied(link, topic.name())));
+        if (command instanceof Command.CreatePartitions grow) {
+            return TopicDecisions.grow(grow, image, guard);
+        }
+        if (command instanceof Command.AlterConfigs alter) {
+            return ConfigDecisions.alter(alter, image, guard);
+        }
+        return Decisions.decideAlone(command, image, index);
+    }
+
+    /** Returns whether a link may create a topic now. */
+    static boolean mayCreate(MirrorLink link, NewTopic topic) {
+        return !link.paused()
+                && link.selects(topic.name())
+                && !topic.internal()
+                && !topic.configs().containsKey(TopicImage.VIEW_OF)
+                && link.promotionOf(topic.name())
+                        .map(promotion -> promotion.phase() == Promotion.Phase.WAITING)
+                        .orElse(true);
+    }
+
+    static String notCopied(MirrorLink link, String topic) {
+        return "the mirror link " + link.name() + " does not currently copy the topic " + topic;
+    }
+
+    /** Rejects a client's change to a mirrored topic. */
+    static Optional<Item> rejectIfMirrored(TopicImage topic) {
+        return topic.mirror()
+                .filter(mirror -> topic.isMirrored())
+                .map(mirror -> Item.failed(
+                        topic.name(), topic.id(), Errors.POLICY_VIOLATION, mirror.readOnlyMessage(topic.name())));
+    }
+
+    /** Returns the records that keep links from reusing the ids of deleted topics. */
+    static List<MetadataRecord> afterDeleting(Set<Uuid> topicIds, ClusterImage image) {
+        return image.mirrorLinks().stream()
+                .filter(link -> topicIds.stream()
+                        .anyMatch(id -> link.mirrors(image.topic(id).orElseThrow())))
+                .<MetadataRecord>map(link -> new MirrorLinkChanged(link.nextGeneration()))
+                .toList();
+    }
+
+    private static Decision setFaults(MirrorLink link, MirrorChange.SetFaults set, ClusterImage image) {
+        Map<Uuid, List<MirrorChange.PartitionFault>> byTopic = new LinkedHashMap<>();
+        for (MirrorChange.PartitionFault fault : set.faults()) {
+            if (fault.reason().length() > Limits.MAX_MIRROR_FAULT_REASON) {
+                return failed(Errors.INVALID_REQUEST, "the reason of a fault is too long");
+            }
+            byTopic.computeIfAbsent(fault.topicId(), id -> new ArrayList<>()).add(fault);
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        byTopic.forEach((id, faults) -> image.topic(id).filter(link::mirrors).ifPresent(topic -> {
+            TopicMirror before = topic.mirror().orElseThrow();
+            TopicMirror after = before.withFaults(merge(before.faults(), faults, topic.partitionCount()));
+            if (!after.equals(before)) {
+                records.add(new MetadataRecord.TopicMirrorChanged(id, after));
+            }
+        }));
+        return new Decision(records, CommandResult.done(records.size()));
+    }
+
+    /** Applies changes to a topic's faults. A topic with too many stopped partitions stops entirely. */
+    private static List<TopicMirror.Fault> merge(
+            List<TopicMirror.Fault> before, List<MirrorChange.PartitionFault> changes, int partitionCount) {
+        Map<Integer, String> reasons = new TreeMap<>();
+        before.forEach(fault -> reasons.put(fault.partition(), fault.reason()));
+        for (MirrorChange.PartitionFault change : changes) {
+            if (change.reason().isEmpty()) {
+                reasons.remove(change.partition());
+            } else if (change.partition() >= TopicMirror.Fault.ALL_PARTITIONS && change.partition() < partitionCount) {
+                boolean fits = reasons.size() < Limits.MAX_MIRROR_FAULTS || reasons.containsKey(change.partition());
+                reasons.putIfAbsent(fits ? change.partition() : TopicMirror.Fault.ALL_PARTITIONS, change.reason());
+            }
+        }
+        return reasons.entrySet().stream()
+                .map(entry -> new TopicMirror.Fault(entry.getKey(), entry.getValue()))
+                .toList();
+    }
+
+    static Decision failed(Errors error, String message) {
+        return Decision.unchanged(CommandResult.failed(error, message));
+    }
+}
