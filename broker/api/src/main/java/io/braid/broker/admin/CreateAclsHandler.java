@@ -80,7 +80,7 @@ public final class CreateAclsHandler implements RespondingHandler<CreateAclsRequ
     }
 
     /** Returns why an ACL is invalid, using Kafka's message where there is one, or "" if it is valid. */
-    private static String validate(AclCreation acl) {
+    public static String validate(AclCreation acl) {
         ResourceType type = ResourceType.fromCode(acl.resourceType());
         PatternType patternType = PatternType.fromCode(acl.resourcePatternType());
         AclOperation operation = AclOperation.fromCode(acl.operation());

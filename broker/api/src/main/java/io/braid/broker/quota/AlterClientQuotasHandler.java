@@ -80,7 +80,8 @@ public final class AlterClientQuotasHandler
                 });
     }
 
-    private static ConfigChange change(EntryData entry) {
+    /** Converts a valid entry to the form in which the metadata stores quotas. */
+    public static ConfigChange change(EntryData entry) {
         List<Operation> operations = new ArrayList<>();
         for (OpData op : entry.ops()) {
             operations.add(
@@ -103,7 +104,7 @@ public final class AlterClientQuotasHandler
     }
 
     /** Returns why an entry is invalid, using Kafka's message where there is one, or "" if it is valid. */
-    private static String validate(EntryData entry, int metadataVersion) {
+    public static String validate(EntryData entry, int metadataVersion) {
         Set<String> types = new HashSet<>();
         for (EntityData part : entry.entity()) {
             if (!types.add(part.entityType())) {

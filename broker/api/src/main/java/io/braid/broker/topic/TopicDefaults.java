@@ -28,7 +28,7 @@ public record TopicDefaults(int partitions, int replicationFactor, int maxPartit
     }
 
     /** Returns these defaults, overridden by the prefix rules for a topic name. */
-    TopicDefaults under(PrefixRules rules, String name) {
+    public TopicDefaults under(PrefixRules rules, String name) {
         Configs set = Topic.isInternal(name) ? Configs.EMPTY : rules.settings(name, Configs.EMPTY);
         String ruledPartitions = set.get(RuleKeys.PARTITIONS.name());
         String ruledReplicas = set.get(RuleKeys.REPLICAS.name());

@@ -6,12 +6,23 @@ package io.braid.broker.group;
  * @param leaderEpoch the epoch of the last consumed record, or -1 if the client omitted it
  * @param metadata the client's metadata, or ""
  * @param commitMs the commit time in epoch milliseconds; {@link CommitOrder} may raise it
- * @param expireMs the explicit expiry time (OffsetCommit v2-4), or -1 for none
+ * @param expireMs the explicit expiry time (OffsetCommit v2-4), {@link #NO_EXPIRY}, or {@link #COPIED}
  */
 public record CommittedOffset(long offset, int leaderEpoch, String metadata, long commitMs, long expireMs) {
     public static final long NO_EXPIRY = -1;
 
+    /** Marks an offset that a mirror link has copied. It has no explicit expiry time, and any commit drops the mark. */
+    public static final long COPIED = -2;
+
     public CommittedOffset {
         metadata = metadata.isEmpty() ? "" : metadata; // most offsets have no metadata, so share one empty string
+    }
+
+    boolean isCopied() {
+        return expireMs == COPIED;
+    }
+
+    boolean hasExpiryTime() {
+        return expireMs != NO_EXPIRY && !isCopied();
     }
 }

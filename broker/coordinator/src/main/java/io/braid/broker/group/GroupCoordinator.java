@@ -5,9 +5,12 @@ import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.coordinator.FutureReply;
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.peer.CopyOffsetsRequest;
+import io.braid.broker.peer.CopyOffsetsResponse;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionJoins;
+import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupsPageRequest;
@@ -17,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -148,6 +152,16 @@ public final class GroupCoordinator {
                 events.committed(offsets, System.nanoTime() - startNs);
             }
         });
+    }
+
+    /**
+     * Stores offsets that a mirror link has read at its source, unless the group is in use on this cluster.
+     *
+     * @param accepts tests whether the link may write a topic's offsets, at the moment of the decision
+     */
+    public CompletableFuture<CopyOffsetsResponse.Result> copy(
+            CopyOffsetsRequest.Group group, BiPredicate<ClusterImage, TopicImage> accepts) {
+        return submit(reply -> new CopyOffsets(group, config, accepts, reply));
     }
 
     /**

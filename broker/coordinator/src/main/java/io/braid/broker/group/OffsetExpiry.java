@@ -103,7 +103,7 @@ final class OffsetExpiry implements PageScans.Visitor {
             int partition,
             CommittedOffset offset) {
         Group group = context.group(groupId).orElse(null);
-        boolean old = offset.expireMs() == CommittedOffset.NO_EXPIRY
+        boolean old = !offset.hasExpiryTime()
                 ? isPastRetention(group, offset.commitMs(), context.nowMs())
                 : isPastExpiry(group, offset.expireMs(), context.nowMs());
         return old

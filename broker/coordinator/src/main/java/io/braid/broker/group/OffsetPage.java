@@ -92,7 +92,7 @@ final class OffsetPage {
 
     /** Widens the bounds to cover an offset. */
     void cover(CommittedOffset offset) {
-        if (offset.expireMs() == CommittedOffset.NO_EXPIRY) {
+        if (!offset.hasExpiryTime()) {
             minCommitMs = Math.min(minCommitMs, offset.commitMs());
         } else {
             minExpireMs = Math.min(minExpireMs, offset.expireMs());

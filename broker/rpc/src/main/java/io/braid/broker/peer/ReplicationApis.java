@@ -22,6 +22,8 @@ public final class ReplicationApis {
     public static final short EMPTY_TOPICS = 10_029;
     public static final short CLIENT_LINK = 10_030;
     public static final short STORED_BYTES = 10_031;
+    public static final short OFFSET_RANGES = 10_038;
+    public static final short COPY_OFFSETS = 10_039;
 
     /** The APIs of an inter-broker listener. */
     public static final ApiCatalog CATALOG = catalog();
@@ -75,6 +77,10 @@ public final class ReplicationApis {
                         OpenPartitionsResponse::new,
                         "OpenPartitions")
                 .vendorInAnyOrder(CLIENT_REQUEST, v0, v0, ClientRequest::new, ClientResponse::new, "ClientRequest")
+                .vendorInAnyOrder(
+                        OFFSET_RANGES, v0, v0, OffsetRangesRequest::new, OffsetRangesResponse::new, "OffsetRanges")
+                .vendorInAnyOrder(
+                        COPY_OFFSETS, v0, v0, CopyOffsetsRequest::new, CopyOffsetsResponse::new, "CopyOffsets")
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
                 .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")

@@ -37,6 +37,11 @@ public final class ScramUsers {
 
     private ScramUsers() {}
 
+    /** Returns whether the user has a credential. */
+    public static boolean exists(ClusterImage image, String user) {
+        return !image.config(RESOURCE, user).isEmpty();
+    }
+
     /** Returns the user's stored credential for the mechanism, or empty if there is none. */
     static Optional<ScramCredential> credential(ClusterImage image, String user, ScramMechanism mechanism) {
         return Optional.ofNullable(image.config(RESOURCE, user).get(mechanism.mechanismName()))

@@ -1,8 +1,14 @@
 package io.braid.broker.mirror.sync;
 
+import io.braid.broker.mirror.source.SourceSettings;
+import io.braid.image.MirrorLink;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Reads the topics and group offsets of a source, either completely or by change. Owned by the link's sync thread.
@@ -10,8 +16,23 @@ import java.util.function.Predicate;
  * callback, the next call has {@code all} set.
  */
 public interface SourceCatalog extends AutoCloseable {
+    /** Opens the catalog of a source, again after each change to the link's addresses, settings or prefixes. */
+    @FunctionalInterface
+    interface Factory {
+        /** Reads every source with Kafka's APIs. */
+        Factory KAFKA = (link, settings, admin) -> new KafkaCatalog(admin);
+
+        /** May block. The admin client stays open for as long as the catalog. */
+        SourceCatalog open(MirrorLink link, SourceSettings settings, Admin admin);
+    }
+
     /** Receives group offsets. */
     interface OffsetSink {
+        /** Returns whether the caller needs a topic's offsets. The sink also accepts and ignores others. */
+        default boolean wants(String topic) {
+            return true;
+        }
+
         /** Receives some or all offsets of a group. Keep a call below about 10,000 offsets where possible. */
         void onOffsets(String groupId, List<SourceOffset> offsets);
 
@@ -31,6 +52,13 @@ public interface SourceCatalog extends AutoCloseable {
 
     /** Returns the current state of up to 1,000 topics, with {@link SourceTopic#missing} for unknown ones. */
     List<SourceTopic> describe(List<String> topics);
+
+    /** Returns the current ids of up to 1,000 topics, omitting unknown ones. */
+    default Map<String, Uuid> topicIds(List<String> topics) {
+        return describe(topics).stream()
+                .filter(SourceTopic::exists)
+                .collect(Collectors.toMap(SourceTopic::name, SourceTopic::id));
+    }
 
     /**
      * Passes the offsets that were committed since the previous call to the sink. It may pass unchanged offsets too.

@@ -1,0 +1,110 @@
+package io.braid.broker.group;
+
+import io.braid.broker.coordinator.Reply;
+import io.braid.broker.peer.CopyOffsetsRequest;
+import io.braid.broker.peer.CopyOffsetsResponse.Outcome;
+import io.braid.broker.peer.CopyOffsetsResponse.Result;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.util.function.BiPredicate;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Stores a group's offsets from the source of a mirror link. A copy replaces only an earlier copy: it never replaces a
+ * commit made on this cluster, and never changes a group that has members. An unchanged copy writes no record.
+ */
+final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
+    /** The source's epochs mean nothing here, and a Java consumer waits forever for an epoch above its leader's. */
+    private static final int NO_LEADER_EPOCH = -1;
+
+    private final GroupConfig config;
+    private final BiPredicate<ClusterImage, TopicImage> accepts;
+
+    CopyOffsets(
+            CopyOffsetsRequest.Group group,
+            GroupConfig config,
+            BiPredicate<ClusterImage, TopicImage> accepts,
+            Reply<Result> reply) {
+        super(group.groupId(), group, reply);
+        this.config = config;
+        this.accepts = accepts;
+    }
+
+    @Override
+    public void decide(DecisionContext context) {
+        OffsetLookup lookup = new OffsetLookup(context.state().store(), true);
+        for (CopyOffsetsRequest.Offset offset : request().offsets()) {
+            context.image()
+                    .topic(offset.topicId())
+                    .ifPresent(topic -> lookup.request(committed(context, topic), offset.partition()));
+        }
+        lookup.load(context, later -> later.respond(reply(), copy(later, lookup)), this::reject);
+    }
+
+    /** Copies as many offsets as possible, and returns the most urgent outcome. */
+    private Result copy(DecisionContext context, OffsetLookup lookup) {
+        if (context.group(groupId())
+                .filter(group -> !group.isEmpty() || group.hasPendingMembers())
+                .isPresent()) {
+            return new Result(Outcome.HAS_MEMBERS, "");
+        }
+        CommitAdmission admission = new CommitAdmission(context, groupId(), "");
+        Result result = Result.COPIED;
+        for (CopyOffsetsRequest.Offset offset : request().offsets()) {
+            TopicImage topic = context.image().topic(offset.topicId()).orElse(null);
+            if (topic != null && offset.partition() < topic.partitionCount() && accepts.test(context.image(), topic)) {
+                result = result.or(new Result(copy(context, lookup, admission, topic, offset), topic.name()));
+            }
+        }
+        return result;
+    }
+
+    private Outcome copy(
+            DecisionContext context,
+            OffsetLookup lookup,
+            CommitAdmission admission,
+            TopicImage topic,
+            CopyOffsetsRequest.Offset offset) {
+        int partition = offset.partition();
+        if (context.state().pending().has(groupId(), topic.name(), topic.id(), partition)) {
+            return Outcome.COMMITTED_HERE;
+        }
+        TopicOffsets committed = committed(context, topic);
+        if (committed != null && committed.has(partition)) {
+            CommittedOffset current = committed instanceof StoredOffsets stored
+                    ? lookup.get(stored.key(partition))
+                    : ((HeapOffsets) committed).get(partition);
+            if (current == null) {
+                return Outcome.RETRY; // the offset moved to the store during the lookup
+            }
+            if (!current.isCopied()) {
+                return current.offset() >= offset.offset() ? Outcome.COPIED : Outcome.COMMITTED_HERE;
+            }
+            // Rewriting an old copy keeps it from expiring for as long as the source has the offset.
+            if (current.offset() == offset.offset()
+                    && current.metadata().equals(offset.metadata())
+                    && context.nowMs() - current.commitMs() < config.offsetsRetentionMs() / 2) {
+                return Outcome.COPIED;
+            }
+        }
+        // A position without its metadata is better than no position.
+        boolean tooLarge = config.isMetadataTooLarge(offset.metadata());
+        String metadata = tooLarge ? "" : offset.metadata();
+        Errors error = admission.check(topic, partition, metadata);
+        if (error != Errors.NONE) {
+            return error == Errors.INVALID_COMMIT_OFFSET_SIZE ? Outcome.NO_MEMORY : Outcome.RETRY;
+        }
+        context.commitOffset(new OffsetCommitted(
+                groupId(),
+                topic.name(),
+                topic.id(),
+                partition,
+                new CommittedOffset(
+                        offset.offset(), NO_LEADER_EPOCH, metadata, context.nowMs(), CommittedOffset.COPIED)));
+        return tooLarge ? Outcome.METADATA_TOO_LARGE : Outcome.COPIED;
+    }
+
+    private TopicOffsets committed(DecisionContext context, TopicImage topic) {
+        return context.state().offsets(groupId(), topic.name(), topic.id());
+    }
+}

@@ -1,0 +1,184 @@
+package io.braid.broker.mirror.sync;
+
+import io.braid.broker.coordinator.CoordinatorTopic;
+import io.braid.broker.handler.Futures;
+import io.braid.broker.peer.CopyOffsetsRequest;
+import io.braid.broker.peer.CopyOffsetsRequest.Group;
+import io.braid.broker.peer.CopyOffsetsResponse;
+import io.braid.broker.peer.CopyOffsetsResponse.Result;
+import io.braid.broker.peer.OffsetRangesRequest;
+import io.braid.broker.peer.OffsetRangesRequest.Partition;
+import io.braid.broker.peer.OffsetRangesResponse;
+import io.braid.broker.peer.OffsetRangesResponse.Range;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.shard.PartitionReads;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.network.RequestContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiFunction;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Routes a driver's requests to leaders and coordinators, and serves the requests of other drivers. Thread-safe. */
+final class ClusterOffsets implements OffsetTarget {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long IMAGE_TIMEOUT_MS = 5_000;
+
+    private final LinkSyncs.Node node;
+
+    ClusterOffsets(LinkSyncs.Node node) {
+        this.node = node;
+    }
+
+    void addTo(PeerHandlers handlers) {
+        handlers.register(
+                context -> reply(
+                        context, serve((OffsetRangesRequest) context.body()).thenApply(OffsetRangesResponse::new)),
+                ReplicationApis.OFFSET_RANGES);
+        handlers.register(
+                context -> reply(
+                        context, serve((CopyOffsetsRequest) context.body()).thenApply(CopyOffsetsResponse::new)),
+                ReplicationApis.COPY_OFFSETS);
+    }
+
+    private static void reply(RequestContext context, CompletableFuture<? extends ApiMessage> response) {
+        var unused = response.thenAccept(context::reply);
+    }
+
+    // ---- the driver's side
+
+    @Override
+    public List<Range> ranges(List<Partition> partitions) {
+        ClusterImage image = node.metadata().image();
+        ToIntFunction<Partition> leader = one -> image.topic(one.topicId())
+                .map(topic -> image.shardOf(topic, one.partition()).leader())
+                .orElse(-1);
+        return scatter(partitions, leader, Range.UNKNOWN, (broker, part) -> {
+            OffsetRangesRequest request = new OffsetRangesRequest(image.clusterId(), part);
+            return broker == node.nodeId()
+                    ? serve(request)
+                    : node.peers()
+                            .send(broker, ReplicationApis.OFFSET_RANGES, request, TIMEOUT)
+                            .thenApply(response -> ((OffsetRangesResponse) response).ranges());
+        });
+    }
+
+    @Override
+    public List<Result> copy(Uuid linkId, boolean last, List<Group> groups) {
+        LocalLink.await("create the offsets topic", node.groups().find(List.of(), ReplicationApis.LISTENER));
+        ClusterImage image = node.metadata().image();
+        Optional<TopicImage> offsets = image.topic(Topic.GROUP_METADATA_TOPIC_NAME);
+        ToIntFunction<Group> coordinator =
+                group -> offsets.map(topic -> image.shardOf(topic, CoordinatorTopic.partitionOf(group.groupId(), topic))
+                                .leader())
+                        .orElse(-1);
+        var sender = new CopyOffsetsRequest.Sender(image.clusterId(), linkId, node.nodeId(), image.version(), last);
+        return scatter(groups, coordinator, Result.RETRY, (broker, part) -> {
+            CopyOffsetsRequest request = new CopyOffsetsRequest(sender, part);
+            return broker == node.nodeId()
+                    ? serve(request)
+                    : node.peers()
+                            .send(broker, ReplicationApis.COPY_OFFSETS, request, TIMEOUT)
+                            .thenApply(response -> ((CopyOffsetsResponse) response).results());
+        });
+    }
+
+    /** Sends each broker its items concurrently, and returns the results in the order of the items. */
+    private static <T, R> List<R> scatter(
+            List<T> items,
+            ToIntFunction<T> brokerOf,
+            R failed,
+            BiFunction<Integer, List<T>, CompletableFuture<List<R>>> send) {
+        Map<Integer, List<Integer>> indexes = IntStream.range(0, items.size())
+                .boxed()
+                .collect(Collectors.groupingBy(index -> brokerOf.applyAsInt(items.get(index))));
+        Map<Integer, CompletableFuture<List<R>>> sent = new HashMap<>();
+        indexes.forEach((broker, part) -> sent.put(
+                broker,
+                send.apply(broker, part.stream().map(items::get).toList()).exceptionally(failure -> List.of())));
+        List<R> results = new ArrayList<>(Collections.nCopies(items.size(), failed));
+        indexes.forEach((broker, part) -> {
+            List<R> received = LocalLink.await("reach broker " + broker, sent.get(broker));
+            for (int i = 0; received.size() == part.size() && i < part.size(); i++) {
+                results.set(part.get(i), received.get(i));
+            }
+        });
+        return results;
+    }
+
+    // ---- the serving side. A failure yields an empty list, which the driver retries.
+
+    /** A partition and its index in the request. */
+    private record Wanted(int index, Partition partition) {}
+
+    private CompletableFuture<List<Range>> serve(OffsetRangesRequest request) {
+        ClusterImage image = node.metadata().image();
+        if (!request.clusterId().equals(image.clusterId())) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        List<Partition> partitions = request.partitions();
+        AtomicReferenceArray<Range> found = new AtomicReferenceArray<>(partitions.size());
+        PartitionReads<Wanted> reads = new PartitionReads<>();
+        for (int i = 0; i < partitions.size(); i++) {
+            Wanted wanted = new Wanted(i, partitions.get(i));
+            int partition = wanted.partition().partition();
+            found.set(i, Range.UNKNOWN);
+            image.topic(wanted.partition().topicId())
+                    .filter(topic -> partition < topic.partitionCount())
+                    .ifPresent(topic -> reads.add(topic.shardOf(partition), wanted));
+        }
+        CompletableFuture<Void> captured = new CompletableFuture<>();
+        reads.start(
+                node.shards(),
+                false,
+                (snapshots, one, cold) -> snapshots.take(
+                        one.partition().topicId(), one.partition().partition(), -1, false, null, cold, snapshot -> {
+                            if (snapshot.error() == Errors.NONE && snapshot.settled()) {
+                                found.set(one.index(), new Range(snapshot.logStartOffset(), snapshot.highWatermark()));
+                            }
+                        }),
+                () -> captured.complete(null));
+        return orEmpty(captured.thenRunAsync(reads::loadCold, node.background())
+                .thenApply(done ->
+                        IntStream.range(0, found.length()).mapToObj(found::get).toList()));
+    }
+
+    private CompletableFuture<List<Result>> serve(CopyOffsetsRequest request) {
+        CopyOffsetsRequest.Sender sender = request.sender();
+        if (!sender.clusterId().equals(node.metadata().image().clusterId())) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return orEmpty(node.metadata()
+                .awaitImage(image -> image.version() >= sender.imageVersion(), IMAGE_TIMEOUT_MS)
+                .thenCompose(current -> Futures.concat(request.groups().stream()
+                        .map(group -> current ? copy(sender, group) : CompletableFuture.completedFuture(Result.RETRY))
+                        .map(result -> result.thenApply(List::of))
+                        .toList())));
+    }
+
+    private CompletableFuture<Result> copy(CopyOffsetsRequest.Sender sender, Group group) {
+        return node.groups()
+                .copy(group, (image, topic) -> OffsetRules.accepts(image, topic, sender, node.drivers()))
+                .exceptionally(failure -> Result.RETRY);
+    }
+
+    private static <R> CompletableFuture<List<R>> orEmpty(CompletableFuture<List<R>> results) {
+        return results.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failure -> List.of());
+    }
+}

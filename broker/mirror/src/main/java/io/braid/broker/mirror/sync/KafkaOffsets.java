@@ -1,0 +1,190 @@
+package io.braid.broker.mirror.sync;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListGroupsResult;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.Topic;
+
+/** One pass over the offsets of all groups at a source. Owned by the calling thread; blocks. */
+final class KafkaOffsets {
+    private static final int GROUPS_PER_REQUEST = 50;
+
+    /** With the pause, this waits about 10 s for a transaction; the caller then reports the group and tries again. */
+    private static final int STABLE_ATTEMPTS = 100;
+
+    private static final long STABLE_PAUSE_MS = 100;
+
+    private final Admin admin;
+    private final boolean stable;
+    private final SourceCatalog.OffsetSink sink;
+
+    KafkaOffsets(Admin admin, boolean stable, SourceCatalog.OffsetSink sink) {
+        this.admin = admin;
+        this.stable = stable;
+        this.sink = sink;
+    }
+
+    /** Reads as many groups as possible, and then throws the first failure, if any. */
+    void readAll() {
+        checkListing();
+        ListGroupsResult listing = admin.listGroups();
+        List<String> groups = new ArrayList<>();
+        for (GroupListing group : SourceCalls.await("list the groups", listing.valid())) {
+            if (group.type().orElse(GroupType.CLASSIC) == GroupType.SHARE) {
+                note(group.groupId(), "the link does not copy the state of share groups");
+            } else {
+                groups.add(group.groupId());
+            }
+        }
+        Optional<SyncException> failure = SourceCalls.await("list the groups", listing.errors()).stream()
+                .findFirst()
+                .map(error -> SourceCalls.failure("list the groups of every broker", error));
+        Collections.sort(groups);
+        for (List<String> page : Pages.of(groups, GROUPS_PER_REQUEST)) {
+            Optional<SyncException> failed = read(page);
+            failure = failure.or(() -> failed);
+        }
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    /** Checks for the two cases in which ListGroups omits groups without an error. */
+    private void checkListing() {
+        var operations = admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
+                .authorizedOperations()
+                .thenApply(Optional::ofNullable);
+        if (SourceCalls.await("describe the cluster", operations)
+                .filter(allowed -> !allowed.contains(AclOperation.DESCRIBE))
+                .isPresent()) {
+            note(
+                    "",
+                    "the link sees only groups on which its principal has the Describe permission; to have the others"
+                            + " reported, allow it Describe on the source cluster");
+        }
+        if (stable
+                && SourceCalls.awaitUnless(
+                                "describe the offsets topic",
+                                admin.describeTopics(List.of(Topic.GROUP_METADATA_TOPIC_NAME))
+                                        .allTopicNames(),
+                                error -> error instanceof UnknownTopicOrPartitionException
+                                        || error instanceof TopicAuthorizationException)
+                        .filter(found -> found.get(Topic.GROUP_METADATA_TOPIC_NAME).partitions().stream()
+                                .anyMatch(partition -> partition.leader() == null
+                                        || partition.leader().id() < 0))
+                        .isPresent()) {
+            throw new SyncException("cannot list all groups at the source: a partition of "
+                    + Topic.GROUP_METADATA_TOPIC_NAME + " has no leader");
+        }
+    }
+
+    private Optional<SyncException> read(List<String> groups) {
+        Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
+        groups.forEach(group -> specs.put(group, new ListConsumerGroupOffsetsSpec()));
+        ListConsumerGroupOffsetsResult result = admin.listConsumerGroupOffsets(specs);
+        SyncException failure = null;
+        int failures = 0;
+        for (String group : groups) {
+            Optional<Map<TopicPartition, OffsetAndMetadata>> offsets;
+            try {
+                offsets = await(group, result).map(this::wanted).map(found -> stable ? stabilize(group, found) : found);
+            } catch (SyncException e) {
+                if (stable || ++failures == GROUPS_PER_REQUEST) {
+                    throw e; // an unavailable source would cost a timeout for every page
+                }
+                failure = failure == null ? e : failure;
+                continue;
+            }
+            offsets.filter(found -> !found.isEmpty()).ifPresent(found -> deliver(group, found));
+        }
+        return Optional.ofNullable(failure);
+    }
+
+    private Optional<Map<TopicPartition, OffsetAndMetadata>> await(
+            String group, ListConsumerGroupOffsetsResult result) {
+        return SourceCalls.awaitUnless(
+                "read the offsets of group " + group, result.partitionsToOffsetAndMetadata(group), error -> {
+                    if (error instanceof GroupAuthorizationException) {
+                        note(
+                                group,
+                                "the link may not read its offsets; allow the link's principal Describe on the group at"
+                                        + " the source");
+                        return true;
+                    }
+                    return error instanceof GroupIdNotFoundException;
+                });
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> wanted(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        Map<TopicPartition, OffsetAndMetadata> wanted = new HashMap<>(offsets);
+        wanted.keySet().removeIf(partition -> !sink.wants(partition.topic()));
+        return wanted;
+    }
+
+    /**
+     * Reads the offsets again until none is pending in a transaction. The admin client omits such a partition from its
+     * result instead of reporting the error.
+     */
+    private Map<TopicPartition, OffsetAndMetadata> stabilize(
+            String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        Map<TopicPartition, OffsetAndMetadata> found = new HashMap<>();
+        Set<TopicPartition> open = new HashSet<>(offsets.keySet());
+        for (int attempt = 0; !open.isEmpty(); attempt++) {
+            if (attempt == STABLE_ATTEMPTS || Thread.currentThread().isInterrupted()) {
+                throw new SyncException("group " + group + " has an offset for "
+                        + open.iterator().next()
+                        + " in an open transaction at the source; stop the application, or wait for the transaction"
+                        + " to time out");
+            }
+            LockSupport.parkNanos(attempt == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(STABLE_PAUSE_MS));
+            Optional<Map<TopicPartition, OffsetAndMetadata>> settled = await(
+                    group,
+                    admin.listConsumerGroupOffsets(
+                            Map.of(group, new ListConsumerGroupOffsetsSpec().topicPartitions(List.copyOf(open))),
+                            new ListConsumerGroupOffsetsOptions().requireStable(true)));
+            if (settled.isEmpty()) {
+                break;
+            }
+            found.putAll(settled.get());
+            open.removeAll(settled.get().keySet());
+        }
+        return found;
+    }
+
+    private void deliver(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        List<SourceOffset> list = new ArrayList<>();
+        offsets.forEach((partition, offset) -> {
+            if (offset != null) {
+                list.add(
+                        new SourceOffset(partition.topic(), partition.partition(), offset.offset(), offset.metadata()));
+            }
+        });
+        sink.onOffsets(group, list);
+    }
+
+    private void note(String group, String message) {
+        sink.onNote(new SyncNote(SyncNote.Kind.GROUP, group, message, ""));
+    }
+}

@@ -1,0 +1,69 @@
+package io.braid.broker.mirror.sync;
+
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.shard.Shards;
+import io.braid.image.ClusterImage;
+import io.braid.image.MirrorLink;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.function.ToIntBiFunction;
+
+/** A broker's part in synchronization: it serves other drivers, and starts the links that it drives. Thread-safe. */
+public final class LinkSyncs {
+    /**
+     * The dependencies that the node provides.
+     *
+     * @param background reads the state of partitions that are not cached
+     * @param drivers returns the id of the broker that drives a link
+     */
+    public record Node(
+            int nodeId,
+            MetadataSource metadata,
+            Shards shards,
+            GroupCoordinator groups,
+            PeerCalls peers,
+            Executor background,
+            ToIntBiFunction<ClusterImage, MirrorLink> drivers) {}
+
+    /**
+     * This cluster's access control.
+     *
+     * @param enforced whether the cluster has an authorizer
+     * @param allowsWithoutAcl {@code allow.everyone.if.no.acl.found}
+     * @param hasUser tests whether a SCRAM user exists
+     */
+    public record Access(boolean enforced, boolean allowsWithoutAcl, Predicate<String> hasUser) {}
+
+    private final MetadataSource metadata;
+    private final ClusterOffsets offsets;
+    private final TopicDiscovery discovery;
+    private final Access access;
+
+    /** Starts no thread. */
+    public LinkSyncs(Node node, TopicDiscovery discovery, Access access) {
+        this.metadata = node.metadata();
+        this.offsets = new ClusterOffsets(node);
+        this.discovery = discovery;
+        this.access = access;
+    }
+
+    public void addTo(PeerHandlers handlers) {
+        offsets.addTo(handlers);
+    }
+
+    /** Starts the synchronization of a link that this broker drives. */
+    public LinkSync start(MirrorLink link, SourceCatalog.Factory catalogs) {
+        LocalLink local = new LocalLink(link.id(), metadata);
+        return SyncThread.start(
+                link.name(),
+                new SyncRounds(
+                        local,
+                        catalogs,
+                        new TopicSync(local, discovery),
+                        new OffsetSync(local, offsets),
+                        new AccessSync(local, access)));
+    }
+}

@@ -1,0 +1,85 @@
+package io.braid.broker.mirror.sync;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/** Runs the rounds that copy a link's group offsets. Owned by the sync thread; blocks. */
+final class OffsetSync {
+    /** With the pause, this waits about 10 s for coordinators to load and for leaders to be elected. */
+    private static final int ATTEMPTS = 100;
+
+    private static final long PAUSE_MS = 100;
+
+    private final LocalLink local;
+    private final OffsetTarget target;
+    private SyncNotes notes = new SyncNotes();
+    private boolean overflowed;
+
+    /** The previous pass, or null if the next round must read everything. */
+    private OffsetPass previous;
+
+    OffsetSync(LocalLink local, OffsetTarget target) {
+        this.local = local;
+        this.target = target;
+    }
+
+    SyncNotes notes() {
+        return notes;
+    }
+
+    /** Returns whether only a complete round will retry all offsets that could not be copied. */
+    boolean needsCompleteRound() {
+        return overflowed;
+    }
+
+    /** Makes the next round read everything. */
+    void reset() {
+        previous = null;
+    }
+
+    /** Runs one round, and returns whether it read every offset. */
+    boolean run(SourceCatalog catalog) {
+        OffsetPass earlier = previous;
+        previous = null;
+        OffsetPass pass = new OffsetPass(local, target, catalog, local.in(local.image())::selects, false);
+        if (earlier != null) {
+            pass.retry(earlier);
+        }
+        boolean complete;
+        try {
+            complete = catalog.offsets(earlier == null, false, pass);
+        } catch (SyncException e) {
+            pass.flush(); // one unavailable coordinator must not hold back the other groups
+            throw e;
+        }
+        pass.flush();
+        if (complete) {
+            notes = pass.notes();
+        } else {
+            pass.notes().list().forEach(notes::add);
+        }
+        overflowed = pass.overflowed() || (overflowed && !complete);
+        previous = pass;
+        return complete;
+    }
+
+    /** Implements {@link LinkSync#finishOffsets}. */
+    List<SyncNote> finish(SourceCatalog catalog, Predicate<String> topics) {
+        reset(); // a catalog that reads by change now skips the changes to other topics
+        OffsetPass pass = new OffsetPass(local, target, catalog, topics.and(local.in(local.image())::selects), true);
+        catalog.offsets(true, true, pass);
+        pass.flush();
+        for (int attempt = 0; pass.unavailable(); attempt++) {
+            if (attempt == ATTEMPTS || pass.overflowed()) {
+                throw new SyncException("cannot copy all group offsets, because a leader or group coordinator of this"
+                        + " cluster is unavailable");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
+            pass.retry(pass);
+            pass.flush();
+        }
+        return pass.notes().list();
+    }
+}

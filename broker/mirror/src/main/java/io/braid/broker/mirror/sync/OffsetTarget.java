@@ -1,0 +1,17 @@
+package io.braid.broker.mirror.sync;
+
+import io.braid.broker.peer.CopyOffsetsRequest;
+import io.braid.broker.peer.CopyOffsetsResponse.Result;
+import io.braid.broker.peer.OffsetRangesRequest;
+import io.braid.broker.peer.OffsetRangesResponse.Range;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/** This cluster's leaders and coordinators, as a driver reaches them. Methods block, and do not fail for one broker. */
+interface OffsetTarget {
+    /** Returns the range of each partition, in order. */
+    List<Range> ranges(List<OffsetRangesRequest.Partition> partitions);
+
+    /** Passes offsets to their coordinators, and returns the result of each group, in order. */
+    List<Result> copy(Uuid linkId, boolean last, List<CopyOffsetsRequest.Group> groups);
+}

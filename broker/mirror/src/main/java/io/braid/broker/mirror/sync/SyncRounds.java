@@ -1,0 +1,278 @@
+package io.braid.broker.mirror.sync;
+
+import io.braid.broker.mirror.source.SourceSettings;
+import io.braid.image.MirrorLink;
+import io.braid.image.MirrorSource;
+import io.braid.protocol.text.ControlCharacters;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules a link's rounds, and keeps its connection to the source and its status. Owned by the sync thread, except
+ * for {@link #status}.
+ */
+final class SyncRounds implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SyncRounds.class);
+
+    private static final long INTERVAL_MS = 1_000;
+    private static final long ACCESS_INTERVAL_MS = 5_000;
+
+    /** A round that reads everything is followed by a pause of this many times its duration, to spare the source. */
+    private static final int IDLE_RATIO = 4;
+
+    private static final long MAX_PAUSE_MS = 60_000;
+
+    /** The intervals of complete rounds for a catalog that reads by change: always, and when retries overflowed. */
+    private static final long COMPLETE_INTERVAL_MS = TimeUnit.HOURS.toMillis(6);
+
+    private static final long OVERFLOW_INTERVAL_MS = 60_000;
+
+    /** The clients of a source, with the parts of the link that they depend on. */
+    private record Source(MirrorSource address, List<String> prefixes, Admin admin, SourceCatalog catalog) {}
+
+    private final LocalLink local;
+    private final SourceCatalog.Factory catalogs;
+    private final TopicSync topics;
+    private final OffsetSync offsets;
+    private final AccessSync access;
+    private final Schedule topicRounds;
+    private final Schedule offsetRounds;
+    private final Schedule accessRounds;
+    private final List<Schedule> schedules;
+    private Source source;
+    private boolean released;
+    private volatile SyncStatus status = SyncStatus.STARTING;
+
+    SyncRounds(
+            LocalLink local, SourceCatalog.Factory catalogs, TopicSync topics, OffsetSync offsets, AccessSync access) {
+        this.local = local;
+        this.catalogs = catalogs;
+        this.topics = topics;
+        this.offsets = offsets;
+        this.access = access;
+        topicRounds = new Schedule(INTERVAL_MS, this::syncTopics);
+        offsetRounds = new Schedule(INTERVAL_MS, this::syncOffsets);
+        accessRounds = new Schedule(ACCESS_INTERVAL_MS, this::syncAccess);
+        schedules = List.of(topicRounds, offsetRounds, accessRounds);
+    }
+
+    SyncStatus status() {
+        return status;
+    }
+
+    /** Runs the most overdue round, if any, and returns the time until the next one, in milliseconds. */
+    long poll() {
+        Optional<MirrorLink> link = local.image().mirrorLink(local.id());
+        if (link.isEmpty() || link.get().finished()) {
+            disconnect();
+            releaseClaims();
+            status = new SyncStatus(status.topicsSyncedMs(), status.offsetsSyncedMs(), "", List.of(), 0);
+            return INTERVAL_MS;
+        }
+        if (link.get().paused()) {
+            disconnect();
+            return INTERVAL_MS;
+        }
+        released = false;
+        if (source != null && !isCurrent(link.get())) {
+            disconnect();
+        }
+        Schedule next = Collections.min(schedules, Comparator.comparingLong(each -> each.dueMs));
+        long waitMs = next.dueMs - nowMs();
+        if (waitMs > 0) {
+            return Math.min(waitMs, INTERVAL_MS);
+        }
+        try {
+            next.run();
+        } catch (SyncException e) {
+            LOG.debug("event=mirror_sync_retry link={}", link.get().name(), e); // the status has the reason
+        }
+        return 0;
+    }
+
+    void discover() {
+        topicRounds.run();
+        accessRounds.run();
+    }
+
+    List<SyncNote> finishOffsets(Predicate<String> selected) {
+        return offsets.finish(connect().catalog(), selected);
+    }
+
+    private boolean syncTopics() {
+        if (topicRounds.isCompleteRoundDue(topics.needsCompleteRound())) {
+            topics.reset();
+        }
+        return topics.run(connect().catalog());
+    }
+
+    private boolean syncOffsets() {
+        if (offsetRounds.isCompleteRoundDue(offsets.needsCompleteRound())) {
+            offsets.reset();
+        }
+        return offsets.run(connect().catalog());
+    }
+
+    private boolean syncAccess() {
+        access.run(connect().admin());
+        return true;
+    }
+
+    /** Returns the clients, after checking that the address still leads to the link's cluster. */
+    private Source connect() {
+        MirrorLink link = local.in(local.image());
+        if (source == null || !isCurrent(link)) {
+            disconnect();
+            SourceSettings settings = SourceSettings.of(
+                    link.source().bootstrapServers(), link.source().settings().reveal());
+            Admin admin = settings.newAdmin(link.name());
+            try {
+                source = new Source(link.source(), link.prefixes(), admin, catalogs.open(link, settings, admin));
+            } catch (RuntimeException e) {
+                admin.close(Duration.ZERO);
+                throw e;
+            }
+        }
+        String clusterId = SourceCalls.await(
+                "describe the cluster",
+                source.admin().describeCluster().clusterId().thenApply(String::valueOf));
+        if (!clusterId.equals(link.source().clusterId())) {
+            throw new SyncException("the source's address now leads to the cluster " + clusterId + " instead of "
+                    + link.source().clusterId() + "; correct it with braid mirror alter " + link.name());
+        }
+        return source;
+    }
+
+    private boolean isCurrent(MirrorLink link) {
+        return source.address().equals(link.source()) && source.prefixes().equals(link.prefixes());
+    }
+
+    private void disconnect() {
+        if (source != null) {
+            Source closing = source;
+            source = null;
+            topics.reset();
+            offsets.reset();
+            schedules.forEach(each -> each.dueMs = nowMs());
+            closing.catalog().close();
+            closing.admin().close(Duration.ZERO);
+        }
+    }
+
+    private void releaseClaims() {
+        try {
+            if (!released) {
+                Claims.releaseUnused(local.image()).forEach(local::submit);
+                released = true;
+            }
+        } catch (SyncException e) {
+            LOG.debug("event=mirror_claims_kept", e); // the next link that ends releases them
+        }
+    }
+
+    private void publish() {
+        List<SyncNotes> all = List.of(topics.notes(), offsets.notes(), access.notes());
+        String error = schedules.stream()
+                .map(each -> each.error)
+                .filter(each -> !each.isEmpty())
+                .findFirst()
+                .orElse("");
+        String link = local.image().mirrorLink(local.id()).map(MirrorLink::name).orElse("");
+        if (!error.isEmpty()
+                && status.error().isEmpty()
+                && !Thread.currentThread().isInterrupted()) {
+            LOG.warn("event=mirror_sync_failed link={} reason=\"{}\"", link, ControlCharacters.escape(error));
+        } else if (error.isEmpty() && !status.error().isEmpty()) {
+            LOG.info("event=mirror_sync_resumed link={}", link);
+        }
+        status = new SyncStatus(
+                topicRounds.syncedMs,
+                offsetRounds.syncedMs,
+                error,
+                all.stream()
+                        .flatMap(notes -> notes.list().stream())
+                        .sorted(Comparator.comparing(SyncNote::kind))
+                        .toList(),
+                all.stream().mapToLong(SyncNotes::omitted).sum());
+    }
+
+    /** Converts a failure to one whose message can be shown. Other messages of Kafka's client may quote a setting. */
+    static SyncException explained(RuntimeException failure) {
+        if (failure instanceof SyncException explained) {
+            return explained;
+        }
+        if (failure.getCause() instanceof ConfigException) {
+            return new SyncException("cannot connect to the source, because none of its addresses resolves", failure);
+        }
+        return new SyncException("cannot read the source: " + failure, failure);
+    }
+
+    @Override
+    public void close() {
+        disconnect();
+        if (local.image().mirrorLink(local.id()).map(MirrorLink::finished).orElse(true)) {
+            releaseClaims();
+        }
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** The timing and outcome of one kind of round. */
+    private final class Schedule {
+        private final long intervalMs;
+
+        /** Runs a round, and returns whether it read everything. */
+        private final BooleanSupplier round;
+
+        private long dueMs = nowMs();
+        private long completeMs = dueMs;
+        private boolean readsByChange;
+        private long syncedMs = -1;
+        private String error = "";
+
+        Schedule(long intervalMs, BooleanSupplier round) {
+            this.intervalMs = intervalMs;
+            this.round = round;
+        }
+
+        boolean isCompleteRoundDue(boolean overflowed) {
+            return nowMs() - completeMs >= (overflowed ? OVERFLOW_INTERVAL_MS : COMPLETE_INTERVAL_MS);
+        }
+
+        void run() {
+            long startMs = nowMs();
+            long wallMs = System.currentTimeMillis();
+            long pauseMs = intervalMs;
+            try {
+                boolean complete = round.getAsBoolean();
+                // The first round also connects and creates topics, so its duration says little about the next.
+                if (complete && syncedMs >= 0 && !readsByChange) {
+                    pauseMs = Math.max(intervalMs, Math.min(MAX_PAUSE_MS, IDLE_RATIO * (nowMs() - startMs)));
+                }
+                readsByChange |= !complete;
+                completeMs = complete ? nowMs() : completeMs;
+                syncedMs = wallMs;
+                error = "";
+            } catch (RuntimeException e) {
+                SyncException explained = explained(e);
+                error = SyncNotes.cut(explained.getMessage());
+                throw explained;
+            } finally {
+                dueMs = nowMs() + pauseMs;
+                publish();
+            }
+        }
+    }
+}

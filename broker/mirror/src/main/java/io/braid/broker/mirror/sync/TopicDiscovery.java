@@ -1,0 +1,264 @@
+package io.braid.broker.mirror.sync;
+
+import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicKeys;
+import io.braid.broker.mirror.source.CopyFault;
+import io.braid.broker.mirror.sync.SyncNote.Kind;
+import io.braid.broker.topic.TopicDefaults;
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
+import io.braid.controller.ConfigChange.Operation;
+import io.braid.controller.MirrorChange;
+import io.braid.controller.MirrorChange.PartitionFault;
+import io.braid.controller.NewTopic;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.MirrorLink;
+import io.braid.image.TopicImage;
+import io.braid.image.TopicMirror;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+
+/** Compares source topics with the local metadata, and returns the commands that bring the copies in line. Pure. */
+public final class TopicDiscovery {
+    private static final int DEFAULT_REPLICAS = 3;
+    private static final String DELETED = CopyFault.DELETED.label();
+    private static final String RECREATED = CopyFault.RECREATED.label();
+
+    /** A command, with the topic of each item of its result. */
+    public record Step(Command command, List<String> topics) {}
+
+    private final int nodeId;
+    private final TopicConfigs configs;
+    private final TopicDefaults defaults;
+    private final PoolPolicy policy;
+    private final Supplier<Uuid> randomIds;
+
+    /**
+     * Creates the rules of one broker.
+     *
+     * @param randomIds provides the ids of topics whose source has none
+     */
+    public TopicDiscovery(
+            int nodeId, TopicConfigs configs, TopicDefaults defaults, PoolPolicy policy, Supplier<Uuid> randomIds) {
+        this.nodeId = nodeId;
+        this.configs = configs;
+        this.defaults = defaults;
+        this.policy = policy;
+        this.randomIds = randomIds;
+    }
+
+    /** Returns whether a source topic with this id is the one that the local topic was copied from, as far as ids tell. */
+    static boolean isSourceOf(Uuid sourceId, TopicImage copy) {
+        TopicMirror mirror = copy.mirror().orElseThrow();
+        return !hasIds(sourceId, mirror) || mirror.translate(sourceId).equals(copy.id());
+    }
+
+    private static boolean hasIds(Uuid sourceId, TopicMirror mirror) {
+        return !sourceId.equals(Uuid.ZERO_UUID) && !mirror.idMask().equals(Uuid.ZERO_UUID);
+    }
+
+    /** Returns the commands for a page of topics; none if their copies are up to date. */
+    public List<Step> plan(ClusterImage image, MirrorLink link, List<SourceTopic> topics, Consumer<SyncNote> notes) {
+        Page page = new Page(image, link, notes);
+        Set<String> seen = new HashSet<>();
+        for (SourceTopic topic : topics) {
+            if (link.selects(topic.name()) && seen.add(topic.name())) {
+                page.compare(topic);
+            }
+        }
+        return page.steps();
+    }
+
+    /** The inputs of a translation, which most topics of a page share. */
+    private record SettingsKey(SourceTopic.Settings source, Configs ruled, int replicas) {}
+
+    private final class Page {
+        private final ClusterImage image;
+        private final MirrorLink link;
+        private final Consumer<SyncNote> notes;
+        private final DynamicConfigs dynamic;
+        private final Map<SettingsKey, Configs> translated = new HashMap<>();
+        private final List<NewTopic> withIds = new ArrayList<>();
+        private final List<NewTopic> withoutIds = new ArrayList<>();
+        private final List<Command.NewPartitions> grown = new ArrayList<>();
+        private final List<ConfigChange> altered = new ArrayList<>();
+        private final List<PartitionFault> faults = new ArrayList<>();
+
+        Page(ClusterImage image, MirrorLink link, Consumer<SyncNote> notes) {
+            this.image = image;
+            this.link = link;
+            this.notes = notes;
+            this.dynamic = DynamicConfigs.of(image, nodeId);
+        }
+
+        void compare(SourceTopic source) {
+            TopicImage local = image.topic(source.name()).orElse(null);
+            if (local == null) {
+                if (source.exists() && fits(source)) {
+                    create(source);
+                }
+            } else if (link.mirrors(local)) {
+                if (checkIdentity(source, local) && link.stateOf(local).acceptsCopies()) {
+                    update(source, local);
+                }
+            } else if (source.exists() && !link.created(local)) {
+                note(source, "not copied, because a local topic has the same name; to copy it, delete the local topic");
+            }
+        }
+
+        private boolean fits(SourceTopic source) {
+            if (!Topic.isValid(source.name()) || source.name().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
+                note(source, "not copied, because its name is invalid or reserved");
+                return false;
+            }
+            if (source.partitionCount() > defaults.maxPartitions()) {
+                note(
+                        source,
+                        "has " + source.partitionCount() + " partitions, but max.topic.partitions is "
+                                + defaults.maxPartitions() + "; raise that setting");
+                return false;
+            }
+            return true;
+        }
+
+        private void create(SourceTopic source) {
+            int factor = defaults.under(image.prefixRules(), source.name()).replicationFactor();
+            int replicas = factor == TopicDefaults.CLUSTER_DEFAULT
+                    ? Math.min(DEFAULT_REPLICAS, image.brokers().size())
+                    : factor;
+            Configs own = settings(source, replicas).orElse(SettingRules.KEEP_EVERYTHING);
+            boolean compacted = configs.effective(
+                            TopicKeys.CLEANUP, image.prefixRules().settings(source.name(), own), dynamic)
+                    .contains("compact");
+            boolean hasId = !source.id().equals(Uuid.ZERO_UUID);
+            (hasId ? withIds : withoutIds)
+                    .add(new NewTopic(
+                            hasId ? source.id() : randomIds.get(),
+                            source.name(),
+                            source.partitionCount(),
+                            factor,
+                            false,
+                            compacted,
+                            own));
+        }
+
+        /**
+         * Stops a copy whose source topic was deleted or replaced. A source broker with stale metadata, or a revoked
+         * permission, gives the same impression, so the copy resumes if the topic reappears with its id.
+         */
+        private boolean checkIdentity(SourceTopic source, TopicImage local) {
+            TopicMirror mirror = local.mirror().orElseThrow();
+            String fault = mirror.fault(TopicMirror.Fault.ALL_PARTITIONS).orElse("");
+            boolean same = source.exists() && isSourceOf(source.id(), local);
+            if (same && hasIds(source.id(), mirror) && (fault.equals(DELETED) || fault.equals(RECREATED))) {
+                setFault(local, "");
+            } else if (!same) {
+                note(
+                        source,
+                        source.exists()
+                                ? "was recreated at the source; to copy the new topic, delete the local copy"
+                                : "was deleted at the source, or the link may no longer describe it; promote the local"
+                                        + " copy with --force, or delete it");
+                if (fault.isEmpty() && !mirror.idMask().equals(Uuid.ZERO_UUID)) {
+                    setFault(local, source.exists() ? RECREATED : DELETED);
+                }
+            }
+            return same;
+        }
+
+        private void setFault(TopicImage local, String reason) {
+            faults.add(new PartitionFault(local.id(), TopicMirror.Fault.ALL_PARTITIONS, reason));
+        }
+
+        private void update(SourceTopic source, TopicImage local) {
+            if (source.partitionCount() > local.partitionCount() && fits(source)) {
+                grown.add(new Command.NewPartitions(source.name(), source.partitionCount()));
+            }
+            int replicas =
+                    image.pool(image.shardOf(local, 0).poolId()).orElseThrow().replicationFactor();
+            settings(source, replicas).ifPresent(wanted -> {
+                List<Operation> operations = new ArrayList<>();
+                wanted.forEach((key, value) -> {
+                    if (!value.equals(local.configs().get(key))) {
+                        operations.add(Operation.set(key, value));
+                    }
+                });
+                local.configs().keySet().stream()
+                        .filter(key -> !wanted.containsKey(key) && SettingRules.isManaged(key))
+                        .forEach(key -> operations.add(Operation.delete(key)));
+                if (!operations.isEmpty()) {
+                    altered.add(new ConfigChange(ClusterImage.TOPIC_RESOURCE, source.name(), false, operations));
+                }
+            });
+        }
+
+        private Optional<Configs> settings(SourceTopic source, int replicas) {
+            if (source.settings().isEmpty()) {
+                notes.accept(new SyncNote(
+                        Kind.SETTING,
+                        "",
+                        "the link may not read the settings of some topics, such as " + source.name()
+                                + ", so new copies keep all records; allow its principal DescribeConfigs on the topics"
+                                + " at the source",
+                        ""));
+            }
+            Configs ruled = image.prefixRules().settings(source.name(), Configs.EMPTY);
+            return source.settings()
+                    .map(settings ->
+                            translated.computeIfAbsent(new SettingsKey(settings, ruled, replicas), this::translate));
+        }
+
+        private Configs translate(SettingsKey inputs) {
+            Function<ConfigKey<?>, Object> here = key -> configs.effective(key, inputs.ruled(), dynamic);
+            SettingRules.Translation result = SettingRules.translate(inputs.source(), here, inputs.replicas());
+            result.notes().forEach(notes);
+            return result.settings();
+        }
+
+        private void note(SourceTopic source, String message) {
+            notes.accept(new SyncNote(Kind.TOPIC, source.name(), message, ""));
+        }
+
+        List<Step> steps() {
+            List<Step> steps = new ArrayList<>();
+            add(steps, withIds, NewTopic::name, creation(withIds, true));
+            add(steps, withoutIds, NewTopic::name, creation(withoutIds, false));
+            add(steps, grown, Command.NewPartitions::topic, sync(new Command.CreatePartitions(grown, false)));
+            add(steps, altered, ConfigChange::resourceName, sync(new Command.AlterConfigs(altered, false)));
+            if (!faults.isEmpty()) {
+                steps.add(new Step(new Command.Mirror(link.id(), new MirrorChange.SetFaults(faults)), List.of()));
+            }
+            return steps;
+        }
+
+        private MirrorChange creation(List<NewTopic> topics, boolean sourceIds) {
+            return new MirrorChange.CreateMirroredTopics(new Command.CreateTopics(topics, policy, false), sourceIds);
+        }
+
+        private MirrorChange sync(Command command) {
+            return new MirrorChange.Sync(command);
+        }
+
+        private <T> void add(List<Step> steps, List<T> items, Function<T, String> name, MirrorChange change) {
+            if (!items.isEmpty()) {
+                steps.add(new Step(
+                        new Command.Mirror(link.id(), change),
+                        items.stream().map(name).toList()));
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.braid.broker.mirror.sync;
+
+import io.braid.broker.handler.CommandItems;
+import io.braid.broker.mirror.sync.SyncNote.Kind;
+import io.braid.controller.CommandResult;
+import io.braid.image.ClusterImage;
+import io.braid.image.ImageChanges;
+import io.braid.image.MirrorLink;
+import io.braid.image.TopicImage;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Runs the rounds that copy a link's topics, partitions and settings. Owned by the sync thread; blocks. */
+final class TopicSync {
+    private static final int MAX_RETRIES = 10_000;
+
+    private final LocalLink local;
+    private final TopicDiscovery discovery;
+
+    /** The topics to read again even if the source reports no change. */
+    private final SortedSet<String> retries = new TreeSet<>();
+
+    private boolean retriesOverflowed;
+    private SyncNotes notes = new SyncNotes();
+
+    /** The image at the start of the previous round, or null if the next round must read everything. */
+    private ClusterImage previous;
+
+    TopicSync(LocalLink local, TopicDiscovery discovery) {
+        this.local = local;
+        this.discovery = discovery;
+    }
+
+    SyncNotes notes() {
+        return notes;
+    }
+
+    /** Returns whether only a complete round will retry all topics that could not be copied. */
+    boolean needsCompleteRound() {
+        return retriesOverflowed;
+    }
+
+    /** Makes the next round read everything. */
+    void reset() {
+        previous = null;
+    }
+
+    /** Runs one round, and returns whether it read every topic. */
+    boolean run(SourceCatalog catalog) {
+        ClusterImage image = local.image();
+        MirrorLink link = local.in(image);
+        boolean all = previous == null || !retryDeletedHere(link, image.changesSince(previous));
+        previous = null;
+        Round round = new Round(image.topicNames("", ""));
+        retriesOverflowed &= !all;
+        boolean complete = catalog.topics(link::matches, all, round::apply);
+        if (complete) {
+            round.reportMissing(image, link);
+            notes = round.found;
+        } else {
+            Pages.of(List.copyOf(round.overdue), KafkaCatalog.PAGE)
+                    .forEach(page -> round.apply(catalog.describe(page)));
+            round.found.list().forEach(notes::add);
+        }
+        previous = image;
+        return complete;
+    }
+
+    /** Schedules locally deleted topics to be copied again, and returns false if there are too many to remember. */
+    private boolean retryDeletedHere(MirrorLink link, ImageChanges changes) {
+        for (TopicImage deleted : changes.topicsDeleted()) {
+            if (link.selects(deleted.name()) && retries.add(deleted.name()) && retries.size() > MAX_RETRIES) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private final class Round {
+        /** The local topics at the start, in name order; {@link #seen} has a bit for each. */
+        private final List<String> localNames;
+
+        private final BitSet seen = new BitSet();
+        private final SortedSet<String> overdue = new TreeSet<>(retries);
+        private final SyncNotes found = new SyncNotes();
+
+        Round(List<String> localNames) {
+            this.localNames = localNames;
+            retries.clear();
+        }
+
+        void apply(List<SourceTopic> topics) {
+            for (SourceTopic topic : topics) {
+                overdue.remove(topic.name());
+                notes.remove(Kind.TOPIC, topic.name());
+                int at = Collections.binarySearch(localNames, topic.name());
+                if (at >= 0) {
+                    seen.set(at);
+                }
+            }
+            ClusterImage image = local.image();
+            for (TopicDiscovery.Step step : discovery.plan(image, local.in(image), topics, found::add)) {
+                List<CommandResult.Item> items = CommandItems.of(
+                        local.submit(step.command()), step.topics().size());
+                for (int i = 0; i < step.topics().size(); i++) {
+                    if (!items.get(i).ok()) {
+                        onRejected(step.topics().get(i), items.get(i));
+                    }
+                }
+            }
+        }
+
+        private void onRejected(String topic, CommandResult.Item item) {
+            found.add(
+                    Kind.TOPIC,
+                    topic,
+                    "cannot be created or updated here: "
+                            + CommandItems.errorOf(item).message(),
+                    "");
+            if (retries.size() < MAX_RETRIES) {
+                retries.add(topic);
+            } else {
+                retriesOverflowed = true;
+            }
+        }
+
+        void reportMissing(ClusterImage image, MirrorLink link) {
+            List<SourceTopic> missing = new ArrayList<>();
+            for (int at = seen.nextClearBit(0); at < localNames.size(); at = seen.nextClearBit(at + 1)) {
+                String name = localNames.get(at);
+                if (link.matches(name)
+                        && image.topic(name).filter(link::mirrors).isPresent()) {
+                    missing.add(SourceTopic.missing(name));
+                }
+                if (missing.size() == KafkaCatalog.PAGE) {
+                    apply(missing);
+                    missing.clear();
+                }
+            }
+            apply(missing);
+        }
+    }
+}
