@@ -69,6 +69,10 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
         if (context.state().pending().has(groupId(), topic.name(), topic.id(), partition)) {
             return Outcome.COMMITTED_HERE;
         }
+        // A position without its metadata is better than no position.
+        boolean tooLarge = config.isMetadataTooLarge(offset.metadata());
+        String metadata = tooLarge ? "" : offset.metadata();
+        Outcome copied = tooLarge ? Outcome.METADATA_TOO_LARGE : Outcome.COPIED;
         TopicOffsets committed = committed(context, topic);
         if (committed != null && committed.has(partition)) {
             CommittedOffset current = committed instanceof StoredOffsets stored
@@ -82,14 +86,11 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
             }
             // Rewriting an old copy keeps it from expiring for as long as the source has the offset.
             if (current.offset() == offset.offset()
-                    && current.metadata().equals(offset.metadata())
+                    && current.metadata().equals(metadata)
                     && context.nowMs() - current.commitMs() < config.offsetsRetentionMs() / 2) {
-                return Outcome.COPIED;
+                return copied;
             }
         }
-        // A position without its metadata is better than no position.
-        boolean tooLarge = config.isMetadataTooLarge(offset.metadata());
-        String metadata = tooLarge ? "" : offset.metadata();
         Errors error = admission.check(topic, partition, metadata);
         if (error != Errors.NONE) {
             return error == Errors.INVALID_COMMIT_OFFSET_SIZE ? Outcome.NO_MEMORY : Outcome.RETRY;
@@ -101,7 +102,7 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
                 partition,
                 new CommittedOffset(
                         offset.offset(), NO_LEADER_EPOCH, metadata, context.nowMs(), CommittedOffset.COPIED)));
-        return tooLarge ? Outcome.METADATA_TOO_LARGE : Outcome.COPIED;
+        return copied;
     }
 
     private TopicOffsets committed(DecisionContext context, TopicImage topic) {

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,36 @@ class ReplicationMessageTest {
 
         assertThat(HexFormat.of().formatHex(body(request)))
                 .isEqualTo("00000014" + "0163" + "020406" + "00" + "04050607" + "0108090a0b010c" + "010d" + "00");
+    }
+
+    @Test
+    void copiedOffsetsHaveTheBytesOfVersionZero() {
+        String id = "00000000000000010000000000000002";
+        var offset = new CopyOffsetsRequest.Offset(new Uuid(1, 2), 5, 6, "m");
+        var request = new CopyOffsetsRequest(
+                new CopyOffsetsRequest.Sender("c", new Uuid(1, 2), 3, 4, true),
+                List.of(new CopyOffsetsRequest.Group("g", List.of(offset))));
+        var response = new CopyOffsetsResponse(Arrays.stream(CopyOffsetsResponse.Outcome.values())
+                .map(outcome -> new CopyOffsetsResponse.Result(outcome, ""))
+                .toList());
+
+        assertFixture(request, new CopyOffsetsRequest(), "0163" + id + "030401" + "01016701" + id + "0506016d");
+        assertFixture(response, new CopyOffsetsResponse(), "06" + "000001000200030004000500");
+        assertFixture(
+                new OffsetRangesRequest("c", List.of(new OffsetRangesRequest.Partition(new Uuid(1, 2), 3))),
+                new OffsetRangesRequest(),
+                "016301" + id + "03");
+        assertFixture(
+                new OffsetRangesResponse(
+                        List.of(new OffsetRangesResponse.Range(1, 2), OffsetRangesResponse.Range.UNKNOWN)),
+                new OffsetRangesResponse(),
+                "02" + "0204" + "0101");
+    }
+
+    private static void assertFixture(ApiMessage message, ApiMessage empty, String fields) {
+        String expected = "%08x%s00".formatted(fields.length() / 2 + 1, fields);
+        assertThat(HexFormat.of().formatHex(body(message))).isEqualTo(expected);
+        assertThat(HexFormat.of().formatHex(body(copy(message, empty)))).isEqualTo(expected);
     }
 
     @Test

@@ -91,6 +91,25 @@ public final class SettingRules {
         return new Translation(Configs.of(settings), List.copyOf(notes));
     }
 
+    /** Returns a note if the topic is a view, which stores nothing that a link could copy. */
+    public static Optional<SyncNote> viewNote(SourceTopic topic) {
+        return topic.settings()
+                .map(SourceTopic.Settings::own)
+                .filter(own -> own.containsKey(TopicImage.VIEW_OF))
+                .map(own -> new SyncNote(
+                        SyncNote.Kind.TOPIC,
+                        topic.name(),
+                        "is a view, so its offsets differ on this cluster, and groups must restart from a time",
+                        ShellWords.braid(
+                                "topics create",
+                                topic.name(),
+                                new TreeMap<>(own)
+                                        .entrySet().stream()
+                                                .map(setting ->
+                                                        "--config=" + setting.getKey() + "=" + setting.getValue())
+                                                .toList())));
+    }
+
     /** Applies the old key as Kafka did: to each direction that has no limit of its own. */
     private static void replaceTimestampDifference(Map<String, String> values) {
         String difference = values.remove(TIMESTAMP_DIFFERENCE);

@@ -107,7 +107,10 @@ public final class TopicDiscovery {
 
         void compare(SourceTopic source) {
             TopicImage local = image.topic(source.name()).orElse(null);
-            if (local == null) {
+            Optional<SyncNote> view = SettingRules.viewNote(source);
+            if (view.isPresent() && (local == null || local.isView())) {
+                view.filter(note -> local == null).ifPresent(notes);
+            } else if (local == null) {
                 if (source.exists() && fits(source)) {
                     create(source);
                 }

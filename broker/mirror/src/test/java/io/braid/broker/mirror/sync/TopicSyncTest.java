@@ -1,0 +1,169 @@
+package io.braid.broker.mirror.sync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.image.TopicImage;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+class TopicSyncTest {
+    private final LinkedCluster cluster = new LinkedCluster("a.");
+
+    @Test
+    void topicsPartitionsAndSettingsFollowTheSource() {
+        cluster.put("a.orders", 2, Map.of("cleanup.policy", "compact", "retention.ms", "5"), Map.of());
+        cluster.put("b.other", 1);
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(cluster.image().topicNames("", "")).containsExactly("a.orders");
+        assertThat(cluster.topic("a.orders").sourceId())
+                .isEqualTo(cluster.topics.get("a.orders").id());
+
+        cluster.put("a.orders", 5, Map.of("cleanup.policy", "compact", "segment.ms", "7"), Map.of());
+        cluster.syncTopics();
+
+        assertThat(cluster.topic("a.orders").partitionCount()).isEqualTo(5);
+        assertThat(cluster.topic("a.orders").configs())
+                .isEqualTo(Map.of("cleanup.policy", "compact", "segment.ms", "7"));
+        cluster.commands = 0;
+        cluster.syncTopics();
+        assertThat(cluster.commands).isZero();
+    }
+
+    @Test
+    void brokerDefaultsOfTheSourceAreCopiedIfTheyMatterHere() {
+        Map<String, String> inherited = Map.of(
+                "retention.ms", "-1",
+                "retention.bytes", "-1",
+                "segment.bytes", "1073741824",
+                "flush.ms", "5",
+                "min.insync.replicas", "1",
+                "message.format.version", "2.4-IV1",
+                "message.timestamp.difference.max.ms", "9223372036854775807");
+        cluster.put("a.old", 1, Map.of(), inherited);
+
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(cluster.topic("a.old").configs())
+                .isEqualTo(Map.of("retention.ms", "-1", "message.timestamp.after.max.ms", "9223372036854775807"));
+    }
+
+    @Test
+    void settingsThatCannotApplyAreReportedAndTheTopicIsStillCopied() {
+        Map<String, String> own = Map.of(
+                "remote.storage.enable", "true",
+                "min.insync.replicas", "2",
+                "vendor.placement", "x",
+                "flush.ms", "5",
+                "follower.replication.throttled.replicas", "0:7");
+        cluster.put("a.tiered", 1, own, Map.of());
+
+        assertThat(cluster.syncTopics())
+                .satisfiesExactly(
+                        note -> assertThat(note).startsWith("setting flush.ms=5: copied, but has no effect"),
+                        note -> assertThat(note).contains("min.insync.replicas=2", "replication factor 1"),
+                        note -> assertThat(note).startsWith("setting remote.storage.enable=true: not copied"),
+                        note -> assertThat(note).startsWith("setting vendor.placement=x: not copied"));
+        assertThat(cluster.topic("a.tiered").configs()).containsOnlyKeys("flush.ms");
+    }
+
+    @Test
+    void topicWithUnreadableSettingsKeepsEverythingUntilTheyCanBeRead() {
+        cluster.topics.put("a.t", new SourceTopic("a.t", Uuid.ZERO_UUID, 1, Optional.empty()));
+        assertThat(cluster.syncTopics()).singleElement().asString().contains("DescribeConfigs");
+        assertThat(cluster.topic("a.t").configs()).containsEntry("retention.ms", "-1");
+
+        cluster.put("a.t", 1);
+
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(cluster.topic("a.t").configs()).isEmpty();
+    }
+
+    @Test
+    void localTopicIsUntouchedUntilItIsDeletedEvenIfTheSourceReportsNoChange() {
+        cluster.byChange = true;
+        cluster.createLocal("a.t");
+        TopicImage local = cluster.topic("a.t");
+        cluster.put("a.t", 3, Map.of("retention.ms", "5"), Map.of());
+
+        cluster.syncTopics();
+        assertThat(cluster.syncTopics()).singleElement().asString().contains("a local topic has the same name");
+        assertThat(cluster.topic("a.t")).isEqualTo(local);
+
+        cluster.deleteLocal("a.t");
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(cluster.topic("a.t").isMirrored()).isTrue();
+    }
+
+    @Test
+    void rejectedTopicIsReportedAndRetried() {
+        cluster.byChange = true;
+        cluster.createLocal("a.x_y");
+        cluster.put("a.x.y", 1);
+        cluster.put("a.wide", 101);
+        cluster.put("a.bad name", 1);
+        cluster.put("a.view", 1, Map.of("view.of", "a.t"), Map.of());
+        assertThat(cluster.syncTopics())
+                .satisfiesExactly(
+                        note -> assertThat(note).contains("invalid"),
+                        note -> assertThat(note).endsWith("braid topics create a.view --config=view.of=a.t"),
+                        note -> assertThat(note).contains("max.topic.partitions"),
+                        note -> assertThat(note).contains("a.x.y", "collides"));
+
+        cluster.deleteLocal("a.x_y");
+        cluster.syncTopics();
+
+        assertThat(cluster.image().topicNames("", "")).containsExactly("a.x.y");
+    }
+
+    @Test
+    void copyStopsWhileItsSourceIsMissingOrReplaced() {
+        cluster.put("a.t", 1);
+        cluster.syncTopics();
+
+        SourceTopic original = cluster.topics.remove("a.t");
+        assertThat(cluster.syncTopics()).singleElement().asString().contains("was deleted at the source");
+        assertThat(fault()).contains("deleted");
+
+        cluster.topics.put("a.t", original);
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(fault()).isEmpty();
+
+        cluster.topics.remove("a.t");
+        cluster.put("a.t", 4);
+        assertThat(cluster.syncTopics()).singleElement().asString().contains("was recreated");
+        assertThat(fault()).contains("recreated");
+        assertThat(cluster.topic("a.t").partitionCount()).isEqualTo(1);
+
+        cluster.deleteLocal("a.t");
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(cluster.topic("a.t").partitionCount()).isEqualTo(4);
+    }
+
+    @Test
+    void promotedTopicIsLeftAlone() {
+        cluster.put("a.t", 1);
+        cluster.syncTopics();
+        cluster.finish("a.t", cluster.stop("a.t"));
+        TopicImage promoted = cluster.topic("a.t");
+
+        cluster.put("a.t", 2, Map.of("retention.ms", "5"), Map.of());
+
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(cluster.topic("a.t")).isEqualTo(promoted);
+    }
+
+    @Test
+    void notesAreBounded() {
+        for (int i = 0; i < SyncNotes.MAX_PER_KIND + 7; i++) {
+            cluster.put("a.wide" + i, 101);
+        }
+
+        assertThat(cluster.syncTopics()).hasSize(SyncNotes.MAX_PER_KIND);
+        assertThat(cluster.topicSync.notes().omitted()).isEqualTo(7);
+    }
+
+    private Optional<String> fault() {
+        return cluster.topic("a.t").mirror().orElseThrow().fault(0);
+    }
+}
