@@ -196,22 +196,14 @@ public final class MirrorCodecs {
         return new TopicScope(in.readString(), in.readBoolean());
     }
 
-    public static void writeSettings(ByteWriter out, SecretSettings settings) {
-        FieldCodecs.writeConfigs(out, settings.reveal());
-    }
-
-    public static SecretSettings readSettings(ByteReader in) {
-        return SecretSettings.of(FieldCodecs.readConfigs(in));
-    }
-
     private static void writeSource(ByteWriter out, MirrorSource source) {
         out.writeString(source.bootstrapServers());
-        writeSettings(out, source.settings());
+        FieldCodecs.writeConfigs(out, source.settings().reveal());
         out.writeString(source.clusterId());
     }
 
     private static MirrorSource readSource(ByteReader in) {
-        return new MirrorSource(in.readString(), readSettings(in), in.readString());
+        return new MirrorSource(in.readString(), SecretSettings.of(FieldCodecs.readConfigs(in)), in.readString());
     }
 
     public static void writeStrings(ByteWriter out, List<String> strings) {

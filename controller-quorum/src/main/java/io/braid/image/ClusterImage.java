@@ -224,6 +224,22 @@ public final class ClusterImage {
     }
 
     /**
+     * Returns the shape of each topic with the prefix: an object that equals the topic except for its id and name. Reading
+     * the list allocates nothing.
+     */
+    public List<TopicImage> topicShapes(String prefix) {
+        return topics.range(prefix, "", slot -> topics.page(slot).shape(slot));
+    }
+
+    /** Like {@link #topicsWithPrefix}, but returns the topics of a scope whose names sort after {@code after}. */
+    public List<TopicImage> topicsAfter(TopicScope scope, String after) {
+        return scope.prefixed()
+                ? topics.range(scope.name(), after + Character.MIN_VALUE, topics::topic)
+                : topic(scope.name()).filter(topic -> topic.name().compareTo(after) > 0).stream()
+                        .toList();
+    }
+
+    /**
      * Returns the first topic with the prefix, in name order, that passes the test. The test must ignore a topic's id and
      * name, because it runs only once for all topics that are otherwise equal.
      */

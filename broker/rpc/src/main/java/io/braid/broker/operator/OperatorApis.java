@@ -12,6 +12,9 @@ public final class OperatorApis {
     public static final short SHARD_STATS = 10_041;
     public static final short RESTART_CHECK = 10_042;
     public static final short DESCRIBE_HEALTH = 10_043;
+    public static final short DESCRIBE_MIRRORS = 10_044;
+    public static final short ALTER_MIRROR = 10_045;
+    public static final short MIRROR_TOPICS = 10_046;
     /** The same API as on the controller listener, restricted to operator commands. The broker forwards it. */
     public static final short SUBMIT_COMMAND = VendorApis.SUBMIT_COMMAND;
 
@@ -44,6 +47,15 @@ public final class OperatorApis {
                         DescribeHealthRequest::new,
                         DescribeHealthResponse::new,
                         "DescribeHealth")
+                .vendor(
+                        DESCRIBE_MIRRORS,
+                        v0,
+                        v0,
+                        DescribeMirrorsRequest::new,
+                        DescribeMirrorsResponse::new,
+                        "DescribeMirrors")
+                .vendor(ALTER_MIRROR, v0, v0, AlterMirrorRequest::new, AlterMirrorResponse::new, "AlterMirror")
+                .vendor(MIRROR_TOPICS, v0, v0, MirrorTopicsRequest::new, MirrorTopicsResponse::new, "MirrorTopics")
                 .vendor(SUBMIT_COMMAND, v0, v0, SubmitCommandRequest::new, SubmitCommandResponse::new, "SubmitCommand")
                 .build();
     }

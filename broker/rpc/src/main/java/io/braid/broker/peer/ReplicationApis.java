@@ -19,6 +19,7 @@ public final class ReplicationApis {
     public static final short OPEN_PARTITIONS = 10_026;
     public static final short CLIENT_REQUEST = 10_027;
     public static final short CLIENT_NOTICE = 10_028;
+    public static final short MIRROR_ACTIVITY = 10_048;
     public static final short EMPTY_TOPICS = 10_029;
     public static final short CLIENT_LINK = 10_030;
     public static final short STORED_BYTES = 10_031;
@@ -81,6 +82,13 @@ public final class ReplicationApis {
                         OFFSET_RANGES, v0, v0, OffsetRangesRequest::new, OffsetRangesResponse::new, "OffsetRanges")
                 .vendorInAnyOrder(
                         COPY_OFFSETS, v0, v0, CopyOffsetsRequest::new, CopyOffsetsResponse::new, "CopyOffsets")
+                .vendorInAnyOrder(
+                        MIRROR_ACTIVITY,
+                        v0,
+                        v0,
+                        MirrorActivityRequest::new,
+                        MirrorActivityResponse::new,
+                        "MirrorActivity")
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
                 .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")

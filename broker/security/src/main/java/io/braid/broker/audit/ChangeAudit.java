@@ -37,6 +37,7 @@ public final class ChangeAudit implements RequestHandler {
             ApiKeys.UPDATE_FEATURES.id,
             ApiKeys.UNREGISTER_BROKER.id,
             OperatorApis.SUBMIT_COMMAND,
+            OperatorApis.ALTER_MIRROR,
             PageApis.DELETE_TOPICS);
 
     private final RequestHandler next;
@@ -77,6 +78,8 @@ public final class ChangeAudit implements RequestHandler {
         if (api == PageApis.DELETE_TOPICS) {
             return PageApis.api(api).name();
         }
-        return api == OperatorApis.SUBMIT_COMMAND ? "SubmitCommand" : ApiKeys.forId(api).name;
+        return ApiKeys.hasId(api)
+                ? ApiKeys.forId(api).name
+                : OperatorApis.CATALOG.api(api).orElseThrow().name();
     }
 }

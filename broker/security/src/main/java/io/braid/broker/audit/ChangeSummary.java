@@ -1,5 +1,7 @@
 package io.braid.broker.audit;
 
+import io.braid.broker.operator.AlterMirrorRequest;
+import io.braid.broker.operator.AlterMirrorResponse;
 import io.braid.controller.CommandCodec;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.page.DeletePrefixRequest;
@@ -179,6 +181,9 @@ final class ChangeSummary {
         if (request instanceof DeletePrefixRequest delete) {
             return delete.prefix() + "*";
         }
+        if (request instanceof AlterMirrorRequest alter) {
+            return alter.summary();
+        }
         if (request instanceof SubmitCommandRequest submit) {
             try {
                 return CommandCodec.decode(submit.proposal()).command().toString();
@@ -289,6 +294,9 @@ final class ChangeSummary {
             return deleted.error() == Errors.NONE
                     ? Map.of(Errors.NONE, deleted.deleted(), Errors.TOPIC_AUTHORIZATION_FAILED, deleted.denied())
                     : Map.of(deleted.error(), 1);
+        }
+        if (response instanceof AlterMirrorResponse altered) {
+            return Map.of(altered.error(), 1);
         }
         return response instanceof SubmitCommandResponse submitted
                 ? Map.of(submitted.result().error(), 1)

@@ -1,0 +1,96 @@
+package io.braid.broker.link;
+
+import io.braid.controller.MirrorCodecs;
+import io.braid.image.Promotion;
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The status of a link in the entire cluster. It never contains the source's client settings.
+ *
+ * @param prefixes empty for all topics
+ * @param bytesPerSecond the rate limit, or 0 for none
+ * @param driver the broker that discovers topics, syncs offsets and advances promotions, or -1
+ * @param promotions the promotions in progress and the latest completed ones, oldest first
+ * @param activity the combined reports of all brokers
+ */
+public record MirrorStatus(
+        String name,
+        String bootstrapServers,
+        String sourceClusterId,
+        List<String> prefixes,
+        long bytesPerSecond,
+        State state,
+        int driver,
+        TopicCounts topics,
+        List<Promotion> promotions,
+        MirrorActivity activity) {
+    public MirrorStatus {
+        prefixes = List.copyOf(prefixes);
+        promotions = List.copyOf(promotions);
+    }
+
+    /** The state of a link as a whole. */
+    public enum State {
+        MIRRORING,
+        PAUSED,
+        /** A promotion is in progress. */
+        PROMOTING,
+        /** Every prefix is promoted, so the link can be deleted. */
+        PROMOTED;
+
+        /** Returns the name for output, such as "paused". */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * The number of the link's topics in each state.
+     *
+     * @param partitions the partitions of the topics that are not promoted
+     */
+    public record TopicCounts(int mirroring, int promoting, int stopping, int promoted, long partitions) {
+        public int total() {
+            return mirroring + promoting + stopping + promoted;
+        }
+    }
+
+    public Optional<Promotion> promotion(long id) {
+        return promotions.stream().filter(promotion -> promotion.id() == id).findFirst();
+    }
+
+    public void write(ByteWriter out) {
+        out.writeString(name);
+        out.writeString(bootstrapServers);
+        out.writeString(sourceClusterId);
+        MirrorCodecs.writeStrings(out, prefixes);
+        out.writeVarlong(bytesPerSecond);
+        out.writeString(state.name());
+        out.writeSigned(driver);
+        out.writeVarint(topics.mirroring());
+        out.writeVarint(topics.promoting());
+        out.writeVarint(topics.stopping());
+        out.writeVarint(topics.promoted());
+        out.writeVarlong(topics.partitions());
+        out.writeList(promotions, MirrorCodecs::writePromotion);
+        activity.write(out);
+    }
+
+    public static MirrorStatus read(ByteReader in) {
+        return new MirrorStatus(
+                in.readString(),
+                in.readString(),
+                in.readString(),
+                MirrorCodecs.readStrings(in),
+                in.readVarlong(),
+                State.valueOf(in.readString()),
+                in.readSignedInt(),
+                new TopicCounts(in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint(), in.readVarlong()),
+                in.readList(MirrorCodecs::readPromotion),
+                MirrorActivity.read(in));
+    }
+}
