@@ -35,6 +35,7 @@ import io.braid.broker.metadata.WatchHandler;
 import io.braid.broker.metrics.HealthChecks;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.metrics.TelemetryMetrics;
+import io.braid.broker.mirror.feed.FeedHandlers;
 import io.braid.broker.offset.DeleteRecordsHandler;
 import io.braid.broker.offset.DescribeProducersHandler;
 import io.braid.broker.offset.ListOffsetsHandler;
@@ -55,6 +56,7 @@ import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.LeaderBytes;
 import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.shard.ShardChanges;
 import io.braid.broker.shard.ShardTransactions;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
@@ -76,6 +78,7 @@ import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
 import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -297,6 +300,18 @@ final class NodeHandlers implements AutoCloseable {
                 MetadataWatchResponse::new,
                 WatchApi.DIRECT_NAME,
                 new DirectBrokersHandler(metadata, authorizer, DirectBrokersHandler.listeners(config)));
+        Duration sessionTimeout = Duration.ofMillis(config.quorum().sessionTimeoutMs());
+        new FeedHandlers(
+                        config,
+                        metadata,
+                        () -> metadata.isAcknowledgedWithin(sessionTimeout),
+                        watch.history(),
+                        authorizer,
+                        new ShardChanges(shards),
+                        groups.coordinator(),
+                        background,
+                        readers)
+                .addTo(builder);
         builder.kafka(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(metadata, authorizer))
                 .vendor(PageApis.api(PageApis.QUOTAS), new QuotasPageHandler(metadata, authorizer, background))
                 .kafka(ApiKeys.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(metadata, authorizer));

@@ -9,6 +9,7 @@ import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ImageListener;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,6 +50,11 @@ final class SessionMetadata implements MetadataSource {
     @Override
     public CompletableFuture<Boolean> awaitImage(Predicate<ClusterImage> condition, long maxMs) {
         return waiters.await(condition, maxMs);
+    }
+
+    /** See {@link BrokerSession#isAcknowledgedWithin}. */
+    boolean isAcknowledgedWithin(Duration time) {
+        return session.isAcknowledgedWithin(time);
     }
 
     CompletableFuture<AlterQuorumResponse> alterQuorum(AlterQuorumRequest request) {

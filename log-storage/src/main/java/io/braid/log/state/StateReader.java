@@ -45,9 +45,9 @@ public final class StateReader implements AutoCloseable {
         return scan(List.of(), from, cursors.length);
     }
 
-    /** Like {@link #scan(StateKey)} from the first key, with changes that are newer than all runs. */
-    public StateSource scan(StateSource changes) throws IOException {
-        return scan(List.of(changes), new StateKey(), cursors.length);
+    /** Like {@link #scan(StateKey)}, with changes that are newer than all runs. Changes before the key appear too. */
+    public StateSource scan(StateSource changes, StateKey from) throws IOException {
+        return scan(List.of(changes), from, cursors.length);
     }
 
     /** Merges newer sources with the newest {@code count} runs. */

@@ -35,11 +35,20 @@ public final class TableReader implements AutoCloseable {
 
     /** Visits all partitions, ordered by topic id (unsigned) and partition. Reads all runs. */
     public void forEach(PartitionState.Visitor visitor) throws IOException {
+        forEach(new StateKey(), visitor);
+    }
+
+    /** Like {@link #forEach(PartitionState.Visitor)}, starting at a partition, which need not exist. */
+    public void forEachFrom(long idMsb, long idLsb, int partition, PartitionState.Visitor visitor) throws IOException {
+        forEach(StateEntries.partitionKey(new StateKey(), idMsb, idLsb, partition), visitor);
+    }
+
+    private void forEach(StateKey from, PartitionState.Visitor visitor) throws IOException {
         try (StateReader reader = stored.runs().reader()) {
-            StateSource source = reader.scan(new UnflushedEntries(tables, tables.partitions::newestSegment));
+            StateSource source = reader.scan(new UnflushedEntries(tables, tables.partitions::newestSegment), from);
             while (source.next()) {
                 StateKey found = source.key();
-                if (!StateEntries.isProducer(found) && StateEntries.partition(found) >= 0) {
+                if (!StateEntries.isProducer(found) && StateEntries.partition(found) >= 0 && found.compare(from) >= 0) {
                     PartitionState cached =
                             tables.findCached(found.part(0), found.part(1), StateEntries.partition(found));
                     if (!visitor.visit(

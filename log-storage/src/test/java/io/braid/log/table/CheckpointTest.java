@@ -51,6 +51,17 @@ class CheckpointTest {
         return contents;
     }
 
+    private static void assertScansResume(LogTables tables, int topic, int partition) throws IOException {
+        List<PartitionState> all = new ArrayList<>();
+        List<PartitionState> rest = new ArrayList<>();
+        try (TableReader reader = tables.snapshot().reader()) {
+            reader.forEach(all::add);
+            reader.forEachFrom(topic, -topic, partition, rest::add);
+        }
+        all.removeIf(one -> one.idMsb() < topic || (one.idMsb() == topic && one.partition() < partition));
+        assertThat(rest).isEqualTo(all);
+    }
+
     @Property(seed = "1", tries = 100)
     void restoresTheTablesAsOfTheSnapshot(
             @ForAll @Size(max = 700) List<@IntRange(min = 0, max = 0xFFFFFF) Integer> steps, @ForAll boolean full)
@@ -68,6 +79,7 @@ class CheckpointTest {
                 }
             }
             List<String> expected = contents(tables);
+            assertScansResume(tables, steps.size() & 7, steps.size() >> 4);
             TableFlush flush = tables.flush(AT.firstUnindexedSegment());
             Checkpoint.Snapshot snapshot = Checkpoint.Snapshot.of(AT, tables, flush.tables());
             steps.subList(steps.size() / 2, steps.size()).forEach(step -> take(tables, step));

@@ -1,5 +1,6 @@
 package io.braid.broker.admin;
 
+import io.braid.broker.feed.FeedApis;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.ResponseBudget;
@@ -58,6 +59,11 @@ public final class ResponseLimits {
             ApiKeys.LIST_PARTITION_REASSIGNMENTS.id,
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS.id,
             ApiKeys.ELECT_LEADERS.id,
+            FeedApis.PARTITION_CHANGES,
+            FeedApis.SHARD_PARTITIONS,
+            FeedApis.OFFSET_CHANGES,
+            FeedApis.TOPIC_CHANGES,
+            FeedApis.RULES,
             PageApis.TOPIC_SUMS,
             PageApis.ACLS,
             PageApis.QUOTAS);

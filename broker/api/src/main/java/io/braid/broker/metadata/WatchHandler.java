@@ -216,6 +216,10 @@ public final class WatchHandler implements ApiHandler {
         }
     }
 
+    public WatchHistory history() {
+        return history;
+    }
+
     /** Returns the number of waiting watches. Callable from any thread. */
     public int waiting() {
         return waiting.size();

@@ -5,6 +5,8 @@ import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.coordinator.FutureReply;
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.feed.Change;
+import io.braid.broker.feed.ChangeJournal;
 import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsResponse;
 import io.braid.broker.transaction.Join;
@@ -223,6 +225,24 @@ public final class GroupCoordinator {
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             OffsetDeleteRequestData request, Predicate<String> mayRead) {
         return submit(reply -> new DeleteOffsets(request, mayRead, reply));
+    }
+
+    /**
+     * Returns the offsets that changed in a partition of the offsets topic after a cursor, or empty unless this broker
+     * has loaded that partition. A change may not be committed yet, but {@link #fetch} waits for it.
+     */
+    public CompletableFuture<Optional<ChangeJournal.Page<Change>>> changes(int partition, ChangeJournal.Read read) {
+        CompletableFuture<Optional<ChangeJournal.Page<Change>>> page = new CompletableFuture<>();
+        partitions
+                .get(partition)
+                .ifPresentOrElse(
+                        led -> led.inspect(
+                                false,
+                                core -> page.complete(
+                                        Optional.of(core.state().journal().read(read))),
+                                error -> page.complete(Optional.empty())),
+                        () -> page.complete(Optional.empty()));
+        return page;
     }
 
     // ---- administration

@@ -1,7 +1,10 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.CoordinatorState;
+import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.feed.Change;
+import io.braid.broker.feed.ChangeJournal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,6 +46,10 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     /** Groups whose size may have changed since {@link #updateAccount}. */
     private final ArrayDeque<String> changed = new ArrayDeque<>();
 
+    /** The offsets that changed recently, for the links of other clusters. */
+    private final ChangeJournal<Change> journal =
+            new ChangeJournal<>(change -> (int) (Footprint.of(change.group()) + Footprint.of(change.topic())));
+
     private long offsetCount;
 
     GroupState(ConsumerProtocol consumerProtocol, GroupConfig config, MemoryAccount memory, OffsetStore store) {
@@ -57,6 +64,9 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     void apply(GroupRecord record) {
         if (record instanceof OffsetCommitted committed) {
             GroupOffsets entry = offsets.computeIfAbsent(committed.groupId(), id -> new GroupOffsets(id, store));
+            if (journal.isOpen() && !repeats(entry, committed)) {
+                journal.add(new Change(committed.groupId(), committed.topic(), committed.partition()));
+            }
             long before = entry.bytes();
             offsetCount += entry.put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
             memory.add(committed.groupId(), entry.bytes() - before);
@@ -86,6 +96,18 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
             apply(entry);
             onChanged(entry.groupId());
         }
+    }
+
+    /** Returns whether a commit is known to change nothing but the time, as the automatic commits of idle consumers do. */
+    private static boolean repeats(GroupOffsets offsets, OffsetCommitted commit) {
+        CommittedOffset before = offsets.getOnHeap(commit.topic(), commit.topicId(), commit.partition());
+        return before != null
+                && before.offset() == commit.offset().offset()
+                && before.metadata().equals(commit.offset().metadata());
+    }
+
+    ChangeJournal<Change> journal() {
+        return journal;
     }
 
     /** Adds stored offsets from a checkpoint. */

@@ -1,5 +1,7 @@
 package io.braid.broker.gateway;
 
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.ShardStatsRequest;
@@ -127,6 +129,8 @@ final class Routes {
         put(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersRouting());
         put(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersRouting());
         addPageRoutes();
+        Routing feed = new BrokerRouting((map, request) -> ((FeedRequest) request).broker(), failure);
+        FeedApis.CATALOG.apis().forEach(api -> routings.put(api.key(), feed));
         routings.put(
                 OperatorApis.SHARD_STATS,
                 new BrokerRouting(
@@ -145,6 +149,7 @@ final class Routes {
                 ? routings.containsKey(key) || ANYWHERE.contains(ApiKeys.forId(key))
                 : key == WatchApi.DIRECT_KEY
                         || OperatorApis.CATALOG.api(key).isPresent()
+                        || FeedApis.CATALOG.api(key).isPresent()
                         || PageApis.CATALOG.api(key).isPresent();
     }
 

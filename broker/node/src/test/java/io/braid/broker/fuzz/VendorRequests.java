@@ -1,5 +1,6 @@
 package io.braid.broker.fuzz;
 
+import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Generates the bodies of Braid's own requests from a table of their layouts. */
 final class VendorRequests {
     static final ApiCatalog CATALOG =
-            WatchApi.addTo(PageApis.addTo(ApiCatalog.builder())).build();
+            FeedApis.addTo(WatchApi.addTo(PageApis.addTo(ApiCatalog.builder()))).build();
 
     /** The fields of each request as type:name. The name selects the plausible value. */
     private static final Map<Short, String> LAYOUTS = Map.ofEntries(
@@ -30,6 +31,13 @@ final class VendorRequests {
             Map.entry(OperatorApis.SUBMIT_COMMAND, "command:proposal"),
             Map.entry(WatchApi.KEY, "int64:version int32:max_wait_ms strings:topic strings:topic"),
             Map.entry(WatchApi.DIRECT_KEY, "int64:version int32:max_wait_ms strings:topic strings:topic"),
+            Map.entry(FeedApis.PARTITION_CHANGES, "varint:broker_id strings:prefix cursors:partition"),
+            Map.entry(FeedApis.OFFSET_CHANGES, "varint:broker_id strings:prefix cursors:partition"),
+            Map.entry(
+                    FeedApis.SHARD_PARTITIONS,
+                    "varint:broker_id strings:prefix varint:partition int64:version int64:version int64:version varint:partition"),
+            Map.entry(FeedApis.TOPIC_CHANGES, "varint:broker_id strings:prefix int64:version string:after"),
+            Map.entry(FeedApis.RULES, "varint:broker_id strings:prefix string:after"),
             Map.entry(PageApis.GROUPS, "string:prefix string:after strings:states_filter strings:types_filter"),
             Map.entry(PageApis.GROUP_MEMBERS, "string:group_id varint:from"),
             Map.entry(PageApis.GROUP_PARTITIONS, "string:group_id string:after varint:partition boolean:sums_only"),
@@ -65,6 +73,15 @@ final class VendorRequests {
                     for (int i = 0; i < count; i++) {
                         out.writeBytes(OddStrings.encode(
                                 i < 3 ? choices.string(values.string("", name)) : values.string("", name)));
+                    }
+                }
+                case "cursors" -> {
+                    int count = choices.odd() ? choices.size(30_000) : choices.below(3);
+                    out.writeVarint(count);
+                    for (int i = 0; i < count; i++) {
+                        out.writeVarint((int) choices.number(values.number(name), Integer.SIZE));
+                        out.writeLong(choices.number(1, Long.SIZE));
+                        out.writeVarlong(choices.number(0, Long.SIZE));
                     }
                 }
                 case "boolean" -> out.writeBoolean(values.bool(name));

@@ -18,10 +18,14 @@ record AccessRow(short api, int version, Function<Names, ApiMessage> request, Li
     record Names(String topic, Uuid topicId, String group, String transactionalId) {}
 
     /** An operation on the resource of the given type that the request refers to. */
-    record Permission(ResourceType type, AclOperation operation) {
+    record Permission(ResourceType type, AclOperation operation, boolean onAllTopics) {
+        Permission(ResourceType type, AclOperation operation) {
+            this(type, operation, false);
+        }
+
         String name(Names names) {
             return switch (type) {
-                case TOPIC -> names.topic();
+                case TOPIC -> onAllTopics ? "*" : names.topic();
                 case GROUP -> names.group();
                 case TRANSACTIONAL_ID -> names.transactionalId();
                 case CLUSTER -> "kafka-cluster";
@@ -32,6 +36,10 @@ record AccessRow(short api, int version, Function<Names, ApiMessage> request, Li
 
     static Permission topic(AclOperation operation) {
         return new Permission(ResourceType.TOPIC, operation);
+    }
+
+    static Permission allTopics(AclOperation operation) {
+        return new Permission(ResourceType.TOPIC, operation, true);
     }
 
     static Permission group(AclOperation operation) {

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.AccessRow.allTopics;
 import static io.braid.broker.node.AccessRow.cluster;
 import static io.braid.broker.node.AccessRow.group;
 import static io.braid.broker.node.AccessRow.topic;
@@ -15,6 +16,11 @@ import static org.apache.kafka.common.acl.AclOperation.IDEMPOTENT_WRITE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
+import io.braid.broker.feed.ChangesRequest;
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.feed.RulesRequest;
+import io.braid.broker.feed.ShardPartitionsRequest;
+import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.group.streams.StreamsRequests;
 import io.braid.broker.node.AccessRow.Names;
 import io.braid.broker.node.AccessRow.Permission;
@@ -611,6 +617,12 @@ final class AccessRows {
                 PageApis.TOPIC_SUMS,
                 names -> new TopicSumsRequest("", "", true, PartitionCursor.START, PartitionCursor.START));
         add(PageApis.DELETE_TOPICS, names -> new DeletePrefixRequest(names.topic(), "", 0));
+        for (short key : List.of(FeedApis.PARTITION_CHANGES, FeedApis.OFFSET_CHANGES)) {
+            add(key, names -> new ChangesRequest(key), cluster(DESCRIBE), allTopics(DESCRIBE));
+        }
+        add(FeedApis.SHARD_PARTITIONS, names -> new ShardPartitionsRequest(), cluster(DESCRIBE), allTopics(DESCRIBE));
+        add(FeedApis.TOPIC_CHANGES, names -> new TopicChangesRequest(), cluster(DESCRIBE), allTopics(DESCRIBE_CONFIGS));
+        add(FeedApis.RULES, names -> new RulesRequest(), cluster(DESCRIBE), allTopics(DESCRIBE_CONFIGS));
     }
 
     private void deletions() {

@@ -2,6 +2,8 @@ package io.braid.broker.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.feed.FeedResponse;
 import io.braid.broker.node.AccessRow.Names;
 import io.braid.broker.node.AccessRow.Permission;
 import io.braid.broker.operator.OperatorApis;
@@ -193,7 +195,7 @@ class AccessTest {
             catalog.vendor(
                     api.key(), api.minVersion(), api.maxVersion(), api::newRequest, api::newResponse, api.name());
         }
-        return WatchApi.addTo(PageApis.addTo(catalog)).build();
+        return FeedApis.addTo(WatchApi.addTo(PageApis.addTo(catalog))).build();
     }
 
     // ---- requests
@@ -219,6 +221,8 @@ class AccessTest {
         String text = response.toString();
         if (response instanceof MetadataWatchResponse watch) {
             text = watch.topics() + " " + watch.shards();
+        } else if (response instanceof FeedResponse feed) {
+            text = feed.error().toString();
         } else if (response instanceof OperatorResponse operator) {
             text = operator.error() + " " + operator.message();
         } else if (response instanceof SubmitCommandResponse submit) {
@@ -232,6 +236,9 @@ class AccessTest {
     private static boolean isDenied(ApiMessage response) {
         if (response instanceof OperatorResponse operator) {
             return DENIALS.contains(operator.error());
+        }
+        if (response instanceof FeedResponse feed) {
+            return DENIALS.contains(feed.error());
         }
         if (response instanceof PageResponse page) {
             return DENIALS.contains(page.error());

@@ -1,5 +1,6 @@
 package io.braid.broker.peer;
 
+import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.Api;
 import io.braid.protocol.message.MalformedException;
@@ -50,7 +51,11 @@ abstract class EnclosingMessage extends VendorMessage {
     }
 
     private static Optional<Api> own(short key, short version) {
-        return PageApis.CATALOG.api(key).or(() -> OperatorApis.CATALOG.api(key)).filter(api -> api.supports(version));
+        return PageApis.CATALOG
+                .api(key)
+                .or(() -> OperatorApis.CATALOG.api(key))
+                .or(() -> FeedApis.CATALOG.api(key))
+                .filter(api -> api.supports(version));
     }
 
     private static ApiKeys kafka(short key, short version) {

@@ -1,9 +1,11 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.feed.ChangeJournal;
 import io.braid.broker.shard.replica.CommitListener;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.FetchInterests;
 import io.braid.log.SharedLog;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,8 +23,15 @@ final class FetchNotifier implements CommitListener {
     /** The interests of view fetchers, which cover all partitions, mapped to the id of the view. */
     private final Map<FetchInterest, Uuid> viewInterests = new HashMap<>();
 
+    private final ChangeJournal<PartitionKey> journal = new ChangeJournal<>(key -> 0);
+
     FetchNotifier(SharedLog log) {
         this.log = log;
+    }
+
+    /** Returns the recent changes, for readers that register no interest. It is closed on every change of role. */
+    ChangeJournal<PartitionKey> journal() {
+        return journal;
     }
 
     /** Registers a fetcher's interest in a partition. */
@@ -66,12 +75,14 @@ final class FetchNotifier implements CommitListener {
     }
 
     private void changed() {
+        journal.close();
         interests.changed();
         viewInterests.keySet().forEach(FetchInterest::onChange);
     }
 
     @Override
     public void onAdvance(int partitionRow, int bytes) {
+        record(partitionRow);
         if (!viewInterests.isEmpty()) {
             viewInterests.keySet().forEach(interest -> interest.onData(bytes));
         }
@@ -82,6 +93,19 @@ final class FetchNotifier implements CommitListener {
                     new Uuid(partitions.topicIdMsb(partitionRow), partitions.topicIdLsb(partitionRow)),
                     partitions.partition(partitionRow),
                     log.transactions().isEnding(partitionRow) ? ENOUGH_BYTES : bytes);
+        }
+    }
+
+    @Override
+    public void onLogStart(int partitionRow) {
+        record(partitionRow);
+    }
+
+    private void record(int row) {
+        if (journal.isOpen()) {
+            PartitionTable partitions = log.partitions();
+            journal.add(new PartitionKey(
+                    partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.feed.ChangeJournal;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.broker.shard.replica.ShardReplica;
@@ -8,6 +9,7 @@ import io.braid.log.read.EntryView;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.table.AbortedRanges;
+import io.braid.log.table.TableSnapshot;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,6 +180,21 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
                 replica.settled(),
                 replica.leads(),
                 Optional.of(log.view(row)));
+    }
+
+    /** See {@link ShardChanges#changes}. */
+    Optional<ShardChanges.Changes> changes(ChangeJournal.Read read) {
+        return replica.settled()
+                ? Optional.of(new ShardChanges.Changes(
+                        replica.leaderEpoch(), notifier.journal().read(read)))
+                : Optional.empty();
+    }
+
+    /** See {@link ShardChanges#table}. */
+    Optional<TableSnapshot> table(long journal) {
+        return replica.settled() && notifier.journal().is(journal)
+                ? Optional.of(log.tableSnapshot())
+                : Optional.empty();
     }
 
     private Errors readError(int clientLeaderEpoch, boolean fromFollower) {

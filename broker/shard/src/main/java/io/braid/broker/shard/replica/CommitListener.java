@@ -19,6 +19,9 @@ public interface CommitListener {
     /** Called when a batch of {@code bytes} becomes readable. */
     void onAdvance(int partitionRow, int bytes);
 
+    /** Called when a higher log start offset becomes visible. */
+    default void onLogStart(int partitionRow) {}
+
     /**
      * Called when all entries that were in the log when it was opened are committed. The high watermark of every
      * partition has risen from its log start offset, even if nothing was appended since.

@@ -128,7 +128,7 @@ final class CommitState {
         if (!tail.isEmpty()) {
             tail.commit(lsn, store.partitions()::nextOffset, listener::onAdvance);
         }
-        logStarts.commit(lsn, store.partitions());
+        logStarts.commit(lsn, store.partitions(), listener);
         while (!deletions.isEmpty() && deletions.peek().lsn() < lsn) {
             dying.remove(deletions.poll().topicId());
         }

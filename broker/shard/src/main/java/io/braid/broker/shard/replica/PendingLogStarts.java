@@ -49,7 +49,7 @@ final class PendingLogStarts {
         return known == NONE ? logStart : known;
     }
 
-    void commit(long commitLsn, PartitionTable partitions) {
+    void commit(long commitLsn, PartitionTable partitions, CommitListener listener) {
         while (!moves.isEmpty() && moves.peek().lsn() < commitLsn) {
             Move move = moves.poll();
             takenBelow = move.lsn() + 1;
@@ -58,6 +58,9 @@ final class PendingLogStarts {
                 visible.remove(row);
             } else if (row >= 0) {
                 visible.put(row, move.to());
+            }
+            if (row >= 0) {
+                listener.onLogStart(row);
             }
         }
     }

@@ -1,0 +1,68 @@
+package io.braid.broker.mirror.feed;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.feed.FeedRequest;
+import io.braid.broker.feed.FeedResponse;
+import io.braid.broker.handler.RespondingHandler;
+import io.braid.controller.MetadataVersion;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * The base class of the feeds' handlers. A caller needs DESCRIBE on the cluster, and permissions on all current and
+ * future topics with the request's prefixes. A feed is never filtered by topic ACLs, because its reader would take a
+ * hidden change for no change.
+ *
+ * @param <Q> the request
+ * @param <R> the response
+ */
+abstract class FeedHandler<Q extends FeedRequest, R extends FeedResponse> implements RespondingHandler<Q, R> {
+    final FeedHandlers node;
+    private final AclOperation onTopics;
+
+    FeedHandler(FeedHandlers node, AclOperation onTopics) {
+        this.node = node;
+        this.onTopics = onTopics;
+    }
+
+    /** Returns the response to an authorized request. Called on the background pool. */
+    abstract CompletableFuture<R> respond(Caller caller, Q request, Prefixes prefixes);
+
+    @Override
+    public final CompletableFuture<R> respond(Caller caller, short version, Q request) {
+        Errors error = check(caller, request.prefixes());
+        return error == Errors.NONE
+                ? respond(caller, request, new Prefixes(request.prefixes()))
+                : CompletableFuture.completedFuture(failure(version, request, error));
+    }
+
+    private Errors check(Caller caller, List<String> prefixes) {
+        Authorizer authorizer = node.authorizer();
+        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
+            return Errors.CLUSTER_AUTHORIZATION_FAILED;
+        }
+        if (node.metadata().image().metadataVersion() < MetadataVersion.MIRRORING) {
+            return Errors.UNSUPPORTED_VERSION; // other brokers may not offer the feeds
+        }
+        if (prefixes.size() > FeedApis.MAX_PREFIXES) {
+            return Errors.INVALID_REQUEST;
+        }
+        for (String prefix : prefixes.isEmpty() ? List.of("") : prefixes) {
+            if (!authorizer.allowsOnPrefix(caller, onTopics, ResourceType.TOPIC, prefix)) {
+                return Errors.TOPIC_AUTHORIZATION_FAILED;
+            }
+        }
+        return Errors.NONE;
+    }
+
+    @Override
+    public final Executor executorFor(short version, Q request) {
+        return node.background();
+    }
+}

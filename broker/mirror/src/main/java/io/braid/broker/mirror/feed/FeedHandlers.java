@@ -1,0 +1,71 @@
+package io.braid.broker.mirror.feed;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.feed.BrokerView;
+import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.feed.FeedCursor;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.metadata.WatchHistory;
+import io.braid.broker.shard.ShardChanges;
+import io.braid.image.BrokerImage;
+import io.braid.image.ClusterImage;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Registers the handlers of the change feeds.
+ *
+ * @param leased returns whether the controllers have acknowledged this broker within the session timeout
+ * @param history the recent changes of the metadata
+ * @param background runs work that would stall an event loop
+ * @param readers run work that may wait for a disk
+ */
+public record FeedHandlers(
+        NodeConfig config,
+        MetadataSource metadata,
+        BooleanSupplier leased,
+        WatchHistory history,
+        Authorizer authorizer,
+        ShardChanges shards,
+        GroupCoordinator groups,
+        Executor background,
+        Executor readers) {
+
+    /** The journals of all shards use up to this fraction of the heap, and so do those of the group coordinator. */
+    public static final int JOURNAL_HEAP_DIVISOR = 64;
+
+    public void addTo(HandlerTable.Builder table) {
+        table.vendor(FeedApis.api(FeedApis.PARTITION_CHANGES), new PartitionChangesHandler(this))
+                .vendor(FeedApis.api(FeedApis.SHARD_PARTITIONS), new ShardPartitionsHandler(this))
+                .vendor(FeedApis.api(FeedApis.OFFSET_CHANGES), new OffsetChangesHandler(this))
+                .vendor(FeedApis.api(FeedApis.TOPIC_CHANGES), new TopicChangesHandler(this))
+                .vendor(FeedApis.api(FeedApis.RULES), new RulesHandler(this));
+    }
+
+    int nodeId() {
+        return config.node().nodeId();
+    }
+
+    BrokerView view(ClusterImage image) {
+        List<Integer> live = image.brokers().stream()
+                .filter(broker -> !broker.fenced())
+                .map(BrokerImage::id)
+                .toList();
+        return new BrokerView(nodeId(), image.version(), leased.getAsBoolean() && live.contains(nodeId()), live);
+    }
+
+    /** Returns the read of one of {@code streams} journals, which share the response and the heap budget equally. */
+    static ChangeJournal.Read read(FeedCursor after, int streams) {
+        return new ChangeJournal.Read(
+                after,
+                ThreadLocalRandom.current().nextLong() | 1,
+                Math.max(1, FeedApis.PAGE_ITEMS / streams),
+                Runtime.getRuntime().maxMemory() / JOURNAL_HEAP_DIVISOR / streams);
+    }
+}

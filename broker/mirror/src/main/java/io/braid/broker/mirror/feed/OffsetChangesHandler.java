@@ -1,0 +1,75 @@
+package io.braid.broker.mirror.feed;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.feed.BrokerView;
+import io.braid.broker.feed.Change;
+import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.feed.ChangesRequest;
+import io.braid.broker.feed.ChangesResponse;
+import io.braid.broker.feed.ChangesResponse.Leader;
+import io.braid.broker.feed.ChangesResponse.Part;
+import io.braid.broker.handler.Futures;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Handles OffsetChanges: reads the journals of the offsets partitions that this broker leads. Omits the groups that the
+ * caller may not describe, whose offsets it cannot fetch either.
+ */
+final class OffsetChangesHandler extends FeedHandler<ChangesRequest, ChangesResponse> {
+    OffsetChangesHandler(FeedHandlers node) {
+        super(node, AclOperation.DESCRIBE);
+    }
+
+    @Override
+    CompletableFuture<ChangesResponse> respond(Caller caller, ChangesRequest request, Prefixes prefixes) {
+        ClusterImage image = node.metadata().image();
+        BrokerView view = node.view(image);
+        List<Leader> leaders = leaders(image);
+        List<Leader> led =
+                leaders.stream().filter(one -> one.broker() == view.broker()).toList();
+        Authorizer authorizer = node.authorizer().quietly();
+        Predicate<Change> visible = change -> prefixes.matches(change.topic())
+                && authorizer.allows(caller, AclOperation.DESCRIBE, ResourceType.GROUP, change.group());
+        List<CompletableFuture<List<Part>>> parts = new ArrayList<>();
+        for (Leader leader : led) {
+            parts.add(node.groups()
+                    .changes(leader.stream(), FeedHandlers.read(request.cursor(leader.stream()), led.size()))
+                    .thenApplyAsync(
+                            found -> found.map(page -> part(leader, page, visible)).stream()
+                                    .toList(),
+                            node.background()));
+        }
+        return Futures.concat(parts).thenApply(all -> new ChangesResponse(request.apiKey(), view, leaders, all));
+    }
+
+    private static Part part(Leader leader, ChangeJournal.Page<Change> page, Predicate<Change> visible) {
+        List<Change> changes = page.keys().stream().filter(visible).toList();
+        return new Part(leader.stream(), leader.epoch(), page.next(), page.reset(), page.more(), changes);
+    }
+
+    private static List<Leader> leaders(ClusterImage image) {
+        List<Leader> leaders = new ArrayList<>();
+        image.topic(Topic.GROUP_METADATA_TOPIC_NAME).ifPresent(topic -> {
+            for (int partition = 0; partition < topic.partitionCount(); partition++) {
+                ShardImage shard = image.shardOf(topic, partition);
+                leaders.add(new Leader(partition, shard.leader(), shard.leaderEpoch()));
+            }
+        });
+        return leaders;
+    }
+
+    @Override
+    public ChangesResponse failure(short version, ChangesRequest request, Errors error) {
+        return new ChangesResponse(request.apiKey(), error);
+    }
+}

@@ -1,0 +1,81 @@
+package io.braid.broker.mirror.feed;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.feed.BrokerView;
+import io.braid.broker.feed.Change;
+import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.feed.ChangesRequest;
+import io.braid.broker.feed.ChangesResponse;
+import io.braid.broker.feed.ChangesResponse.Leader;
+import io.braid.broker.feed.ChangesResponse.Part;
+import io.braid.broker.handler.Futures;
+import io.braid.broker.shard.ShardChanges;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import io.braid.log.index.PartitionKey;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Handles PartitionChanges: reads the journals of the shards that this broker leads. */
+final class PartitionChangesHandler extends FeedHandler<ChangesRequest, ChangesResponse> {
+    PartitionChangesHandler(FeedHandlers node) {
+        super(node, AclOperation.DESCRIBE);
+    }
+
+    @Override
+    CompletableFuture<ChangesResponse> respond(Caller caller, ChangesRequest request, Prefixes prefixes) {
+        ClusterImage image = node.metadata().image();
+        BrokerView view = node.view(image);
+        List<Leader> leaders = leaders(image, prefixes);
+        List<Leader> led =
+                leaders.stream().filter(one -> one.broker() == view.broker()).toList();
+        List<CompletableFuture<List<Part>>> parts = new ArrayList<>();
+        for (Leader leader : led) {
+            int shard = leader.stream();
+            parts.add(node.shards()
+                    .changes(shard, FeedHandlers.read(request.cursor(shard), led.size()))
+                    .thenApplyAsync(
+                            found -> found.map(changes -> part(shard, changes, prefixes)).stream()
+                                    .toList(),
+                            node.background()));
+        }
+        return Futures.concat(parts).thenApply(all -> new ChangesResponse(request.apiKey(), view, leaders, all));
+    }
+
+    /** Names the topics by the latest image, because the shard may have reported a topic that was just created. */
+    private Part part(int shard, ShardChanges.Changes changes, Prefixes prefixes) {
+        ChangeJournal.Page<PartitionKey> page = changes.page();
+        List<Change> selected = prefixes.select(node.metadata().image(), page.keys());
+        return new Part(shard, changes.leaderEpoch(), page.next(), page.reset(), page.more(), selected);
+    }
+
+    /** Omits the shards without a leader unless one holds a selected topic, so that readers do not wait for them. */
+    private static List<Leader> leaders(ClusterImage image, Prefixes prefixes) {
+        Set<Integer> offline = image.shards().stream()
+                .filter(shard -> shard.leader() == ShardImage.NO_LEADER)
+                .map(ShardImage::id)
+                .collect(Collectors.toSet());
+        Predicate<TopicImage> affected =
+                topic -> !topic.internal() && !topic.isView() && !Collections.disjoint(offline, topic.shardIds());
+        boolean needed = !offline.isEmpty()
+                && prefixes.stream().anyMatch(prefix -> image.firstTopicWithShape(prefix, affected)
+                        .isPresent());
+        return image.shards().stream()
+                .filter(shard -> needed || shard.leader() != ShardImage.NO_LEADER)
+                .map(shard -> new Leader(shard.id(), shard.leader(), shard.leaderEpoch()))
+                .toList();
+    }
+
+    @Override
+    public ChangesResponse failure(short version, ChangesRequest request, Errors error) {
+        return new ChangesResponse(request.apiKey(), error);
+    }
+}

@@ -1,0 +1,109 @@
+package io.braid.broker.mirror.standby;
+
+import io.braid.broker.feed.Change;
+import io.braid.broker.feed.ChangesRequest;
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.feed.ShardPartitionsRequest;
+import io.braid.broker.feed.ShardPartitionsResponse;
+import io.braid.broker.mirror.source.SourceChanges;
+import io.braid.broker.mirror.source.SourceConnector;
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Reports the changed partitions of a Braid source. After the start, a leader change at the source or a long pause, it
+ * also lists the partitions that have data in the affected shards. Changes overtake that listing. Owned by the
+ * connector's event loop.
+ */
+public final class BraidChanges implements SourceChanges {
+    /** The minimum time between rounds. It adds to the lag of a partition that was idle. */
+    private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** The number of listed partitions per poll. */
+    private static final int LISTED_PER_POLL = 2_000;
+
+    private final EventLoop loop;
+    private final List<String> prefixes;
+    private final FeedBrokers brokers;
+    private final FeedRounds rounds;
+    private final ArrayDeque<Change> listed = new ArrayDeque<>();
+    private long nextRoundNs = System.nanoTime();
+
+    private BraidChanges(EventLoop loop, List<String> prefixes, FeedBrokers brokers) {
+        this.loop = loop;
+        this.prefixes = prefixes;
+        this.brokers = brokers;
+        this.rounds = new FeedRounds(FeedApis.PARTITION_CHANGES, prefixes, brokers, loop, this::list);
+    }
+
+    /**
+     * Implements {@link SourceChanges.Factory}. The result is empty for Kafka, for an older Braid, and if the source
+     * denies the link access to the feed.
+     */
+    public static CompletableFuture<Optional<SourceChanges>> open(SourceConnector connector, List<String> prefixes) {
+        FeedBrokers brokers = new FeedBrokers(connector);
+        return brokers.offers(broker -> new ChangesRequest(FeedApis.PARTITION_CHANGES, broker, prefixes, Map.of()))
+                .whenComplete((offered, failure) -> {
+                    if (failure != null || !offered) {
+                        brokers.close();
+                    }
+                })
+                .thenApply(offered -> offered
+                        ? Optional.of(new BraidChanges(connector.loop(), prefixes, brokers))
+                        : Optional.empty());
+    }
+
+    @Override
+    public CompletableFuture<Page> poll() {
+        long waitNs = nextRoundNs - System.nanoTime();
+        if (waitNs > 0 && !listed.isEmpty()) {
+            return CompletableFuture.completedFuture(page(false));
+        }
+        CompletableFuture<Void> due = new CompletableFuture<>();
+        var unused = loop.schedule(() -> due.complete(null), waitNs, TimeUnit.NANOSECONDS);
+        return due.thenCompose(now -> {
+                    nextRoundNs = System.nanoTime() + ROUND_NS;
+                    return rounds.run();
+                })
+                .thenApply(this::page);
+    }
+
+    private Page page(boolean current) {
+        List<Change> changes = new ArrayList<>();
+        rounds.take().forEach(change -> changes.add(new Change(change.topic(), change.partition())));
+        for (int i = 0; i < LISTED_PER_POLL && !listed.isEmpty(); i++) {
+            changes.add(listed.poll());
+        }
+        return new Page(changes, current && listed.isEmpty());
+    }
+
+    /** Requests pages from a broker until the fetcher has enough to do, or for one round's time. */
+    private CompletableFuture<Void> list(int broker) {
+        Optional<FeedPositions.Listing> next = rounds.positions().nextListing(broker);
+        if (next.isEmpty() || listed.size() >= LISTED_PER_POLL) {
+            return CompletableFuture.completedFuture(null);
+        }
+        FeedPositions.Listing listing = next.get();
+        var request = new ShardPartitionsRequest(broker, prefixes, listing.stream(), listing.journal(), listing.from());
+        return brokers.send(request, ShardPartitionsResponse.class).thenCompose(response -> {
+            if (response.error() != Errors.NONE) {
+                return CompletableFuture.completedFuture(null); // the next round finds the leader or a new cursor
+            }
+            response.partitions().forEach(one -> listed.add(new Change(one.topic(), one.partition())));
+            rounds.positions().onListed(listing, response.next());
+            return System.nanoTime() - nextRoundNs < 0 ? list(broker) : CompletableFuture.completedFuture(null);
+        });
+    }
+
+    @Override
+    public void close() {
+        brokers.close();
+    }
+}

@@ -1,0 +1,196 @@
+package io.braid.broker.mirror.standby;
+
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.feed.FeedRequest;
+import io.braid.broker.feed.FeedResponse;
+import io.braid.broker.mirror.source.SourceConnection;
+import io.braid.broker.mirror.source.SourceConnector;
+import io.braid.protocol.ApiCatalog;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.InconsistentClusterIdException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections to the brokers of a Braid source. There is one per broker also through a gateway, which presents a
+ * single node and forwards each request to the broker that it names. Owned by the connector's event loop.
+ */
+final class FeedBrokers implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FeedBrokers.class);
+
+    /** The maximum number of connections, so that a broken source cannot exhaust the file descriptors. */
+    static final int MAX_BROKERS = 1_000;
+
+    private static final ApiCatalog CATALOG =
+            FeedApis.addTo(SourceConnector.catalog().kafka(ApiKeys.METADATA)).build();
+
+    private final SourceConnector connector;
+    private final Map<Integer, CompletableFuture<SourceConnection>> connections = new HashMap<>();
+    private NavigableMap<Integer, InetSocketAddress> nodes = new TreeMap<>();
+    private CompletableFuture<Boolean> refresh = CompletableFuture.completedFuture(false);
+    private String clusterId;
+    private int nextSeed;
+    private boolean closed;
+
+    FeedBrokers(SourceConnector connector) {
+        this.connector = connector;
+    }
+
+    /** Returns the ids of the nodes in the latest metadata response. */
+    Set<Integer> nodes() {
+        return nodes.keySet();
+    }
+
+    /**
+     * Reads the addresses from the next bootstrap server or known node, and returns whether it offers the feeds. A
+     * caller that retries therefore tries them all in turn.
+     */
+    private CompletableFuture<Boolean> refresh() {
+        if (refresh.isDone()) {
+            List<InetSocketAddress> seeds = new ArrayList<>(connector.settings().bootstrap());
+            seeds.addAll(nodes.values());
+            refresh = connect(seeds.get(Math.floorMod(nextSeed++, seeds.size())))
+                    .thenApply(connection -> {
+                        connection.close();
+                        return connection.supports(FeedApis.PARTITION_CHANGES);
+                    });
+        }
+        return refresh;
+    }
+
+    /**
+     * Returns whether the source offers the feeds and lets this link use them. Fails if all bootstrap servers do.
+     *
+     * @param probe creates a request for a broker, which needs the permissions in question
+     */
+    CompletableFuture<Boolean> offers(IntFunction<FeedRequest> probe) {
+        CompletableFuture<Boolean> offered = refresh();
+        for (int i = 1; i < connector.settings().bootstrap().size(); i++) {
+            offered = offered.exceptionallyComposeAsync(failure -> refresh(), connector.loop());
+        }
+        return offered.thenCompose(yes -> yes ? isPermitted(probe) : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletableFuture<Boolean> isPermitted(IntFunction<FeedRequest> probe) {
+        return sendToAny(probe, FeedResponse.class).thenApply(response -> {
+            boolean denied = response.error().exception() instanceof AuthorizationException;
+            if (denied) {
+                LOG.warn(
+                        "event=mirror_feed_denied source={} error={} action=\"the link polls every topic instead; at the"
+                                + " source, grant it DESCRIBE on the cluster, and DESCRIBE and DESCRIBE_CONFIGS on its"
+                                + " entire prefixes\"",
+                        connector.settings().bootstrap().get(0),
+                        response.error());
+            }
+            return !denied && response.error() != Errors.UNSUPPORTED_VERSION;
+        });
+    }
+
+    /** Sends a request to the known nodes in turn, until one responds. */
+    private <R extends FeedResponse> CompletableFuture<R> sendToAny(IntFunction<FeedRequest> request, Class<R> type) {
+        CompletableFuture<R> response = CompletableFuture.failedFuture(new IOException("the source lists no broker"));
+        for (int node : nodes()) {
+            response = response.exceptionallyCompose(failure -> send(request.apply(node), type));
+        }
+        return response;
+    }
+
+    /** Sends a request to its broker. The future completes on the event loop. */
+    <R extends FeedResponse> CompletableFuture<R> send(FeedRequest request, Class<R> type) {
+        return connection(request.broker())
+                .thenCompose(connection -> connection.send(request))
+                .thenApply(type::cast)
+                .whenCompleteAsync((response, failure) -> {}, connector.loop());
+    }
+
+    private CompletableFuture<SourceConnection> connection(int broker) {
+        CompletableFuture<SourceConnection> known = connections.get(broker);
+        if (known != null && isUsable(known)) {
+            return known;
+        }
+        if (connections.size() >= MAX_BROKERS) {
+            connections.values().removeIf(each -> !isUsable(each));
+        }
+        if (closed || connections.size() >= MAX_BROKERS) {
+            return CompletableFuture.failedFuture(new IOException(
+                    closed ? "the feed is closed" : "the source has more than " + MAX_BROKERS + " brokers"));
+        }
+        InetSocketAddress address = nodes.size() == 1 ? nodes.firstEntry().getValue() : nodes.get(broker);
+        if (known != null || address == null) {
+            var unused = refresh(); // for the next attempt, in case the address has changed
+        }
+        CompletableFuture<SourceConnection> created = address == null
+                ? CompletableFuture.failedFuture(new IOException("the source does not advertise its broker " + broker))
+                : connect(address);
+        connections.put(broker, created);
+        return created;
+    }
+
+    private static boolean isUsable(CompletableFuture<SourceConnection> connection) {
+        return !connection.isDone()
+                || (!connection.isCompletedExceptionally() && connection.join().isOpen());
+    }
+
+    /** Connects, and checks the cluster id, because another cluster would report that nothing has changed. */
+    private CompletableFuture<SourceConnection> connect(InetSocketAddress address) {
+        MetadataRequestData noTopics = new MetadataRequestData().setTopics(List.of());
+        return connector
+                .connect(address.getHostString(), address.getPort(), CATALOG)
+                .thenCompose(connection -> connection
+                        .send(noTopics)
+                        .thenAcceptAsync(response -> onMetadata((MetadataResponseData) response), connector.loop())
+                        .whenComplete((done, failure) -> {
+                            if (failure != null) {
+                                connection.close();
+                            }
+                        })
+                        .thenApply(done -> connection));
+    }
+
+    private void onMetadata(MetadataResponseData response) {
+        if (closed) {
+            throw new DisconnectException("the feed is closed");
+        }
+        if (clusterId != null && !clusterId.equals(response.clusterId())) {
+            throw new InconsistentClusterIdException("an address of the source now leads to the cluster "
+                    + response.clusterId() + " instead of " + clusterId + "; restore the address or alter the link");
+        }
+        clusterId = response.clusterId();
+        NavigableMap<Integer, InetSocketAddress> listed = new TreeMap<>();
+        response.brokers().stream()
+                .limit(MAX_BROKERS)
+                .forEach(node ->
+                        listed.put(node.nodeId(), InetSocketAddress.createUnresolved(node.host(), node.port())));
+        nodes = listed.isEmpty() ? nodes : listed;
+    }
+
+    /** Closes the connection to a broker, so that the next request looks its address up again. */
+    void disconnect(int broker) {
+        CompletableFuture<SourceConnection> connection = connections.get(broker);
+        if (connection != null) {
+            var unused = connection.thenAccept(SourceConnection::close);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        connections.keySet().forEach(this::disconnect);
+    }
+}

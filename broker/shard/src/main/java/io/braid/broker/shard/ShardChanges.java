@@ -1,0 +1,42 @@
+package io.braid.broker.shard;
+
+import io.braid.broker.feed.ChangeJournal;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.table.TableSnapshot;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Reads which partitions of this broker's shards have changed or have data, for the links of other clusters.
+ * Thread-safe. Futures complete on a shard thread, and are empty unless this broker leads the shard and knows
+ * everything that earlier leaders committed.
+ */
+public final class ShardChanges {
+    /** The changes of a shard, and the leader epoch in which they were read. */
+    public record Changes(int leaderEpoch, ChangeJournal.Page<PartitionKey> page) {}
+
+    private final OpenShards open;
+
+    public ShardChanges(Shards shards) {
+        this.open = shards.open();
+    }
+
+    /** Returns the partitions whose high watermark or log start offset has moved after a cursor. */
+    public CompletableFuture<Optional<Changes>> changes(int shardId, ChangeJournal.Read read) {
+        return onShard(shardId, reads -> reads.changes(read));
+    }
+
+    /** Returns the state of all partitions, unless the shard's journal is no longer the given one. */
+    public CompletableFuture<Optional<TableSnapshot>> table(int shardId, long journal) {
+        return onShard(shardId, reads -> reads.table(journal));
+    }
+
+    private <T> CompletableFuture<Optional<T>> onShard(int shardId, Function<ShardReads, Optional<T>> read) {
+        CompletableFuture<Optional<T>> result = new CompletableFuture<>();
+        if (!open.submit(shardId, (host, nowMs) -> result.complete(read.apply(host.reads())))) {
+            result.complete(Optional.empty());
+        }
+        return result;
+    }
+}
