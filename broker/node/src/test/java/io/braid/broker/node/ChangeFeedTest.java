@@ -91,8 +91,8 @@ class ChangeFeedTest {
     }
 
     private static <T> T onLoop(Supplier<CompletableFuture<T>> call) throws Exception {
-        return CompletableFuture.supplyAsync(call, loops)
-                .thenCompose(result -> result)
+        return CompletableFuture.completedFuture(call)
+                .thenComposeAsync(Supplier::get, loops)
                 .get();
     }
 

@@ -1,11 +1,11 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.shard.ShardChanges.PartitionId;
 import io.braid.broker.shard.replica.CommitListener;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.FetchInterests;
 import io.braid.log.SharedLog;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,14 +23,14 @@ final class FetchNotifier implements CommitListener {
     /** The interests of view fetchers, which cover all partitions, mapped to the id of the view. */
     private final Map<FetchInterest, Uuid> viewInterests = new HashMap<>();
 
-    private final ChangeJournal<PartitionKey> journal = new ChangeJournal<>(key -> 0);
+    private final ChangeJournal<PartitionId> journal = new ChangeJournal<>(key -> 0);
 
     FetchNotifier(SharedLog log) {
         this.log = log;
     }
 
     /** Returns the recent changes, for readers that register no interest. It is closed on every change of role. */
-    ChangeJournal<PartitionKey> journal() {
+    ChangeJournal<PartitionId> journal() {
         return journal;
     }
 
@@ -104,8 +104,8 @@ final class FetchNotifier implements CommitListener {
     private void record(int row) {
         if (journal.isOpen()) {
             PartitionTable partitions = log.partitions();
-            journal.add(new PartitionKey(
-                    partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row)));
+            journal.add(
+                    new PartitionId(partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row)));
         }
     }
 

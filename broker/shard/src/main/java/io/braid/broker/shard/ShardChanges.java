@@ -1,7 +1,6 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.feed.ChangeJournal;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.table.TableSnapshot;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +12,11 @@ import java.util.function.Function;
  * everything that earlier leaders committed.
  */
 public final class ShardChanges {
+    /** A topic id and a partition. */
+    public record PartitionId(long idMsb, long idLsb, int partition) {}
+
     /** The changes of a shard, and the leader epoch in which they were read. */
-    public record Changes(int leaderEpoch, ChangeJournal.Page<PartitionKey> page) {}
+    public record Changes(int leaderEpoch, ChangeJournal.Page<PartitionId> page) {}
 
     private final OpenShards open;
 

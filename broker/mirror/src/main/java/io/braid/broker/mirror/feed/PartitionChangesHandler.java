@@ -10,10 +10,10 @@ import io.braid.broker.feed.ChangesResponse.Leader;
 import io.braid.broker.feed.ChangesResponse.Part;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.shard.ShardChanges;
+import io.braid.broker.shard.ShardChanges.PartitionId;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import io.braid.log.index.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,7 +52,7 @@ final class PartitionChangesHandler extends FeedHandler<ChangesRequest, ChangesR
 
     /** Names the topics by the latest image, because the shard may have reported a topic that was just created. */
     private Part part(int shard, ShardChanges.Changes changes, Prefixes prefixes) {
-        ChangeJournal.Page<PartitionKey> page = changes.page();
+        ChangeJournal.Page<PartitionId> page = changes.page();
         List<Change> selected = prefixes.select(node.metadata().image(), page.keys());
         return new Part(shard, changes.leaderEpoch(), page.next(), page.reset(), page.more(), selected);
     }

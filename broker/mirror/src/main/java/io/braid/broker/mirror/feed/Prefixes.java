@@ -1,9 +1,9 @@
 package io.braid.broker.mirror.feed;
 
 import io.braid.broker.feed.Change;
+import io.braid.broker.shard.ShardChanges.PartitionId;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.log.index.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -44,9 +44,9 @@ final class Prefixes {
     }
 
     /** Returns the selected partitions with their topics' names. Omits deleted topics. */
-    List<Change> select(ClusterImage image, List<PartitionKey> partitions) {
+    List<Change> select(ClusterImage image, List<PartitionId> partitions) {
         List<Change> selected = new ArrayList<>();
-        for (PartitionKey key : partitions) {
+        for (PartitionId key : partitions) {
             image.topic(new Uuid(key.idMsb(), key.idLsb()))
                     .filter(this::selects)
                     .ifPresent(topic -> selected.add(new Change("", topic.name(), key.partition())));

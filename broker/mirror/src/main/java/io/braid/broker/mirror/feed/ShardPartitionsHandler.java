@@ -5,7 +5,7 @@ import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.ShardPartitionsRequest;
 import io.braid.broker.feed.ShardPartitionsRequest.Position;
 import io.braid.broker.feed.ShardPartitionsResponse;
-import io.braid.log.index.PartitionKey;
+import io.braid.broker.shard.ShardChanges.PartitionId;
 import io.braid.log.table.TableReader;
 import io.braid.log.table.TableSnapshot;
 import java.io.IOException;
@@ -37,11 +37,11 @@ final class ShardPartitionsHandler extends FeedHandler<ShardPartitionsRequest, S
     }
 
     private ShardPartitionsResponse page(TableSnapshot table, Position from, Prefixes prefixes) {
-        List<PartitionKey> keys = new ArrayList<>();
+        List<PartitionId> keys = new ArrayList<>();
         try (TableReader reader = table.reader()) {
             Uuid id = from.topicId();
             reader.forEachFrom(id.getMostSignificantBits(), id.getLeastSignificantBits(), from.partition(), state -> {
-                keys.add(new PartitionKey(state.idMsb(), state.idLsb(), state.partition()));
+                keys.add(new PartitionId(state.idMsb(), state.idLsb(), state.partition()));
                 return keys.size() <= FeedApis.PAGE_ITEMS;
             });
         } catch (IOException e) {
@@ -49,7 +49,7 @@ final class ShardPartitionsHandler extends FeedHandler<ShardPartitionsRequest, S
         }
         Position next = Position.START;
         if (keys.size() > FeedApis.PAGE_ITEMS) {
-            PartitionKey beyond = keys.remove(FeedApis.PAGE_ITEMS);
+            PartitionId beyond = keys.remove(FeedApis.PAGE_ITEMS);
             next = new Position(new Uuid(beyond.idMsb(), beyond.idLsb()), beyond.partition());
         }
         return new ShardPartitionsResponse(prefixes.select(node.metadata().image(), keys), next);
