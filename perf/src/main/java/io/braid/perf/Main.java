@@ -13,6 +13,7 @@ import io.braid.perf.load.ProduceLoadCommand;
 import io.braid.perf.load.ReadBacklogCommand;
 import io.braid.perf.load.SoakCommand;
 import io.braid.perf.load.SpreadCommand;
+import io.braid.perf.load.StandbyCommand;
 import io.braid.perf.load.TenantsCommand;
 import io.braid.perf.profile.AccountCommand;
 import io.braid.perf.profile.ProfileCommand;
@@ -56,6 +57,7 @@ import picocli.CommandLine.Command;
             ProfileCommand.class,
             AccountCommand.class,
             RoutingCommand.class,
+            StandbyCommand.class,
             ViewsCommand.class
         })
 public final class Main {

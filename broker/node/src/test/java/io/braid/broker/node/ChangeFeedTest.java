@@ -10,8 +10,16 @@ import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.mirror.source.SourceChanges.Change;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.mirror.source.SourceSettings;
+import io.braid.broker.mirror.standby.BraidCatalog;
 import io.braid.broker.mirror.standby.BraidChanges;
+import io.braid.broker.mirror.sync.SourceCatalog;
+import io.braid.broker.mirror.sync.SourceOffset;
+import io.braid.broker.mirror.sync.SourceTopic;
+import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.broker.node.Limit.Kind;
+import io.braid.image.MirrorLink;
+import io.braid.image.MirrorSource;
+import io.braid.image.SecretSettings;
 import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolClient;
 import io.netty.channel.EventLoopGroup;
@@ -29,14 +37,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -65,7 +78,8 @@ class ChangeFeedTest {
     static void start() throws Exception {
         List<String> settings = new ArrayList<>(List.of(GatewayTest.GATEWAYS));
         settings.addAll(List.of("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"));
-        settings.addAll(List.of("allow.everyone.if.no.acl.found", "true", "shards.per.pool", "3"));
+        settings.addAll(List.of(
+                "allow.everyone.if.no.acl.found", "true", "shards.per.pool", "3", "offsets.topic.num.partitions", "3"));
         cluster = TestCluster.inThisJvm(data, 3, settings.toArray(String[]::new));
         loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         producer = new KafkaProducer<>(GatewayTest.client(cluster.bootstrap()));
@@ -157,6 +171,73 @@ class ChangeFeedTest {
         Change last = write("failover", 6);
         assertThat(catchUp(feed)).contains(last);
         loops.execute(feed::close);
+    }
+
+    @Test
+    void catalogReportsChangedTopicsRulesAndOffsetsOnly() throws Exception {
+        createTopics("catalog.a", "catalog.b.1");
+        commit("catalog.a", 1);
+        commit("catalog.b.1", 1);
+        MirrorSource source = new MirrorSource(cluster.gateway(1), SecretSettings.NONE, "source");
+        MirrorLink link = MirrorLink.of(Uuid.randomUuid(), "test", source, List.of("catalog."), 0);
+        try (BraidCatalog catalog =
+                new BraidCatalog(link, SourceSettings.of(cluster.gateway(1), Map.of()), cluster.admin())) {
+            assertThat(topics(catalog)).isEqualTo(catalog.describe(List.of("catalog.a", "catalog.b.1")));
+            assertThat(topics(catalog)).isEmpty();
+            Waits.await("the end of complete reads")
+                    .until(() -> offsets(catalog).isEmpty());
+
+            commit("catalog.a", 2);
+            commit("catalog.b.1", 1);
+            List<SourceOffset> changed = new ArrayList<>();
+            Waits.await("the commit").until(() -> changed.addAll(offsets(catalog)));
+            assertThat(changed).contains(new SourceOffset("catalog.a", 0, 2, ""));
+
+            AlterConfigOp retention =
+                    new AlterConfigOp(new ConfigEntry("retention.ms", "5000"), AlterConfigOp.OpType.SET);
+            cluster.admin()
+                    .incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "catalog.b.*"), List.of(retention)))
+                    .all()
+                    .get();
+            assertThat(catalog.rules(false)).contains(Map.of("catalog.b.", Map.of("retention.ms", "5000")));
+            assertThat(topics(catalog)).singleElement().satisfies(topic -> assertThat(
+                            topic.settings().orElseThrow().inherited())
+                    .containsEntry("retention.ms", "5000"));
+
+            cluster.admin().deleteTopics(List.of("catalog.a")).all().get();
+            assertThat(topics(catalog)).containsExactly(SourceTopic.missing("catalog.a"));
+        }
+    }
+
+    private static void commit(String topic, long offset) throws Exception {
+        cluster.admin()
+                .alterConsumerGroupOffsets(
+                        "readers", Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)))
+                .all()
+                .get();
+    }
+
+    private static List<SourceTopic> topics(SourceCatalog catalog) {
+        List<SourceTopic> topics = new ArrayList<>();
+        catalog.topics(name -> true, false, topics::addAll);
+        return topics;
+    }
+
+    private static List<SourceOffset> offsets(SourceCatalog catalog) {
+        List<SourceOffset> all = new ArrayList<>();
+        catalog.offsets(false, false, new SourceCatalog.OffsetSink() {
+            @Override
+            public void onOffsets(String groupId, List<SourceOffset> offsets) {
+                all.addAll(offsets);
+            }
+
+            @Override
+            public void onNote(SyncNote note) {
+                throw new AssertionError(note.text());
+            }
+        });
+        return all;
     }
 
     @Test

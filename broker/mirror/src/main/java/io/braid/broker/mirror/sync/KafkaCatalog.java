@@ -13,6 +13,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -69,6 +70,11 @@ public final class KafkaCatalog implements SourceCatalog {
     public boolean offsets(boolean all, boolean stable, OffsetSink sink) {
         new KafkaOffsets(admin, stable, sink).readAll();
         return true;
+    }
+
+    /** Passes the offsets of some partitions, given by group, to the sink. */
+    public void offsets(Map<String, List<TopicPartition>> partitions, OffsetSink sink) {
+        new KafkaOffsets(admin, false, sink).read(partitions);
     }
 
     private Map<String, TopicDescription> descriptions(List<String> topics) {

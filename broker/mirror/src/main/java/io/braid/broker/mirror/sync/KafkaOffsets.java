@@ -62,8 +62,20 @@ final class KafkaOffsets {
                 .findFirst()
                 .map(error -> SourceCalls.failure("list the groups of every broker", error));
         Collections.sort(groups);
+        read(groups, Map.of(), failure);
+    }
+
+    /** Like {@link #readAll}, for some partitions of some groups. */
+    void read(Map<String, List<TopicPartition>> partitions) {
+        read(List.copyOf(partitions.keySet()), partitions, Optional.empty());
+    }
+
+    /** @param partitions limits the groups that it contains to some partitions */
+    private void read(
+            List<String> groups, Map<String, List<TopicPartition>> partitions, Optional<SyncException> earlier) {
+        Optional<SyncException> failure = earlier;
         for (List<String> page : Pages.of(groups, GROUPS_PER_REQUEST)) {
-            Optional<SyncException> failed = read(page);
+            Optional<SyncException> failed = readPage(page, partitions);
             failure = failure.or(() -> failed);
         }
         if (failure.isPresent()) {
@@ -100,9 +112,10 @@ final class KafkaOffsets {
         }
     }
 
-    private Optional<SyncException> read(List<String> groups) {
+    private Optional<SyncException> readPage(List<String> groups, Map<String, List<TopicPartition>> partitions) {
         Map<String, ListConsumerGroupOffsetsSpec> specs = new HashMap<>();
-        groups.forEach(group -> specs.put(group, new ListConsumerGroupOffsetsSpec()));
+        groups.forEach(
+                group -> specs.put(group, new ListConsumerGroupOffsetsSpec().topicPartitions(partitions.get(group))));
         ListConsumerGroupOffsetsResult result = admin.listConsumerGroupOffsets(specs);
         SyncException failure = null;
         int failures = 0;

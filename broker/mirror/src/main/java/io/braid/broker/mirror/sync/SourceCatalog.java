@@ -4,6 +4,7 @@ import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -49,6 +50,16 @@ public interface SourceCatalog extends AutoCloseable {
      * @return whether every topic was passed, so that the others do not exist
      */
     boolean topics(Predicate<String> wanted, boolean all, Consumer<List<SourceTopic>> pages);
+
+    /**
+     * Returns the settings of the source's prefix rules by prefix, if they have changed since the previous call. Kafka
+     * has no rules. The next call of {@link #topics} passes the topics under the changed rules.
+     *
+     * @param all whether to return the rules even if they are unchanged
+     */
+    default Optional<Map<String, Map<String, String>>> rules(boolean all) {
+        return Optional.empty();
+    }
 
     /** Returns the current state of up to 1,000 topics, with {@link SourceTopic#missing} for unknown ones. */
     List<SourceTopic> describe(List<String> topics);

@@ -181,7 +181,7 @@ final class SyncRounds implements AutoCloseable {
     }
 
     private void publish() {
-        List<SyncNotes> all = List.of(topics.notes(), offsets.notes(), access.notes());
+        List<SyncNotes> all = List.of(topics.notes(), topics.ruleNotes(), offsets.notes(), access.notes());
         String error = schedules.stream()
                 .map(each -> each.error)
                 .filter(each -> !each.isEmpty())

@@ -93,6 +93,7 @@ public final class TopicDiscovery {
         private final DynamicConfigs dynamic;
         private final Map<SettingsKey, Configs> translated = new HashMap<>();
         private final List<NewTopic> withIds = new ArrayList<>();
+        private final List<NewTopic> views = new ArrayList<>();
         private final List<NewTopic> withoutIds = new ArrayList<>();
         private final List<Command.NewPartitions> grown = new ArrayList<>();
         private final List<ConfigChange> altered = new ArrayList<>();
@@ -109,7 +110,11 @@ public final class TopicDiscovery {
             TopicImage local = image.topic(source.name()).orElse(null);
             Optional<SyncNote> view = SettingRules.viewNote(source);
             if (view.isPresent() && (local == null || local.isView())) {
-                view.filter(note -> local == null).ifPresent(notes);
+                if (local != null || createView(source)) {
+                    note(source, "is a view, whose offsets differ here; reset its groups to a time after a failover");
+                } else {
+                    notes.accept(view.get());
+                }
             } else if (local == null) {
                 if (source.exists() && fits(source)) {
                     create(source);
@@ -121,6 +126,18 @@ public final class TopicDiscovery {
             } else if (source.exists() && !link.created(local)) {
                 note(source, "not copied, because a local topic has the same name; to copy it, delete the local topic");
             }
+        }
+
+        /** Returns false if the view would cover topics that the link does not copy, or is invalid here. */
+        private boolean createView(SourceTopic source) {
+            Map<String, String> own = source.settings().orElseThrow().own();
+            if (!link.matches(own.get(TopicImage.VIEW_OF))
+                    || !Topic.isValid(source.name())
+                    || !configs.check(own, own, dynamic).isEmpty()) {
+                return false;
+            }
+            views.add(NewTopic.of(randomIds.get(), source.name(), 1, NewTopic.DEFAULT_COUNT, own));
+            return true;
         }
 
         private boolean fits(SourceTopic source) {
@@ -240,6 +257,7 @@ public final class TopicDiscovery {
             List<Step> steps = new ArrayList<>();
             add(steps, withIds, NewTopic::name, creation(withIds, true));
             add(steps, withoutIds, NewTopic::name, creation(withoutIds, false));
+            add(steps, views, NewTopic::name, sync(new Command.CreateTopics(views, policy, false)));
             add(steps, grown, Command.NewPartitions::topic, sync(new Command.CreatePartitions(grown, false)));
             add(steps, altered, ConfigChange::resourceName, sync(new Command.AlterConfigs(altered, false)));
             if (!faults.isEmpty()) {

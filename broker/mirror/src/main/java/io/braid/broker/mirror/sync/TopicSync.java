@@ -25,6 +25,7 @@ final class TopicSync {
     private final SortedSet<String> retries = new TreeSet<>();
 
     private boolean retriesOverflowed;
+    private final RuleSync rules;
     private SyncNotes notes = new SyncNotes();
 
     /** The image at the start of the previous round, or null if the next round must read everything. */
@@ -33,10 +34,15 @@ final class TopicSync {
     TopicSync(LocalLink local, TopicDiscovery discovery) {
         this.local = local;
         this.discovery = discovery;
+        this.rules = new RuleSync(local);
     }
 
     SyncNotes notes() {
         return notes;
+    }
+
+    SyncNotes ruleNotes() {
+        return rules.notes();
     }
 
     /** Returns whether only a complete round will retry all topics that could not be copied. */
@@ -57,6 +63,7 @@ final class TopicSync {
         previous = null;
         Round round = new Round(image.topicNames("", ""));
         retriesOverflowed &= !all;
+        catalog.rules(all).ifPresent(rules::run); // first, so that topics inherit from them instead of overriding
         boolean complete = catalog.topics(link::matches, all, round::apply);
         if (complete) {
             round.reportMissing(image, link);

@@ -102,11 +102,11 @@ class TopicSyncTest {
         cluster.put("a.x.y", 1);
         cluster.put("a.wide", 101);
         cluster.put("a.bad name", 1);
-        cluster.put("a.view", 1, Map.of("view.of", "a.t"), Map.of());
+        cluster.put("a.view", 1, Map.of("view.of", "b."), Map.of());
         assertThat(cluster.syncTopics())
                 .satisfiesExactly(
                         note -> assertThat(note).contains("invalid"),
-                        note -> assertThat(note).endsWith("braid topics create a.view --config=view.of=a.t"),
+                        note -> assertThat(note).endsWith("braid topics create a.view --config=view.of=b."),
                         note -> assertThat(note).contains("max.topic.partitions"),
                         note -> assertThat(note).contains("a.x.y", "collides"));
 
@@ -114,6 +114,35 @@ class TopicSyncTest {
         cluster.syncTopics();
 
         assertThat(cluster.image().topicNames("", "")).containsExactly("a.x.y");
+    }
+
+    @Test
+    void viewWithinThePrefixesIsCreatedAndItsOffsetsAreReported() {
+        cluster.put("a.t1", 1);
+        cluster.put("a.view", 8, Map.of("view.of", "a.t"), Map.of());
+
+        assertThat(cluster.syncTopics()).singleElement().asString().contains("a.view", "offsets differ");
+        assertThat(cluster.topic("a.view").viewOf()).isEqualTo("a.t");
+    }
+
+    @Test
+    void rulesAreCopiedAndRemovedUnlessTheyWouldChangeLocalTopics() {
+        RuleSync rules = new RuleSync(cluster.local);
+        Map<String, String> brief = Map.of("retention.ms", "5");
+        cluster.createLocal("a.local.t");
+
+        rules.run(Map.of("a.x.", brief, "a.local.", brief, "a", brief));
+        cluster.put("a.x.t", 1, Map.of(), brief);
+        cluster.syncTopics();
+
+        assertThat(cluster.topic("a.x.t").configs()).isEmpty();
+        assertThat(cluster.image().settings(cluster.topic("a.x.t"))).isEqualTo(brief);
+        assertThat(cluster.image().settings(cluster.topic("a.local.t"))).isEmpty();
+        assertThat(rules.notes().list().stream().map(SyncNote::command))
+                .containsExactly("braid rules set a retention.ms=5", "braid rules set a.local. retention.ms=5");
+
+        rules.run(Map.of());
+        assertThat(cluster.image().settings(cluster.topic("a.x.t"))).isEmpty();
     }
 
     @Test

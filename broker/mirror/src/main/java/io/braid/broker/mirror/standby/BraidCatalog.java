@@ -1,0 +1,98 @@
+package io.braid.broker.mirror.standby;
+
+import io.braid.broker.mirror.source.SourceSettings;
+import io.braid.broker.mirror.sync.KafkaCatalog;
+import io.braid.broker.mirror.sync.SourceCatalog;
+import io.braid.broker.mirror.sync.SourceTopic;
+import io.braid.broker.mirror.sync.SyncException;
+import io.braid.image.MirrorLink;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/**
+ * Reads a source by change if it offers Braid's feeds, and otherwise completely, with Kafka's APIs. It checks again from
+ * time to time, because the source may be upgraded or grant a permission. Owned by the link's sync thread; blocks.
+ */
+public final class BraidCatalog implements SourceCatalog {
+    private static final long RECHECK_NS = TimeUnit.MINUTES.toNanos(5);
+
+    private final MirrorLink link;
+    private final SourceSettings settings;
+    private final KafkaCatalog kafka;
+    private Optional<Feeds> feeds;
+    private long checkedNs = System.nanoTime();
+
+    private record Feeds(FeedSession session, TopicFeed topics, OffsetFeed offsets) {}
+
+    /** Implements {@link SourceCatalog.Factory}. */
+    public BraidCatalog(MirrorLink link, SourceSettings settings, Admin admin) {
+        this.link = link;
+        this.settings = settings;
+        this.kafka = new KafkaCatalog(admin);
+        this.feeds = open();
+    }
+
+    private Optional<Feeds> open() {
+        return FeedSession.open(link, settings)
+                .map(session -> new Feeds(session, new TopicFeed(session), new OffsetFeed(session, kafka)));
+    }
+
+    private <T> T read(Function<Feeds, T> byChange, Supplier<T> completely) {
+        if (feeds.isEmpty() && System.nanoTime() - checkedNs >= RECHECK_NS) {
+            checkedNs = System.nanoTime();
+            feeds = open();
+        }
+        try {
+            return feeds.isPresent() ? byChange.apply(feeds.get()) : completely.get();
+        } catch (SyncException e) {
+            if (e.getCause() instanceof AuthorizationException) {
+                close();
+                checkedNs = System.nanoTime() - RECHECK_NS;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public Optional<Map<String, Map<String, String>>> rules(boolean all) {
+        return read(open -> open.topics().rules(all), Optional::empty);
+    }
+
+    @Override
+    public boolean topics(Predicate<String> wanted, boolean all, Consumer<List<SourceTopic>> pages) {
+        return read(open -> open.topics().topics(all, pages), () -> kafka.topics(wanted, all, pages));
+    }
+
+    @Override
+    public List<SourceTopic> describe(List<String> topics) {
+        return kafka.describe(topics);
+    }
+
+    @Override
+    public Map<String, Uuid> topicIds(List<String> topics) {
+        return kafka.topicIds(topics);
+    }
+
+    /** The last copy of a promotion never relies on the feed. */
+    @Override
+    public boolean offsets(boolean all, boolean stable, OffsetSink sink) {
+        return stable
+                ? kafka.offsets(all, true, sink)
+                : read(open -> open.offsets().read(all, sink), () -> kafka.offsets(all, false, sink));
+    }
+
+    @Override
+    public void close() {
+        feeds.ifPresent(open -> open.session().close());
+        feeds = Optional.empty();
+    }
+}

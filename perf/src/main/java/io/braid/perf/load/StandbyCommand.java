@@ -1,0 +1,179 @@
+package io.braid.perf.load;
+
+import io.braid.perf.measure.BrokerOptions;
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ResultLine;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.serialization.LongDeserializer;
+import org.apache.kafka.common.serialization.LongSerializer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Measures the time from a write at the source until a consumer of the standby reads the record. */
+@Command(
+        name = "standby",
+        description = "Measure the lag of a standby cluster with many topics, of which few are active. Create a mirror"
+                + " link for the prefix first.")
+public final class StandbyCommand extends PerfCommand {
+    private static final int TOPICS_PER_REQUEST = 5_000;
+    private static final long WARM_UP = Long.MIN_VALUE;
+
+    @Mixin
+    private BrokerOptions source = new BrokerOptions();
+
+    @Option(
+            names = "--standby",
+            required = true,
+            paramLabel = "HOST:PORT,...",
+            description = "Brokers of the standby, without authentication.")
+    private String standby;
+
+    @Option(names = "--prefix", description = "Prefix of the topics (default: ${DEFAULT-VALUE}).")
+    private String prefix = "standby.";
+
+    @Option(names = "--topics", description = "Topics to create at the source (default: ${DEFAULT-VALUE}).")
+    private int topics = 1_000_000;
+
+    @Option(names = "--active", description = "Topics that receive records (default: ${DEFAULT-VALUE}).")
+    private int active = 1_000;
+
+    @Option(names = "--rate", description = "Records per second, in all (default: ${DEFAULT-VALUE}).")
+    private int rate = 1_000;
+
+    @Option(names = "--seconds", description = "Duration of the measurement (default: ${DEFAULT-VALUE}).")
+    private int seconds = 60;
+
+    @Option(
+            names = "--timeout",
+            description = "Seconds to wait for the standby in each step (default: ${DEFAULT-VALUE}).")
+    private int timeoutS = 900;
+
+    @Override
+    public Integer call() throws ExecutionException, InterruptedException, TimeoutException {
+        require(active > 0 && topics >= active, "--active must be between 1 and --topics");
+        require(rate > 0 && seconds > 0 && timeoutS > 0, "--rate, --seconds and --timeout must be positive");
+        List<TopicPartition> partitions = IntStream.range(0, active)
+                .mapToObj(i -> new TopicPartition(name((int) (topics - 1 - (long) i * topics / active)), 0))
+                .toList();
+        Map<String, Object> reading = Brokers.at(standby).forKafka();
+        reading.putAll(Map.of("allow.auto.create.topics", false, "auto.offset.reset", "earliest"));
+        try (Admin admin = Admin.create(source.brokers().forKafka());
+                var producer =
+                        new KafkaProducer<>(source.brokers().forKafka(), new LongSerializer(), new LongSerializer());
+                var consumer = new KafkaConsumer<>(reading, new LongDeserializer(), new LongDeserializer())) {
+            long startNs = System.nanoTime();
+            createTopics(admin);
+            log("waiting for the standby to copy the topics");
+            awaitTopic(consumer, name(topics - 1));
+            consumer.assign(partitions);
+            long run = System.nanoTime(); // the key, which tells this run's records from those of earlier runs
+            for (TopicPartition partition : partitions) {
+                var unused = producer.send(new ProducerRecord<>(partition.topic(), run, WARM_UP));
+            }
+            read(consumer, run, active, timeoutS);
+            long readyNs = System.nanoTime();
+
+            log("measuring for " + seconds + " s");
+            long records = (long) rate * seconds;
+            CompletableFuture<Void> writer =
+                    CompletableFuture.runAsync(() -> write(producer, partitions, run, records));
+            LatencyRecorder lags = read(consumer, run, records, (long) seconds + timeoutS);
+            writer.get();
+            ResultLine line = source.line("standby", admin)
+                    .put("topics", topics)
+                    .put("active", active)
+                    .put("records", lags.count())
+                    .put("setup_s", (readyNs - startNs) / 1e9);
+            lags.putInto(line, "");
+            print(line);
+            return 0;
+        }
+    }
+
+    private String name(int topic) {
+        return String.format(Locale.ROOT, "%s%09d", prefix, topic);
+    }
+
+    private void createTopics(Admin admin) throws ExecutionException, InterruptedException {
+        for (int from = 0; from < topics; from += TOPICS_PER_REQUEST) {
+            List<NewTopic> page = IntStream.range(from, Math.min(topics, from + TOPICS_PER_REQUEST))
+                    .mapToObj(i -> new NewTopic(name(i), Optional.of(1), Optional.empty()))
+                    .toList();
+            for (Future<Void> created : admin.createTopics(page).values().values()) {
+                try {
+                    created.get();
+                } catch (ExecutionException e) {
+                    if (!(e.getCause() instanceof TopicExistsException)) {
+                        throw e;
+                    }
+                }
+            }
+        }
+    }
+
+    private void awaitTopic(KafkaConsumer<Long, Long> consumer, String topic)
+            throws InterruptedException, TimeoutException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutS);
+        while (consumer.partitionsFor(topic).isEmpty()) {
+            if (System.nanoTime() - deadlineNs >= 0) {
+                throw new TimeoutException(
+                        "the standby has no topic " + topic + "; create a mirror link for " + prefix);
+            }
+            Thread.sleep(200);
+        }
+    }
+
+    /** Writes to the topics in turn. A record's value is the time at which it was due, so a late send counts as lag. */
+    private void write(KafkaProducer<Long, Long> producer, List<TopicPartition> partitions, long run, long records) {
+        long startNs = System.nanoTime();
+        for (long i = 0; i < records; i++) {
+            long dueNs = startNs + (long) (i * 1e9 / rate);
+            while (System.nanoTime() - dueNs < 0) {
+                LockSupport.parkNanos(dueNs - System.nanoTime());
+            }
+            var unused = producer.send(
+                    new ProducerRecord<>(partitions.get((int) (i % active)).topic(), run, dueNs));
+        }
+    }
+
+    private static LatencyRecorder read(KafkaConsumer<Long, Long> consumer, long run, long records, long timeoutS) {
+        LatencyRecorder lags = new LatencyRecorder();
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutS);
+        long left = records;
+        while (left > 0) {
+            if (System.nanoTime() - deadlineNs >= 0) {
+                throw new KafkaException(left + " of " + records + " records did not reach the standby in time");
+            }
+            for (ConsumerRecord<Long, Long> record : consumer.poll(Duration.ofMillis(100))) {
+                if (record.key() != null && record.key() == run) {
+                    left--;
+                    lags.record(record.value() == WARM_UP ? 0 : System.nanoTime() - record.value());
+                }
+            }
+        }
+        return lags;
+    }
+}
