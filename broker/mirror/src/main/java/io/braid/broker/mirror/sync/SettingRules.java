@@ -91,6 +91,16 @@ public final class SettingRules {
         return new Translation(Configs.of(settings), List.copyOf(notes));
     }
 
+    /** Returns the note for a topic whose settings the source does not reveal. */
+    public static SyncNote unreadableNote(String topic) {
+        return new SyncNote(
+                SyncNote.Kind.SETTING,
+                "of topic " + topic,
+                "not copied, so a new copy keeps all records; allow the link's principal DescribeConfigs on the topic at"
+                        + " the source",
+                "");
+    }
+
     /** Returns a note if the topic is a view, which stores nothing that a link could copy. */
     public static Optional<SyncNote> viewNote(SourceTopic topic) {
         return topic.settings()

@@ -228,13 +228,7 @@ public final class TopicDiscovery {
 
         private Optional<Configs> settings(SourceTopic source, int replicas) {
             if (source.settings().isEmpty()) {
-                notes.accept(new SyncNote(
-                        Kind.SETTING,
-                        "",
-                        "the link may not read the settings of some topics, such as " + source.name()
-                                + ", so new copies keep all records; allow its principal DescribeConfigs on the topics"
-                                + " at the source",
-                        ""));
+                notes.accept(SettingRules.unreadableNote(source.name()));
             }
             Configs ruled = image.prefixRules().settings(source.name(), Configs.EMPTY);
             return source.settings()
