@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
@@ -24,9 +24,11 @@ import org.apache.kafka.common.utils.Utils;
 final class ConfigDecisions {
     private ConfigDecisions() {}
 
-    /** Decides the command, except for the topics that {@code guard} rejects. */
+    /** Decides the command, except for the topics whose new configs {@code guard} rejects. */
     static Decision alter(
-            Command.AlterConfigs command, ClusterImage image, Function<TopicImage, Optional<Item>> guard) {
+            Command.AlterConfigs command,
+            ClusterImage image,
+            BiFunction<TopicImage, Map<String, String>, Optional<Item>> guard) {
         List<MetadataRecord> records = new ArrayList<>();
         List<Item> items = new ArrayList<>();
         Set<String> seen = new HashSet<>();
@@ -42,11 +44,6 @@ final class ConfigDecisions {
                 items.add(failed(name, Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + name + "' does not exist."));
                 continue;
             }
-            Optional<Item> rejected = topic.flatMap(guard);
-            if (rejected.isPresent()) {
-                items.add(rejected.get());
-                continue;
-            }
             Map<String, String> before = image.config(change.resourceType(), name);
             Map<String, String> after = new TreeMap<>(change.replaceAll() ? Map.of() : before);
             Optional<String> problem = applyAll(change.operations(), after)
@@ -54,6 +51,11 @@ final class ConfigDecisions {
                     .or(() -> topic.flatMap(changed -> checkViews(changed, after, image)));
             if (problem.isPresent()) {
                 items.add(failed(name, Errors.INVALID_CONFIG, problem.get()));
+                continue;
+            }
+            Optional<Item> rejected = topic.flatMap(changed -> guard.apply(changed, after));
+            if (rejected.isPresent()) {
+                items.add(rejected.get());
                 continue;
             }
             if (!after.equals(before)) {

@@ -3,7 +3,6 @@ package io.braid.controller;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import java.util.List;
-import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Dispatches commands to decisions, which are pure functions of the command, the image and the Raft index. */
@@ -50,7 +49,7 @@ final class Decisions {
             return TopicDecisions.grow(grow, image, MirrorDecisions::rejectIfMirrored);
         }
         if (command instanceof Command.AlterConfigs alter) {
-            return ConfigDecisions.alter(alter, image, topic -> Optional.empty());
+            return ConfigDecisions.alter(alter, image, MirrorDecisions::rejectIfOverwritten);
         }
         if (command instanceof Command.AlterAcls alter) {
             return AclDecisions.alter(alter, image);

@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -184,7 +186,7 @@ final class MirrorDecisions {
             return TopicDecisions.grow(grow, image, guard);
         }
         if (command instanceof Command.AlterConfigs alter) {
-            return ConfigDecisions.alter(alter, image, guard);
+            return ConfigDecisions.alter(alter, image, (topic, configs) -> guard.apply(topic));
         }
         return Decisions.decideAlone(command, image, index);
     }
@@ -210,6 +212,14 @@ final class MirrorDecisions {
                 .filter(mirror -> topic.isMirrored())
                 .map(mirror -> Item.failed(
                         topic.name(), topic.id(), Errors.POLICY_VIOLATION, mirror.readOnlyMessage(topic.name())));
+    }
+
+    /** Rejects a client's change to the configs that a link copies, which are all except the replica throttles. */
+    static Optional<Item> rejectIfOverwritten(TopicImage topic, Map<String, String> configs) {
+        return rejectIfMirrored(topic)
+                .filter(rejection -> Stream.concat(topic.configs().keySet().stream(), configs.keySet().stream())
+                        .anyMatch(key -> !key.endsWith(".throttled.replicas")
+                                && !Objects.equals(topic.configs().get(key), configs.get(key))));
     }
 
     /** Returns the records that keep links from reusing the ids of deleted topics. */

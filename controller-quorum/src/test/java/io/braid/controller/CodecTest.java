@@ -13,12 +13,20 @@ import io.braid.image.FeatureRange;
 import io.braid.image.HostPattern;
 import io.braid.image.HostPermissions;
 import io.braid.image.MetadataRecord;
+import io.braid.image.MirrorLink;
+import io.braid.image.MirrorSource;
+import io.braid.image.MirrorState;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.PoolClass;
+import io.braid.image.Promotion;
 import io.braid.image.ResourceName;
+import io.braid.image.SecretSettings;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.TopicMirror;
+import io.braid.image.TopicScope;
+import io.braid.image.TopicScopes;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
@@ -50,6 +58,12 @@ class CodecTest {
     private static final DelegationToken TOKEN = new DelegationToken("i", "o", "q", List.of("r"), 1, 2, 300);
     private static final String TOKEN_HEX =
             "0169" + "016f" + "0171" + "010172" + "0000000000000001" + "0000000000000002" + "000000000000012c";
+
+    private static final TopicMirror MIRROR =
+            new TopicMirror(ID, "l", MirrorState.STOPPING, ID, List.of(new TopicMirror.Fault(-1, "f")));
+    private static final String MIRROR_HEX = ID_HEX + "016c" + "02" + ID_HEX + "01" + "010166";
+    private static final MirrorSource SOURCE = new MirrorSource("h", SecretSettings.of(Map.of("k", "v")), "c");
+    private static final String SOURCE_HEX = "0168" + "01016b0176" + "0163";
 
     static Stream<Arguments> records() {
         TopicImage topic = new TopicImage(
@@ -86,6 +100,26 @@ class CodecTest {
                 Arguments.of(
                         new MetadataRecord.TopicCreated(topic),
                         "0900" + ID_HEX + "066f7264657273ac02000100000501100" + "10c726574656e74696f6e2e6d73013900"),
+                Arguments.of(
+                        new MetadataRecord.TopicCreated(topic.withMirror(MIRROR)),
+                        "0901" + ID_HEX + "066f7264657273ac02000100000501100" + "10c726574656e74696f6e2e6d730139"
+                                + MIRROR_HEX + "00"),
+                Arguments.of(
+                        new MetadataRecord.MirrorLinkChanged(new MirrorLink(
+                                ID,
+                                "l",
+                                SOURCE,
+                                List.of("p"),
+                                300,
+                                true,
+                                2,
+                                TopicScopes.NONE.with(TopicScope.topic("p")),
+                                List.of(new Promotion(
+                                        7, TopicScope.prefix("p"), true, Promotion.Phase.FINISHING, 3, List.of("r"))))),
+                        "1500" + ID_HEX + "016c" + SOURCE_HEX + "010170" + "ac020102" + "01017000"
+                                + "0107017001010203010172" + "00"),
+                Arguments.of(new MetadataRecord.MirrorLinkDeleted(ID), "1600" + ID_HEX + "00"),
+                Arguments.of(new MetadataRecord.TopicMirrorChanged(ID, MIRROR), "1700" + ID_HEX + MIRROR_HEX + "00"),
                 Arguments.of(new MetadataRecord.TopicDeleted(ID), "0a00" + ID_HEX + "00"),
                 Arguments.of(
                         new MetadataRecord.PartitionsAdded(ID, 400, topic.placements()),
@@ -132,6 +166,10 @@ class CodecTest {
                 .containsExactlyInAnyOrderElementsOf(names(MetadataRecord.class));
     }
 
+    private static Arguments mirror(MirrorChange change, String hex) {
+        return Arguments.of(new Command.Mirror(ID, change), "1800" + ID_HEX + hex + "00" + "00");
+    }
+
     static Stream<Arguments> commands() {
         return Stream.of(
                 Arguments.of(new Command.CreateCluster("abc", (short) 1), "0100036162630100"),
@@ -139,6 +177,30 @@ class CodecTest {
                 Arguments.of(
                         new Command.RegisterBroker(1, ID, "b", List.of(), List.of(), Optional.empty(), List.of(), -1),
                         "030001" + ID_HEX + "0162" + "0000000001" + "00"),
+                mirror(
+                        new MirrorChange.CreateLink("l", SOURCE, List.of("p"), 300),
+                        "0100" + "016c" + SOURCE_HEX + "010170ac02"),
+                mirror(
+                        new MirrorChange.AlterLink(
+                                Optional.of(SOURCE), Optional.of(List.of("p")), Optional.of(5L), Optional.of(true)),
+                        "0200" + "01" + SOURCE_HEX + "01010170" + "0105" + "0101"),
+                mirror(new MirrorChange.DeleteLink(), "0300"),
+                mirror(
+                        new MirrorChange.CreateMirroredTopics(
+                                new Command.CreateTopics(List.of(), PoolPolicy.DEFAULT, false), true),
+                        "0400" + "07000001000000" + "01"),
+                mirror(new MirrorChange.Sync(new Command.AlterAcls(true, List.of())), "0500" + "1300010000"),
+                mirror(
+                        new MirrorChange.SetFaults(List.of(new MirrorChange.PartitionFault(ID, 1, "f"))),
+                        "0600" + "01" + ID_HEX + "020166"),
+                mirror(new MirrorChange.Promote(TopicScope.topic("t"), true), "0700" + "01740001"),
+                mirror(new MirrorChange.CancelPromotion(TopicScope.ALL), "0800" + "0001"),
+                mirror(
+                        new MirrorChange.AdvancePromotion(7, 2, Promotion.Phase.DONE, List.of("r")),
+                        "0900" + "070203010172"),
+                mirror(
+                        new MirrorChange.SetTopicStates(7, 2, MirrorState.PROMOTED, List.of(ID)),
+                        "0a00" + "07020301" + ID_HEX),
                 Arguments.of(new Command.UnfenceBroker(1, 300), "040001ac0200"),
                 Arguments.of(new Command.FenceBroker(1, 300), "050001ac0200"),
                 Arguments.of(new Command.UnregisterBroker(1), "06000100"),
@@ -211,6 +273,7 @@ class CodecTest {
     void everyCommandHasGoldenBytes() {
         assertThat(commands()
                         .map(arguments -> arguments.get()[0].getClass().getName())
+                        .distinct()
                         .toList())
                 .containsExactlyInAnyOrderElementsOf(names(Command.class));
     }

@@ -168,6 +168,7 @@ final class BrokerRole implements AutoCloseable {
         listeners.addTo(peerHandlers);
         emptyTopics.addTo(peerHandlers);
         handlers.stored().addTo(peerHandlers);
+        handlers.mirroring().addTo(peerHandlers);
         handlers.transactions().addTo(peerHandlers);
         this.replication = new ReplicationRole(
                 config, security.cluster(), shards, membership, peerHandlers, group, metrics.requests(), memory);
@@ -187,6 +188,7 @@ final class BrokerRole implements AutoCloseable {
                     handlers.groups().apply(image, changes);
                     handlers.transactions().apply(image);
                     handlers.quotas().onImage(image, changes);
+                    handlers.mirroring().onImage(image);
                 });
         new BrokerMetrics(config, metrics, metadata, shards, handlers).schedule(timers);
         this.recovered = CompletableFuture.runAsync(
@@ -318,6 +320,7 @@ final class BrokerRole implements AutoCloseable {
         }
         timers.close();
         emptyTopics.close();
+        handlers.mirroring().close();
         handlers.stopWatches();
         http.ifPresent(HttpApi::close);
         listeners.close();

@@ -35,6 +35,7 @@ import io.braid.broker.metadata.WatchHandler;
 import io.braid.broker.metrics.HealthChecks;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.metrics.TelemetryMetrics;
+import io.braid.broker.mirror.Mirroring;
 import io.braid.broker.mirror.feed.FeedHandlers;
 import io.braid.broker.offset.DeleteRecordsHandler;
 import io.braid.broker.offset.DescribeProducersHandler;
@@ -118,6 +119,7 @@ final class NodeHandlers implements AutoCloseable {
     private final QuotaAccounts quotas;
     private final ClientThrottle throttle;
     private final StoredLimits stored;
+    private final Mirroring mirroring;
     private final AuditedAuthorizer auditedAuthorizer;
 
     NodeHandlers(
@@ -283,6 +285,9 @@ final class NodeHandlers implements AutoCloseable {
                         background)
                 .addTo(builder);
         new VoterChanges(metadata, authorizer, metadata::alterQuorum).addTo(builder);
+        mirroring = new Mirroring(
+                new Mirroring.Node(config, metadata, authorizer, shards, groups.coordinator(), peers, background));
+        mirroring.addTo(builder);
         watch = new WatchHandler(metadata, authorizer, background);
         builder.vendor(
                 WatchApi.KEY,
@@ -360,6 +365,10 @@ final class NodeHandlers implements AutoCloseable {
 
     StoredLimits stored() {
         return stored;
+    }
+
+    Mirroring mirroring() {
+        return mirroring;
     }
 
     AuditedAuthorizer auditedAuthorizer() {

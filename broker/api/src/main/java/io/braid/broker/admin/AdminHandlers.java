@@ -9,7 +9,6 @@ import io.braid.broker.config.LoggerLevels;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RuleKeys;
 import io.braid.broker.config.TopicConfigs;
-import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
@@ -79,7 +78,7 @@ public record AdminHandlers(
         ConfigAlterer alterer = new ConfigAlterer(metadata, authorizer, configs);
         PoolPolicy policy =
                 new PoolPolicy(node.quorum().shardsPerPool(), node.quorum().minBrokersForPool());
-        TopicCreator creator = new TopicCreator(nodeId, metadata, topicConfigs, defaults(), policy);
+        TopicCreator creator = new TopicCreator(nodeId, metadata, topicConfigs, TopicDefaults.of(node), policy);
         NodeConfig.Topics topics = node.topics();
         AccessConfig access = AccessConfig.of(values);
         table.kafkaWithCatalog(ApiKeys.API_VERSIONS, catalog -> new ApiVersionsHandler(catalog, nodeId, metadata))
@@ -134,24 +133,14 @@ public record AdminHandlers(
                 .kafka(ApiKeys.DELETE_ACLS, new DeleteAclsHandler(metadata, authorizer, access.enabled(), background));
     }
 
-    /** Returns whether a Metadata request may auto-create the topic. */
+    /** Returns whether a Metadata request may auto-create the topic. A local topic would keep a link from copying its name. */
     private boolean mayAutoCreate(ClusterImage image, String topic) {
+        if (image.mirrorLinks().stream().anyMatch(link -> link.selects(topic))) {
+            return false;
+        }
         String fromRule = image.prefixRules().settings(topic, Configs.EMPTY).get(RuleKeys.AUTO_CREATE.name());
         return fromRule == null
                 ? node.topics().autoCreate()
                 : RuleKeys.AUTO_CREATE.type().parse(fromRule);
-    }
-
-    private TopicDefaults defaults() {
-        NodeConfig.Topics topics = node.topics();
-        ConfigValues given = node.values();
-        return new TopicDefaults(
-                given.isSet(TopicDefaultKeys.NUM_PARTITIONS.name())
-                        ? topics.numPartitions()
-                        : TopicDefaults.CLUSTER_DEFAULT,
-                given.isSet(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
-                        ? topics.defaultReplicationFactor()
-                        : TopicDefaults.CLUSTER_DEFAULT,
-                topics.maxPartitions());
     }
 }

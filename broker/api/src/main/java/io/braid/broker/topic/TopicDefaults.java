@@ -1,6 +1,9 @@
 package io.braid.broker.topic;
 
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RuleKeys;
+import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.image.ClusterImage;
@@ -53,5 +56,17 @@ public record TopicDefaults(int partitions, int replicationFactor, int maxPartit
             throw new IllegalArgumentException("partitions=" + partitions + " replicationFactor=" + replicationFactor
                     + " maxPartitions=" + maxPartitions);
         }
+    }
+
+    /** Returns the defaults that a node's configuration sets. */
+    public static TopicDefaults of(NodeConfig node) {
+        NodeConfig.Topics topics = node.topics();
+        ConfigValues given = node.values();
+        return new TopicDefaults(
+                given.isSet(TopicDefaultKeys.NUM_PARTITIONS.name()) ? topics.numPartitions() : CLUSTER_DEFAULT,
+                given.isSet(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.name())
+                        ? topics.defaultReplicationFactor()
+                        : CLUSTER_DEFAULT,
+                topics.maxPartitions());
     }
 }

@@ -161,7 +161,7 @@ final class FieldValues {
             case "config_operation" -> choices.pick(0, 0, 0, 1, 2, 3);
             case "mechanism", "upgrade_type" -> choices.between(1, 2);
             case "iterations" -> 4096;
-            case "max_version_level" -> choices.below(11);
+            case "max_version_level" -> choices.below(12);
             case "value" -> choices.size(1 << 30);
             default -> choices.below(2);
         };

@@ -27,6 +27,12 @@ final class VendorRequests {
             Map.entry(OperatorApis.DESCRIBE_SHARDS, "string:topic"),
             Map.entry(OperatorApis.SHARD_STATS, "varint:broker_id"),
             Map.entry(OperatorApis.DESCRIBE_HEALTH, "varint:broker_id"),
+            Map.entry(OperatorApis.DESCRIBE_MIRRORS, "string:prefix varint:from varint:count"),
+            Map.entry(OperatorApis.MIRROR_TOPICS, "string:link string:prefix boolean:prefixed string:after"),
+            // The operator never sends this request, because the node would connect to a generated address.
+            Map.entry(
+                    OperatorApis.ALTER_MIRROR,
+                    "varint:action string:link present:source string:source present:settings strings:setting present:prefixes strings:prefix present:rate varint:rate string:prefix boolean:prefixed"),
             Map.entry(OperatorApis.RESTART_CHECK, "varint:broker_id"),
             Map.entry(OperatorApis.SUBMIT_COMMAND, "command:proposal"),
             Map.entry(WatchApi.KEY, "int64:version int32:max_wait_ms strings:topic strings:topic"),
@@ -84,6 +90,7 @@ final class VendorRequests {
                         out.writeVarlong(choices.number(0, Long.SIZE));
                     }
                 }
+                case "present" -> out.writeBoolean(true);
                 case "boolean" -> out.writeBoolean(values.bool(name));
                 case "varint" -> out.writeVarint((int) choices.number(values.number(name), Integer.SIZE));
                 case "int32" -> out.writeInt32((int) choices.number(values.number(name), Integer.SIZE));

@@ -24,8 +24,11 @@ import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.group.streams.StreamsRequests;
 import io.braid.broker.node.AccessRow.Names;
 import io.braid.broker.node.AccessRow.Permission;
+import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.DescribeHealthRequest;
+import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.operator.DescribeShardsRequest;
+import io.braid.broker.operator.MirrorTopicsRequest;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.RestartCheckRequest;
 import io.braid.broker.operator.ShardStatsRequest;
@@ -33,6 +36,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
 import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
+import io.braid.image.TopicScope;
 import io.braid.protocol.page.DeletePrefixRequest;
 import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupPartitionsRequest;
@@ -575,6 +579,12 @@ final class AccessRows {
         add(OperatorApis.DESCRIBE_SHARDS, names -> new DescribeShardsRequest(""), cluster(DESCRIBE));
         add(OperatorApis.SHARD_STATS, names -> new ShardStatsRequest(), cluster(DESCRIBE));
         add(OperatorApis.DESCRIBE_HEALTH, names -> new DescribeHealthRequest(), cluster(DESCRIBE));
+        add(OperatorApis.DESCRIBE_MIRRORS, names -> new DescribeMirrorsRequest(), cluster(DESCRIBE));
+        add(
+                OperatorApis.MIRROR_TOPICS,
+                names -> new MirrorTopicsRequest("none", TopicScope.ALL, ""),
+                cluster(DESCRIBE));
+        add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
         add(
                 OperatorApis.SUBMIT_COMMAND,

@@ -20,6 +20,7 @@ public final class ReplicationApis {
     public static final short CLIENT_REQUEST = 10_027;
     public static final short CLIENT_NOTICE = 10_028;
     public static final short MIRROR_ACTIVITY = 10_048;
+    public static final short COPY_ENDS = 10_049;
     public static final short EMPTY_TOPICS = 10_029;
     public static final short CLIENT_LINK = 10_030;
     public static final short STORED_BYTES = 10_031;
@@ -89,6 +90,7 @@ public final class ReplicationApis {
                         MirrorActivityRequest::new,
                         MirrorActivityResponse::new,
                         "MirrorActivity")
+                .vendorInAnyOrder(COPY_ENDS, v0, v0, CopyEndsRequest::new, CopyEndsResponse::new, "CopyEnds")
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
                 .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")

@@ -165,7 +165,9 @@ public final class EmptyTopics implements AutoCloseable {
     }
 
     private static long retentionMs(ClusterImage image, TopicImage topic) {
-        return topic.internal() || topic.isView() ? Long.MAX_VALUE : retentionMs(image.settings(topic));
+        return topic.internal() || topic.isView() || topic.isMirrored()
+                ? Long.MAX_VALUE
+                : retentionMs(image.settings(topic));
     }
 
     private void round() {

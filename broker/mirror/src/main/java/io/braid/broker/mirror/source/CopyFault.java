@@ -42,6 +42,10 @@ public enum CopyFault {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    public String problem() {
+        return problem;
+    }
+
     /** Returns the problem and its fix. */
     public String message() {
         return switch (this) {

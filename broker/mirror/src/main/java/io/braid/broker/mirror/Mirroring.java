@@ -1,0 +1,140 @@
+package io.braid.broker.mirror;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.acl.AccessConfig;
+import io.braid.broker.authentication.ScramUsers;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.link.MirrorActivity;
+import io.braid.broker.mirror.driver.Activities;
+import io.braid.broker.mirror.driver.CopyEnds;
+import io.braid.broker.mirror.driver.Drivers;
+import io.braid.broker.mirror.operate.AlterMirrorHandler;
+import io.braid.broker.mirror.operate.DescribeMirrorsHandler;
+import io.braid.broker.mirror.operate.MirrorTopicsHandler;
+import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.mirror.standby.BraidCatalog;
+import io.braid.broker.mirror.sync.LinkSyncs;
+import io.braid.broker.mirror.sync.TopicDiscovery;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.topic.TopicDefaults;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.MirrorLink;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Wires a broker's part in mirroring: the operator requests, the fetchers of the shards that it leads, and the drivers of
+ * the links that it is chosen for. Starts no thread until a link exists. Thread-safe.
+ */
+public final class Mirroring implements AutoCloseable {
+    /**
+     * The parts of the broker that mirroring uses.
+     *
+     * @param background a small pool for work that would stall an event loop
+     */
+    public record Node(
+            NodeConfig config,
+            MetadataSource metadata,
+            Authorizer authorizer,
+            Shards shards,
+            GroupCoordinator groups,
+            PeerCalls peers,
+            Executor background) {
+        int id() {
+            return config.node().nodeId();
+        }
+    }
+
+    private final Node node;
+    private final LinkSyncs syncs;
+    private final CopyEnds copyEnds;
+    private final Activities activities;
+    private final Drivers drivers;
+
+    public Mirroring(Node node) {
+        this.node = node;
+        syncs = syncs(node);
+        copyEnds = new CopyEnds(
+                node.id(),
+                node.metadata(),
+                (shard, partitions, abort) ->
+                        CompletableFuture.failedFuture(new IllegalStateException("its shards cannot store copies")),
+                node.peers());
+        activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
+        drivers = new Drivers(new Drivers.Node(
+                node.id(), node.metadata(), link -> syncs.start(link, BraidCatalog::new), copyEnds, activities));
+    }
+
+    private static LinkSyncs syncs(Node node) {
+        NodeConfig config = node.config();
+        AccessConfig access = AccessConfig.of(config.values());
+        return new LinkSyncs(
+                new LinkSyncs.Node(
+                        node.id(),
+                        node.metadata(),
+                        node.shards(),
+                        node.groups(),
+                        node.peers(),
+                        node.background(),
+                        (image, link) -> Drivers.driverOf(link, image)),
+                new TopicDiscovery(
+                        node.id(),
+                        new TopicConfigs(config.values()),
+                        TopicDefaults.of(config),
+                        new PoolPolicy(
+                                config.quorum().shardsPerPool(), config.quorum().minBrokersForPool()),
+                        Uuid::randomUuid),
+                new LinkSyncs.Access(
+                        access.enabled(),
+                        access.allowsWithoutAcl(),
+                        user -> ScramUsers.exists(node.metadata().image(), user)));
+    }
+
+    /** Registers the handlers of client requests. */
+    public void addTo(HandlerTable.Builder table) {
+        Map<Short, ApiHandler> handlers = new TreeMap<>(Map.of(
+                OperatorApis.DESCRIBE_MIRRORS,
+                new DescribeMirrorsHandler(node.metadata(), node.authorizer(), activities, node.background()),
+                OperatorApis.ALTER_MIRROR,
+                new AlterMirrorHandler(node.metadata(), node.authorizer(), node.background()),
+                OperatorApis.MIRROR_TOPICS,
+                new MirrorTopicsHandler(node.metadata(), node.authorizer(), node.background())));
+        handlers.forEach(
+                (key, handler) -> table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), handler));
+    }
+
+    /** Registers the handlers of requests from other brokers. */
+    public void addTo(PeerHandlers handlers) {
+        syncs.addTo(handlers);
+        copyEnds.addTo(handlers);
+        activities.addTo(handlers);
+    }
+
+    /** Follows the metadata. Call it after the shards have applied the image; it does not block. */
+    public void onImage(ClusterImage image) {
+        drivers.onImage(image);
+    }
+
+    /** Returns this broker's part of a link's status. */
+    private CompletableFuture<MirrorActivity> activity(MirrorLink link, int maxPartitions) {
+        return CompletableFuture.completedFuture(LinkProgress.UNKNOWN)
+                .thenApply(progress -> Activities.of(progress).plus(drivers.activity(link), maxPartitions));
+    }
+
+    @Override
+    public void close() {
+        drivers.close();
+    }
+}

@@ -1,0 +1,114 @@
+package io.braid.broker.mirror.driver;
+
+import io.braid.broker.handler.Futures;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.link.MirrorActivity;
+import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.mirror.source.SourceConnector;
+import io.braid.broker.operator.DescribeMirrorsRequest;
+import io.braid.broker.peer.MirrorActivityRequest;
+import io.braid.broker.peer.MirrorActivityResponse;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.image.MirrorLink;
+import io.braid.protocol.network.RequestContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Gathers the activity of a link from all brokers, and reports this broker's part to the others. Thread-safe. */
+public final class Activities {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** Returns this broker's activity for a link. */
+    @FunctionalInterface
+    public interface Local {
+        CompletableFuture<MirrorActivity> of(MirrorLink link, int maxPartitions);
+    }
+
+    private final int nodeId;
+    private final MetadataSource metadata;
+    private final PeerCalls peers;
+    private final Local local;
+
+    public Activities(int nodeId, MetadataSource metadata, PeerCalls peers, Local local) {
+        this.nodeId = nodeId;
+        this.metadata = metadata;
+        this.peers = peers;
+        this.local = local;
+    }
+
+    public void addTo(PeerHandlers handlers) {
+        handlers.register(this::handle, ReplicationApis.MIRROR_ACTIVITY);
+    }
+
+    /** Returns the combined activity. It never fails: a broker that does not respond becomes an error in the result. */
+    public CompletableFuture<MirrorActivity> gather(MirrorLink link, int maxPartitions) {
+        MirrorActivityRequest request = new MirrorActivityRequest(link.id(), maxPartitions);
+        return Futures.all(metadata.image().brokers().stream()
+                        .filter(broker -> !broker.fenced() && !link.finished())
+                        .map(broker -> broker.id() == nodeId ? here(request) : from(broker.id(), request))
+                        .toList())
+                .thenApply(all -> all.stream().reduce(MirrorActivity.IDLE, (a, b) -> a.plus(b, maxPartitions)));
+    }
+
+    /** Converts the progress of a broker's fetcher. */
+    public static MirrorActivity of(LinkProgress progress) {
+        return new MirrorActivity(
+                new MirrorActivity.Totals(
+                        progress.activePartitions(),
+                        progress.stoppedPartitions(),
+                        progress.failingPartitions(),
+                        progress.lagRecords(),
+                        progress.lagMs(),
+                        progress.copiedRecords(),
+                        progress.copiedBytes(),
+                        progress.complete()),
+                progress.sourceError().isEmpty() ? List.of() : List.of(progress.sourceError()),
+                progress.partitions().stream()
+                        .map(one -> new MirrorActivity.Partition(
+                                one.topic(),
+                                one.partition(),
+                                one.endOffset(),
+                                one.sourceEndOffset(),
+                                one.lagMs(),
+                                one.stopped() ? one.fault().label() : "",
+                                one.problem()))
+                        .toList(),
+                Optional.empty());
+    }
+
+    private CompletableFuture<MirrorActivity> from(int broker, MirrorActivityRequest request) {
+        return orUnavailable(
+                broker,
+                peers.send(broker, request.apiKey(), request, TIMEOUT.multipliedBy(2))
+                        .thenApply(response -> ((MirrorActivityResponse) response).activity()));
+    }
+
+    private void handle(RequestContext context) {
+        var unused = here((MirrorActivityRequest) context.body())
+                .thenAccept(activity -> context.reply(new MirrorActivityResponse(activity)));
+    }
+
+    private CompletableFuture<MirrorActivity> here(MirrorActivityRequest request) {
+        int maxPartitions = Math.max(0, Math.min(request.maxPartitions(), DescribeMirrorsRequest.MAX_PARTITIONS));
+        return orUnavailable(
+                nodeId,
+                metadata.awaitImage(image -> image.mirrorLink(request.linkId()).isPresent(), TIMEOUT.toMillis() / 3)
+                        .thenCompose(known -> local.of(
+                                metadata.image()
+                                        .mirrorLink(request.linkId())
+                                        .orElseThrow(() -> new IllegalStateException("it does not know the link")),
+                                maxPartitions)));
+    }
+
+    private static CompletableFuture<MirrorActivity> orUnavailable(
+            int broker, CompletableFuture<MirrorActivity> report) {
+        return report.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> MirrorActivity.unavailable(
+                        "broker " + broker + " did not report its partitions: " + SourceConnector.describe(failure)));
+    }
+}

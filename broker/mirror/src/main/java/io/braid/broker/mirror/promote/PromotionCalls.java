@@ -1,0 +1,50 @@
+package io.braid.broker.mirror.promote;
+
+import io.braid.broker.link.CopyEnd;
+import io.braid.broker.link.MirrorActivity;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * The calls that a {@link Promoter} makes for one link. None may block. The message of a failure is shown to the operator,
+ * and the promoter repeats the call.
+ */
+public interface PromotionCalls {
+    /** A partition of a mirrored topic. */
+    record Partition(TopicImage topic, int index) {
+        /** Returns the name for messages, such as "orders-3". */
+        public String label() {
+            return topic.name() + "-" + index;
+        }
+    }
+
+    /** Proposes a command. The result's version is that of the first image that reflects the command. */
+    CompletableFuture<CommandResult> submit(Command command);
+
+    /** Copies the source's new topics, partitions and settings once more. */
+    CompletableFuture<Void> discover();
+
+    /**
+     * Returns the state of each copy, in order, as its leader reports it after applying {@code image}.
+     *
+     * @param abort whether the leaders first abort the open transactions of the partitions' topics
+     */
+    CompletableFuture<List<CopyEnd>> copyEnds(ClusterImage image, List<Partition> partitions, boolean abort);
+
+    /** Returns the source's high watermark of each partition, in order, or -1 if the source has no such partition. */
+    CompletableFuture<List<Long>> sourceEnds(List<Partition> partitions);
+
+    /** Copies the group offsets of some topics for the last time, and returns a sentence for each skipped group. */
+    CompletableFuture<List<String>> finishOffsets(Predicate<String> topics);
+
+    /** Returns the link's last known lag and its notes. */
+    CompletableFuture<MirrorActivity> activity();
+
+    /** Completes when the running brokers have applied the image. */
+    CompletableFuture<Void> announce(ClusterImage image);
+}

@@ -1,0 +1,55 @@
+package io.braid.broker.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.braid.broker.link.MirrorStatus;
+import io.braid.broker.operator.AlterMirrorRequest;
+import io.braid.broker.operator.AlterMirrorResponse;
+import io.braid.broker.operator.MirrorTopicsRequest;
+import io.braid.broker.operator.MirrorTopicsResponse;
+import io.braid.image.TopicScope;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/** Checks the life cycle of mirror links through the operator requests. */
+class MirrorLinksTest extends MirrorFixture {
+    @Test
+    void linkReportsIgnoredSettingsAndProtectsItsTopics() throws Exception {
+        createAtSource("life.a", 3, Map.of());
+        AlterMirrorResponse created = alter(AlterMirrorRequest.create(
+                "life", source.bootstrap(), Map.of("linger.ms", "secret"), List.of("life."), 0));
+        awaitTopics("life", 1);
+
+        assertThat(created.warnings().get(0)).contains("linger.ms").doesNotContain("secret");
+        assertThat(call(new MirrorTopicsRequest("life", TopicScope.ALL, ""), MirrorTopicsResponse.class)
+                        .topics())
+                .extracting(MirrorTopicsResponse.Topic::name)
+                .containsExactly("life.a");
+        assertThatThrownBy(() -> targetAdmin
+                        .createPartitions(Map.of("life.a", NewPartitions.increaseTo(4)))
+                        .all()
+                        .get())
+                .hasMessageContaining("braid mirror promote life");
+        assertThat(attempt(AlterMirrorRequest.delete("life")).message()).contains("life.a");
+
+        alter(AlterMirrorRequest.pause("life"));
+        assertThat(status("life").state()).isEqualTo(MirrorStatus.State.PAUSED);
+        targetAdmin.deleteTopics(List.of("life.a")).all().get();
+        alter(AlterMirrorRequest.delete("life"));
+        assertThat(attempt(AlterMirrorRequest.resume("life")).error()).isEqualTo(Errors.RESOURCE_NOT_FOUND);
+    }
+
+    @Test
+    void linkToItselfOrToAnInvalidAddressIsRejected() {
+        assertThat(attempt(AlterMirrorRequest.create("self", target.bootstrap(), Map.of(), List.of(), 0))
+                        .message())
+                .contains("this cluster's id");
+        assertThat(attempt(AlterMirrorRequest.create("bad", "no port", Map.of(), List.of(), 0))
+                        .message())
+                .contains("HOST:PORT");
+    }
+}
