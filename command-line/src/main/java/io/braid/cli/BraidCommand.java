@@ -14,6 +14,7 @@ import io.braid.cli.help.CompletionCommand;
 import io.braid.cli.help.HelpCommand;
 import io.braid.cli.help.UsageErrors;
 import io.braid.cli.log.LogCommand;
+import io.braid.cli.mirror.MirrorCommand;
 import io.braid.cli.node.NodeLauncher;
 import io.braid.cli.node.NodeProcess;
 import io.braid.cli.node.StartArguments;
@@ -138,6 +139,7 @@ final class BraidCommand {
         commands.put("acls", () -> AclsCommand.line(console));
         commands.put("quotas", () -> QuotasCommand.line(console));
         commands.put("rules", () -> RulesCommand.line(console));
+        commands.put("mirror", () -> MirrorCommand.line(console));
         commands.put("produce", () -> new ProduceCommand(console));
         commands.put("consume", () -> new ConsumeCommand(console));
         commands.put("health", () -> new HealthCommand(console));

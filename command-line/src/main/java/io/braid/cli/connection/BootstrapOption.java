@@ -17,6 +17,12 @@ public final class BootstrapOption {
                             + " $BRAID_BOOTSTRAP, then the current profile, then 127.0.0.1:9092.")
     private String bootstrap;
 
+    static BootstrapOption of(String addresses) {
+        BootstrapOption option = new BootstrapOption();
+        option.bootstrap = addresses;
+        return option;
+    }
+
     public boolean isGiven() {
         return bootstrap != null;
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,24 @@ public final class ClientOptions {
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
+
+    /** Creates options for a command that declares its own. */
+    public static ClientOptions of(BootstrapOption bootstrap, SecurityOptions security, boolean json) {
+        ClientOptions options = new ClientOptions();
+        options.bootstrap = bootstrap;
+        options.security = security;
+        options.json = json;
+        return options;
+    }
+
+    /**
+     * Creates options for another cluster than the command's own.
+     *
+     * @param file that cluster's client properties, or null
+     */
+    public static ClientOptions ofOtherCluster(String addresses, Path file) {
+        return of(BootstrapOption.of(addresses), SecurityOptions.ofOtherCluster(file), false);
+    }
 
     public boolean json() {
         return json;

@@ -94,7 +94,12 @@ public enum Endpoint {
         return isSet(values, name) ? Optional.of(parse(name, values.get(name))) : Optional.empty();
     }
 
-    private static List<HostPort> parse(String source, String list) {
+    /**
+     * Parses comma-separated addresses.
+     *
+     * @param source the option or key, for the error message
+     */
+    public static List<HostPort> parse(String source, String list) {
         return Arrays.stream(list.split(",", -1))
                 .map(one -> address(source, one.trim()))
                 .toList();

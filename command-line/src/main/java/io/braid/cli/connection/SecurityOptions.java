@@ -30,6 +30,7 @@ public final class SecurityOptions {
             description = "A profile from 'braid profiles', instead of --command-config. Default: $BRAID_PROFILE.")
     private String profile;
 
+    private String fileOption = "--command-config";
     private final Endpoint endpoint;
     private final BooleanSupplier hasAddress;
     private String fileName = "";
@@ -40,6 +41,33 @@ public final class SecurityOptions {
     public SecurityOptions(Endpoint endpoint, BooleanSupplier hasAddress) {
         this.endpoint = endpoint;
         this.hasAddress = hasAddress;
+    }
+
+    /**
+     * Creates options for a command that declares the file and the profile under its own names.
+     *
+     * @param file the value of {@code fileOption}, or null
+     * @param profile the value of {@code --profile}, or null
+     */
+    public static SecurityOptions of(BootstrapOption bootstrap, String fileOption, Path file, String profile) {
+        SecurityOptions options = new SecurityOptions(Endpoint.BROKERS, bootstrap::isGiven);
+        options.fileOption = fileOption;
+        options.file = file;
+        options.profile = profile;
+        return options;
+    }
+
+    /**
+     * Creates options for another cluster than the command's own. They never use a profile or the environment, whose
+     * credentials belong to the command's own cluster.
+     *
+     * @param file the value of {@code --command-config}, or null
+     */
+    static SecurityOptions ofOtherCluster(Path file) {
+        SecurityOptions options = new SecurityOptions(Endpoint.BROKERS, () -> true);
+        options.file = file;
+        options.source = options.read(file == null ? "" : file.toString(), true);
+        return options;
     }
 
     /**
@@ -67,7 +95,7 @@ public final class SecurityOptions {
      */
     private Endpoint.ConfigFile select() {
         if (file != null && profile != null) {
-            throw CliException.usage("specify --profile or --command-config, not both");
+            throw CliException.usage("specify --profile or " + fileOption + ", not both");
         }
         if (file != null) {
             return read(file.toString(), true);
@@ -101,7 +129,7 @@ public final class SecurityOptions {
 
     /** Names the source of the properties in messages. */
     String origin() {
-        return file != null || !source().explicit() ? "--command-config" : fileName;
+        return file != null || !source().explicit() ? fileOption : fileName;
     }
 
     /** Returns whether the file has properties that only the Kafka client library supports. */

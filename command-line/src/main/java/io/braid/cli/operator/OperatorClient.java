@@ -1,8 +1,11 @@
 package io.braid.cli.operator;
 
 import io.braid.broker.config.HostPort;
+import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.DescribeHealthResponse;
+import io.braid.broker.operator.DescribeMirrorsRequest;
+import io.braid.broker.operator.DescribeMirrorsResponse;
 import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.OperatorApis;
@@ -242,6 +245,25 @@ public final class OperatorClient implements AutoCloseable {
         return checked(request(
                         OperatorApis.RESTART_CHECK, new RestartCheckRequest(brokerId), RestartCheckResponse.class))
                 .reasons();
+    }
+
+    /** Returns the status of all mirror links, without partitions. */
+    public List<MirrorStatus> mirrors() throws IOException, InterruptedException {
+        return mirrorRequest(new DescribeMirrorsRequest(), DescribeMirrorsResponse.class)
+                .links();
+    }
+
+    /** Returns the status of a mirror link with its most urgent partitions. */
+    public MirrorStatus mirror(String link, int maxPartitions) throws IOException, InterruptedException {
+        return mirrorRequest(new DescribeMirrorsRequest(link, 0, maxPartitions), DescribeMirrorsResponse.class)
+                .links()
+                .get(0);
+    }
+
+    /** Sends a request about mirror links, and throws its error. */
+    public <T extends OperatorResponse> T mirrorRequest(ApiMessage request, Class<T> type)
+            throws IOException, InterruptedException {
+        return checked(request(request.apiKey(), request, type));
     }
 
     /**

@@ -1,0 +1,150 @@
+package io.braid.cli.mirror;
+
+import io.braid.broker.link.MirrorStatus;
+import io.braid.broker.operator.AlterMirrorRequest;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.units.Units;
+import io.braid.image.Promotion;
+import io.braid.image.TopicScope;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "promote",
+        description = {
+            "Make mirrored topics writable. Stop their producers and consumers at the source first.",
+            "Waits until the copies have all records and no open transaction, and syncs the group offsets once more."
+                    + " The promotion continues if this command ends."
+        },
+        sortOptions = false)
+final class MirrorPromoteCommand implements Callable<Integer> {
+
+    private static final long POLL_MS = 200;
+    private static final long PRINT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** How long a promotion may be absent from the status, because another broker's metadata may lag. */
+    private static final long MAX_ABSENCE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    @Mixin
+    private LinkName name = new LinkName();
+
+    @Mixin
+    private ScopeOptions topics = new ScopeOptions();
+
+    @Option(
+            names = "--force",
+            description = "Do not wait for the source, because it is lost. Aborts open transactions, and reports the"
+                    + " records that may be missing.")
+    private boolean force;
+
+    @Option(names = "--cancel", description = "Cancel the promotions of these topics that are still waiting.")
+    private boolean cancel;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            converter = Units.Seconds.class,
+            description = "How long to wait for the topics to become writable, such as 90 or 10m. Default: 5m.")
+    private int timeoutSeconds = 300;
+
+    @Mixin
+    private TargetOptions.Alone target = new TargetOptions.Alone();
+
+    private final Console console;
+    private long promotionId;
+    private long deadlineNs;
+    private String shown = "";
+    private long shownNs = System.nanoTime();
+
+    MirrorPromoteCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String link = name.get();
+        TopicScope scope = topics.scope();
+        if (timeoutSeconds < 1) {
+            throw CliException.usage("--timeout must be at least 1");
+        }
+        if (cancel && force) {
+            throw CliException.usage("specify --force or --cancel, not both");
+        }
+        if (cancel) {
+            return target.call(console, client -> {
+                TargetOptions.alter(console, client, AlterMirrorRequest.cancelPromotion(link, scope));
+                return print("canceled", "canceled the promotion of " + ScopeOptions.describe(scope), List.of());
+            });
+        }
+        deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        while (true) {
+            try {
+                return target.call(console, client -> promote(client, link, scope));
+            } catch (CliException e) {
+                // The promotion survives the failure of a broker, so the command connects again.
+                if (promotionId == 0 || !(e.getCause() instanceof IOException)) {
+                    throw e;
+                }
+                awaitNextPoll("promoting " + ScopeOptions.describe(scope) + ": " + e.getMessage());
+            }
+        }
+    }
+
+    private int promote(OperatorClient client, String link, TopicScope scope) throws IOException, InterruptedException {
+        if (promotionId == 0) {
+            promotionId = TargetOptions.alter(console, client, AlterMirrorRequest.promote(link, scope, force))
+                    .promotionId();
+        }
+        if (promotionId == 0) {
+            return print("promoted", "already promoted: " + ScopeOptions.describe(scope), List.of());
+        }
+        for (long seenNs = System.nanoTime(); System.nanoTime() - seenNs < MAX_ABSENCE_NS; ) {
+            MirrorStatus status = client.mirror(link, 0);
+            Optional<Promotion> promotion = status.promotion(promotionId);
+            if (promotion.isEmpty()) {
+                awaitNextPoll(shown);
+            } else if (promotion.get().done()) {
+                return print(
+                        "promoted",
+                        StatusLines.progress(status, promotion.get()) + "; clients can now write here",
+                        promotion.get().report());
+            } else {
+                awaitNextPoll(StatusLines.progress(status, promotion.get()));
+                seenNs = System.nanoTime();
+            }
+        }
+        throw CliException.failed("the promotion was canceled or replaced; see braid mirror status " + link);
+    }
+
+    private void awaitNextPoll(String progress) throws InterruptedException {
+        long nowNs = System.nanoTime();
+        if (nowNs - deadlineNs >= 0) {
+            throw CliException.failed("timed out while " + (progress.isEmpty() ? "promoting" : progress)
+                    + "; the promotion continues, so run this command again to wait for it, or add --cancel");
+        }
+        if (!progress.equals(shown) && nowNs - shownNs >= PRINT_INTERVAL_NS) {
+            console.error(progress);
+            shown = progress;
+            shownNs = nowNs;
+        }
+        Thread.sleep(POLL_MS);
+    }
+
+    private int print(String outcome, String text, List<String> report) {
+        target.print(console, Fields.of("link", name.get(), "outcome", outcome, "report", report), text);
+        if (!target.json()) {
+            report.forEach(sentence -> console.line("  " + sentence));
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,54 @@
+package io.braid.cli.mirror;
+
+import io.braid.broker.link.MirrorStatus;
+import io.braid.broker.operator.DescribeMirrorsRequest;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.protocol.json.Json;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "status",
+        description = "Show a link's lag, its stopped and lagging partitions, and the items that it cannot copy.",
+        sortOptions = false)
+final class MirrorStatusCommand implements Callable<Integer> {
+
+    @Mixin
+    private LinkName name = new LinkName();
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "Show up to N partitions: stopped ones first, then by lag. Default: 20.")
+    private int partitions = 20;
+
+    @Mixin
+    private TargetOptions.Alone target = new TargetOptions.Alone();
+
+    private final Console console;
+
+    MirrorStatusCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String link = name.get();
+        if (partitions < 0 || partitions > DescribeMirrorsRequest.MAX_PARTITIONS) {
+            throw CliException.usage("--partitions must be from 0 to " + DescribeMirrorsRequest.MAX_PARTITIONS);
+        }
+        return target.call(console, client -> {
+            MirrorStatus status = client.mirror(link, partitions);
+            if (target.json()) {
+                console.line(Json.of(StatusLines.document(status)));
+            } else {
+                StatusLines.lines(status, System.currentTimeMillis()).forEach(console::line);
+            }
+            return ExitCode.DONE;
+        });
+    }
+}

@@ -1,0 +1,173 @@
+package io.braid.cli.mirror.verify;
+
+import io.braid.cli.mirror.verify.ClusterReader.Result;
+import io.braid.cli.mirror.verify.PartitionReader.Batch;
+import io.braid.cli.mirror.verify.PartitionReader.Outcome;
+import io.braid.client.network.BrokerLink;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
+import org.apache.kafka.common.requests.FetchResponse;
+
+/** Builds ListOffsets and Fetch requests, and interprets their responses. Stateless. */
+final class LogRequests {
+
+    private static final int LIST_OFFSETS_VERSIONS = 7;
+
+    /** The last version that identifies topics by name. */
+    private static final int FETCH_VERSIONS = 12;
+
+    private static final int FETCH_BYTES = 1 << 20;
+    private static final int FETCH_WAIT_MS = 500;
+
+    private LogRequests() {}
+
+    static CompletableFuture<Map<TopicPartition, Result<Long>>> offsets(
+            BrokerLink leader,
+            List<TopicPartition> partitions,
+            long timestamp,
+            IsolationLevel isolation,
+            Duration timeout) {
+        Map<String, ListOffsetsTopic> topics = new HashMap<>();
+        partitions.forEach(
+                partition -> topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
+                        .partitions()
+                        .add(new ListOffsetsPartition()
+                                .setPartitionIndex(partition.partition())
+                                .setTimestamp(timestamp)));
+        ListOffsetsRequestData request = new ListOffsetsRequestData()
+                .setReplicaId(-1)
+                .setIsolationLevel(isolation.id())
+                .setTopics(List.copyOf(topics.values()));
+        short version = leader.versions().version(ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS);
+        return leader.send(ApiKeys.LIST_OFFSETS.id, version, request, timeout).thenApply(response -> {
+            Map<TopicPartition, Result<Long>> offsets = new HashMap<>();
+            ((ListOffsetsResponseData) response).topics().forEach(topic -> topic.partitions().stream()
+                    .filter(partition -> partition.errorCode() != Errors.NONE.code() || partition.offset() >= 0)
+                    .forEach(partition -> offsets.put(
+                            new TopicPartition(topic.name(), partition.partitionIndex()),
+                            result(partition.errorCode(), partition.offset()))));
+            return offsets;
+        });
+    }
+
+    /**
+     * Fetches from an offset. The result is empty if the fetch must be retried.
+     *
+     * @param end an offset that the partition is known to have reached at this isolation level
+     */
+    static CompletableFuture<Map<TopicPartition, Result<PartitionData>>> fetch(
+            BrokerLink leader,
+            TopicPartition partition,
+            long offset,
+            long end,
+            IsolationLevel isolation,
+            Duration timeout) {
+        FetchRequestData request = new FetchRequestData()
+                .setMaxWaitMs(FETCH_WAIT_MS)
+                .setMinBytes(1)
+                .setMaxBytes(FETCH_BYTES)
+                .setIsolationLevel(isolation.id())
+                .setTopics(List.of(new FetchTopic()
+                        .setTopic(partition.topic())
+                        .setPartitions(List.of(new FetchPartition()
+                                .setPartition(partition.partition())
+                                .setFetchOffset(offset)
+                                .setPartitionMaxBytes(FETCH_BYTES)))));
+        short version = leader.versions().version(ApiKeys.FETCH, FETCH_VERSIONS);
+        return leader.send(ApiKeys.FETCH.id, version, request, timeout).thenApply(message -> {
+            FetchResponseData response = (FetchResponseData) message;
+            Errors.forCode(response.errorCode()).maybeThrow();
+            return response.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(data -> data.errorCode() != Errors.NONE.code()
+                            || FetchResponse.recordsSize(data) > 0
+                            || (response.throttleTimeMs() == 0 && readable(data, isolation) >= end))
+                    .findFirst()
+                    .map(data -> Map.of(partition, result(data.errorCode(), data)))
+                    .orElse(Map.of());
+        });
+    }
+
+    /** Returns the offset up to which an empty response proves a gap. A new leader's may be briefly too low. */
+    private static long readable(PartitionData data, IsolationLevel isolation) {
+        return isolation == IsolationLevel.READ_COMMITTED ? data.lastStableOffset() : data.highWatermark();
+    }
+
+    private static <T> Result<T> result(short errorCode, T value) {
+        return errorCode == Errors.NONE.code()
+                ? Result.of(value)
+                : Result.failed(Errors.forCode(errorCode).exception());
+    }
+
+    /**
+     * Returns the batches of a response, with the outcomes that a consumer would derive.
+     *
+     * @throws CorruptRecordException if a checksum is wrong, or if the records do not reach {@code offset}
+     */
+    static List<Batch> batches(PartitionData response, long offset, IsolationLevel isolation) {
+        Queue<AbortedTransaction> upcoming =
+                new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
+        upcoming.addAll(Objects.requireNonNullElse(response.abortedTransactions(), List.of()));
+        Set<Long> aborting = new HashSet<>();
+        List<Batch> batches = new ArrayList<>();
+        Records records = FetchResponse.recordsOrFail(response);
+        for (RecordBatch batch : records.batches()) {
+            batch.ensureValid();
+            while (!upcoming.isEmpty() && upcoming.element().firstOffset() <= batch.lastOffset()) {
+                aborting.add(upcoming.remove().producerId());
+            }
+            Outcome outcome = Outcome.COMMITTED;
+            if (batch.isControlBatch()) {
+                if (isAbortMarker(batch)) {
+                    aborting.remove(batch.producerId());
+                }
+            } else if (batch.isTransactional() && isolation == IsolationLevel.READ_UNCOMMITTED) {
+                outcome = Outcome.UNDECIDED;
+            } else if (batch.isTransactional() && aborting.contains(batch.producerId())) {
+                outcome = Outcome.ABORTED;
+            }
+            if (batch.lastOffset() >= offset) {
+                batches.add(new Batch(batch, outcome));
+            }
+        }
+        if (batches.isEmpty() && records.sizeInBytes() > 0) {
+            throw new CorruptRecordException("the response has no complete batch at offset " + offset);
+        }
+        return batches;
+    }
+
+    private static boolean isAbortMarker(RecordBatch batch) {
+        Iterator<Record> records = batch.iterator();
+        return records.hasNext() && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
+    }
+}

@@ -1,0 +1,49 @@
+package io.braid.cli.operator;
+
+import io.braid.broker.config.HostPort;
+import io.braid.cli.connection.BootstrapOption;
+import io.braid.cli.connection.SecurityOptions;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs a command's work with an {@link OperatorClient}, and explains connection failures. */
+public record OperatorSession(BootstrapOption bootstrap, SecurityOptions security) {
+
+    /** An action that uses the client. */
+    @FunctionalInterface
+    public interface Work {
+        int with(OperatorClient client) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Connects to the cluster and runs the work.
+     *
+     * @return the exit code
+     * @throws CliException if the cluster rejects a request or does not respond
+     */
+    public int call(Console console, Duration timeout, Work work) throws InterruptedException {
+        security.warnOfUnused(console);
+        try (OperatorClient client = OperatorClient.connect(brokers(), timeout, security.forBraid(Map.of()))) {
+            return work.with(client);
+        } catch (IOException e) {
+            String advice = e.getMessage().startsWith("cannot connect") ? bootstrap.advice(security, Map.of()) : "";
+            throw CliException.failed(mismatch().orElse(e.getMessage() + advice), e);
+        }
+    }
+
+    /** Diagnoses security settings that do not match the listener. A broker just closes such a connection. */
+    private Optional<String> mismatch() {
+        return brokers().stream()
+                .flatMap(broker -> security.mismatch(broker, Map.of()).stream())
+                .findFirst();
+    }
+
+    private List<HostPort> brokers() {
+        return bootstrap.brokers(security, Map.of());
+    }
+}
