@@ -1,5 +1,6 @@
 package io.braid.log;
 
+import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.TransactionTable;
 import java.util.Arrays;
@@ -18,6 +19,9 @@ final class DeletedTopic {
     private LogTables.Deletion deletion;
     /** Transaction state by partition, for the partitions that have any. */
     private final Map<Integer, TransactionTable.SavedPartition> transactions = new HashMap<>();
+
+    /** The state of the partitions that have copies. */
+    private final Map<Integer, CopyState> copies = new HashMap<>();
 
     private DeletedTopic(long idMsb, long idLsb) {
         this.idMsb = idMsb;
@@ -39,6 +43,9 @@ final class DeletedTopic {
         add(tables.partitions.sizeBytes(row));
         add(pack(tables.partitions.newestSegment(row), tables.partitions.newestActiveRow(row)));
         tables.transactions.save(row).ifPresent(any -> transactions.put(tables.partitions.partition(row), any));
+        if (!tables.partitions.copy(row).isNone()) {
+            copies.put(tables.partitions.partition(row), tables.partitions.copy(row));
+        }
         int count = size;
         add(0);
         tables.producers.forEachCached(row, producer -> {
@@ -73,6 +80,7 @@ final class DeletedTopic {
             tables.partitions.setNextOffset(row, fields[i + 2]);
             tables.partitions.addBytes(row, fields[i + 3] - tables.partitions.sizeBytes(row));
             tables.partitions.setNewest(row, (int) (fields[i + 4] >> 32), (int) fields[i + 4]);
+            tables.partitions.setCopy(row, copies.getOrDefault((int) fields[i], CopyState.NONE));
             TransactionTable.SavedPartition any = transactions.get((int) fields[i]);
             if (any != null) {
                 tables.transactions.restore(row, any);

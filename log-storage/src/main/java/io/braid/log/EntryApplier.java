@@ -74,7 +74,13 @@ final class EntryApplier {
             tables.onEpoch(entries.leaderEpoch(i), nextLsn);
             if (type == EntryType.BATCH) {
                 ByteBuffer payload = entries.payload(i);
-                applyBatch(active, endBefore, entries.row(i), payload, payload.position(), at + EntryHeader.SIZE);
+                int row = entries.row(i);
+                if (entries.isCopiedBatch(i)) {
+                    applyCopiedBatch(endBefore, row, payload, payload.position(), entries.offset(i));
+                } else {
+                    applyBatch(endBefore, row, payload, payload.position());
+                }
+                active.rows().add(tables.partitions, row, payload, payload.position(), at + EntryHeader.SIZE);
             } else if (type == EntryType.LOG_STARTS) {
                 applyLogStarts(endBefore, entries.payload(i), AppliedEntries.NONE);
             } else {
@@ -108,7 +114,12 @@ final class EntryApplier {
                 int payload = EntryHeader.payload(bytes, header);
                 int row = tables.partitions.findOrAdd(idMsb, idLsb, partition);
                 long start = tables.partitions.nextOffset(row);
-                applyBatch(active, endBefore, row, bytes, payload, at + (payload - header));
+                if (EntryHeader.isCopiedBatch(bytes, header)) {
+                    applyCopiedBatch(endBefore, row, bytes, payload, EntryHeader.copyNote(bytes, header));
+                } else {
+                    applyBatch(endBefore, row, bytes, payload);
+                }
+                active.rows().add(tables.partitions, row, bytes, payload, at + (payload - header));
                 listener.onBatch(
                         nextLsn,
                         row,
@@ -141,13 +152,25 @@ final class EntryApplier {
     }
 
     /** @param endBefore the end position of the previous entry in the segment */
-    private void applyBatch(Segment active, long endBefore, int row, ByteBuffer buffer, int batch, long position) {
+    private void applyBatch(long endBefore, int row, ByteBuffer buffer, int batch) {
         boolean uncommitted = nextLsn >= commitLsn;
         if (uncommitted) {
             undo.onBatch(nextLsn, endBefore, tables, row, buffer, batch);
         }
         tables.onBatch(row, buffer, batch, uncommitted ? nextLsn : TransactionTable.SETTLED);
-        active.rows().add(tables.partitions, row, buffer, batch, position);
+    }
+
+    private void applyCopiedBatch(long endBefore, int row, ByteBuffer buffer, int batch, long note) {
+        tables.onCopiedBatch(row, buffer, batch, note, prepareCopy(endBefore, row));
+    }
+
+    /** Makes the next entry of a copied partition undoable unless it is committed, and returns its LSN for the tables. */
+    private long prepareCopy(long endBefore, int row) {
+        if (nextLsn < commitLsn) {
+            return TransactionTable.SETTLED;
+        }
+        undo.onCopy(nextLsn, endBefore, tables, row);
+        return nextLsn;
     }
 
     private void applyLogStarts(long endBefore, ByteBuffer payload, AppliedEntries listener) {
@@ -173,6 +196,9 @@ final class EntryApplier {
                 tables.onTopicDeleted(idMsb, idLsb);
             }
             reclaim.raise();
+        } else if (type == EntryType.COPY_NOTE) {
+            int row = tables.partitions.findOrAdd(idMsb, idLsb, partition);
+            tables.onCopyNote(row, offset, prepareCopy(endBefore, row));
         } else if (uncommitted) {
             undo.onOther(nextLsn, endBefore);
         }

@@ -155,6 +155,9 @@ final class LogAppender {
     }
 
     private void onWritten(long position, long bytes) {
+        if (applier.tables().partitions.hasCopies()) {
+            context.onCopies();
+        }
         Segment active = tail.active();
         long nextLsn = applier.nextLsn();
         active.file().recent().onWrite(position - SegmentWriter.FRAME_BYTES, System.nanoTime());

@@ -1,6 +1,7 @@
 package io.braid.log;
 
 import io.braid.log.entry.EntryType;
+import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
@@ -40,6 +41,12 @@ final class UndoLog {
     private static final int TIMESTAMP = 9;
     private static final int SEQUENCE_AND_DELTA = 10;
     private static final int PRODUCER_EPOCH = 11; // NO_PRODUCER if the producer was unknown
+    // A copy's record has its CopyState in place of the producer.
+    private static final int COPIED_END = 7;
+    private static final int EPOCH_AND_CRC = 8;
+    private static final int SYNCED = 10;
+    private static final int FAULT = 11;
+
     private static final int LSN = 12;
     private static final int LONGS = 13;
 
@@ -100,6 +107,20 @@ final class UndoLog {
             ring[at + SEQUENCE_AND_DELTA] = DeletedTopic.pack(
                     tables.producers.lastSequence(producer), tables.producers.lastOffsetDelta(producer));
         }
+    }
+
+    /** Records a copied batch or a copy's note that is about to be applied. */
+    void onCopy(long lsn, long endPosition, LogTables tables, int row) {
+        int at = add(lsn, EntryType.COPY_NOTE, endPosition);
+        key(at, tables, row);
+        ring[at + NEWEST] =
+                DeletedTopic.pack(tables.partitions.newestSegment(row), tables.partitions.newestActiveRow(row));
+        CopyState copy = tables.partitions.copy(row);
+        ring[at + COPIED_END] = copy.endOffset();
+        ring[at + EPOCH_AND_CRC] = DeletedTopic.pack(copy.sourceEpoch(), copy.lastCrc());
+        ring[at + TIMESTAMP] = copy.lastTimestampMs();
+        ring[at + SYNCED] = copy.syncedMs();
+        ring[at + FAULT] = copy.fault();
     }
 
     /** Records a log start entry that is about to be applied. */
@@ -206,10 +227,24 @@ final class UndoLog {
                 tables.partitions.setLogStartOffset(row, ring[at + LOG_START]);
             } else {
                 tables.partitions.setNewest(row, (int) (ring[at + NEWEST] >> 32), (int) ring[at + NEWEST]);
-                undoProducer(at, tables, row);
+                if (type == EntryType.COPY_NOTE) {
+                    tables.partitions.setCopy(row, copyAt(at));
+                } else {
+                    undoProducer(at, tables, row);
+                }
                 tables.transactions.undo(row, ring[at + NEXT_OFFSET], ring[at + LSN]);
             }
         }
+    }
+
+    private CopyState copyAt(int at) {
+        return new CopyState(
+                ring[at + COPIED_END],
+                (int) (ring[at + EPOCH_AND_CRC] >> 32),
+                (int) ring[at + EPOCH_AND_CRC],
+                ring[at + TIMESTAMP],
+                ring[at + SYNCED],
+                (byte) ring[at + FAULT]);
     }
 
     private void undoProducer(int at, LogTables tables, int row) {

@@ -54,7 +54,7 @@ final class TopicRetention implements RetentionPolicy {
         List<Change> all = new ArrayList<>(changes);
         for (TopicImage topic : changed.topicsChanged()) {
             if (image.topic(topic.id())
-                    .filter(old -> old.configs().equals(topic.configs()))
+                    .filter(old -> old.configs().equals(topic.configs()) && old.isMirrored() == topic.isMirrored())
                     .isEmpty()) {
                 all.add(new Change(later.version(), topic.id()));
             }
@@ -96,7 +96,8 @@ final class TopicRetention implements RetentionPolicy {
 
     private Retention of(TopicImage topic) {
         TopicSettings found = settings.of(image, topic);
-        return found.delete()
+        // The log start offsets of a mirrored topic follow its source.
+        return found.delete() && !topic.isMirrored()
                 ? new Retention(found.retentionMs(), found.retentionBytes(), found.segmentMs(), found.segmentBytes())
                 : Retention.UNLIMITED;
     }

@@ -37,6 +37,7 @@ final class BatchCleaner {
     private final long mappedTo;
     private final long nowMs;
     private final long newHorizonMs;
+    private long dirtyOffset = Long.MAX_VALUE;
     private long recordsRead;
     private long recordsKept;
 
@@ -56,6 +57,24 @@ final class BatchCleaner {
         this.mappedTo = mappedTo;
         this.nowMs = nowMs;
         this.newHorizonMs = nowMs + Math.min(deleteRetentionMs, MAX_RETENTION_MS);
+    }
+
+    /**
+     * Replaces the delete horizons of the batches from an offset on, which have never been compacted in this log. A
+     * copied batch has its source's horizon, which may pass before this cluster's consumers can read the tombstone.
+     */
+    void renewHorizonsFrom(long offset) {
+        dirtyOffset = offset;
+    }
+
+    /**
+     * Makes malformed records end the pass for their partition only. Copied batches are not decompressed when they are
+     * appended, so their records can be malformed despite a valid CRC.
+     */
+    static DecompressionLimitException unreadable(Exception cause) {
+        return cause instanceof DecompressionLimitException limit
+                ? limit
+                : new DecompressionLimitException("the records are malformed: " + cause.getMessage());
     }
 
     /**
@@ -86,8 +105,9 @@ final class BatchCleaner {
         return keep || !isPastHorizon(marker) ? Optional.of(marker) : Optional.empty();
     }
 
-    private static boolean hasHorizon(ByteBuffer batch) {
-        return (BatchHeader.attributes(batch, batch.position()) & BatchHeader.DELETE_HORIZON_FLAG) != 0;
+    private boolean hasHorizon(ByteBuffer batch) {
+        return (BatchHeader.attributes(batch, batch.position()) & BatchHeader.DELETE_HORIZON_FLAG) != 0
+                && BatchHeader.lastOffset(batch, batch.position()) < dirtyOffset;
     }
 
     private boolean isPastHorizon(ByteBuffer batch) {
@@ -140,7 +160,10 @@ final class BatchCleaner {
                 if (marker || record.offset() > mappedTo || (newest && !(tombstone && removesTombstones))) {
                     survivors.add(i, record.timestamp(), marker || tombstone);
                 }
+                record.skip(record.remaining());
             }
+        } catch (IOException | RuntimeException e) {
+            throw unreadable(e);
         }
         return survivors;
     }

@@ -26,4 +26,12 @@ public interface CompactionPolicy {
     default boolean removesAbortMarkers() {
         return true;
     }
+
+    /**
+     * Returns whether a commit marker outlives its transaction's records by {@code delete.retention.ms}, as in Kafka.
+     * Consumers do not need it, but a cluster that copies the partition learns the transaction's outcome only from it.
+     */
+    default boolean keepsCommitMarkers() {
+        return false;
+    }
 }

@@ -8,6 +8,7 @@ import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.agrona.collections.LongHashSet;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
@@ -18,7 +19,8 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * <p>The output so far may replace the old batches at any time, because every removed record has a newer one later in
  * the log.
  *
- * <p>Records of aborted transactions supersede nothing and are removed, as are commit markers. An abort marker is kept
+ * <p>Records of aborted transactions supersede nothing and are removed, as are commit markers unless
+ * {@link #keepCommitMarkers} is set. An abort marker is kept
  * for {@code delete.retention.ms} after the pass that removed its records, and for as long as the log lists its
  * transaction as aborted: a consumer that has been notified of an abort skips the producer's batches until it sees the
  * marker.
@@ -45,7 +47,11 @@ public final class LatestRecordSelector {
     private final BufferSupplier decompression;
 
     private final boolean removesAbortMarkers;
+    /** The producers with surviving records since their last marker, or null if commit markers are not kept. */
+    private LongHashSet unmarked;
+
     private BatchCleaner cleaner;
+    private long dirtyOffset;
     private long endOffset;
     private long mappedTo;
     private boolean full;
@@ -83,6 +89,11 @@ public final class LatestRecordSelector {
         this.decompression = decompression;
     }
 
+    /** See {@link CompactionPolicy#keepsCommitMarkers}. */
+    public void keepCommitMarkers(boolean keep) {
+        unmarked = keep ? new LongHashSet() : null;
+    }
+
     /**
      * Builds the offset map for the dirty section.
      *
@@ -91,6 +102,7 @@ public final class LatestRecordSelector {
      * @return the end offset of the pass: {@code limitOffset}, or an earlier batch boundary if the map filled up
      */
     public long map(long dirtyOffset, long limitOffset) throws IOException {
+        this.dirtyOffset = dirtyOffset;
         endOffset = dirtyOffset;
         mappedTo = dirtyOffset - 1;
         source.forEach(dirtyOffset, limitOffset, batch -> {
@@ -146,6 +158,8 @@ public final class LatestRecordSelector {
                     }
                     mappedTo = record.offset();
                 }
+            } catch (IOException | RuntimeException e) {
+                throw BatchCleaner.unreadable(e);
             }
         }
         mappedTo = BatchHeader.lastOffset(batch, at);
@@ -157,6 +171,7 @@ public final class LatestRecordSelector {
      */
     public void select(long nowMs, long deleteRetentionMs) {
         cleaner = new BatchCleaner(latest, mappedTo, nowMs, deleteRetentionMs, decompression);
+        cleaner.renewHorizonsFrom(dirtyOffset);
     }
 
     /**
@@ -181,6 +196,9 @@ public final class LatestRecordSelector {
                 interrupted = true;
                 return Optional.empty();
             }
+            if (unmarked != null && left.isPresent() && BatchHeader.isTransactional(batch, at)) {
+                unmarked.add(BatchHeader.producerId(batch, at));
+            }
             if (left.isEmpty() && keepsHeader(batch, at)) {
                 left = Optional.of(BatchCleaner.header(batch));
             }
@@ -190,7 +208,11 @@ public final class LatestRecordSelector {
     }
 
     private Optional<ByteBuffer> cleanMarker(ByteBuffer marker, int at, boolean keep) throws IOException {
-        if (EndOfTransaction.commits(marker, at)) {
+        if (unmarked != null && unmarked.remove(BatchHeader.producerId(marker, at))) {
+            return Optional.of(marker);
+        }
+        // A copied marker has no record if the source's compaction kept only its header.
+        if (BatchHeader.count(marker, at) == 0 || (unmarked == null && EndOfTransaction.commits(marker, at))) {
             return keep ? Optional.of(marker) : Optional.empty();
         }
         if (!removesAbortMarkers) {

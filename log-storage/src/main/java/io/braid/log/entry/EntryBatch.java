@@ -19,6 +19,7 @@ public final class EntryBatch {
     private int batches;
     private long bytes;
     private byte[] types = new byte[INITIAL];
+    private boolean[] copied = new boolean[INITIAL];
     private int[] rows = new int[INITIAL];
     private int[] partitions = new int[INITIAL];
     private int[] leaderEpochs = new int[INITIAL];
@@ -29,12 +30,14 @@ public final class EntryBatch {
     private long[] lsns = new long[INITIAL];
     private long nextLsn;
     private boolean counts;
+    private boolean hasCopies;
 
     /** Removes all entries and drops the references to their buffers. */
     public void clear() {
         Arrays.fill(payloads, 0, size, null);
         size = 0;
         batches = 0;
+        hasCopies = false;
         bytes = 0;
     }
 
@@ -73,6 +76,26 @@ public final class EntryBatch {
         rows[i] = partitionRow;
         offsets[i] = BatchHeader.baseOffset(v2Batch, at);
         batches++;
+    }
+
+    /**
+     * Like {@link #addBatch}, for a batch from another cluster. It may start beyond the partition's end, and its producer
+     * id is not one of this cluster's.
+     *
+     * @param note see {@link io.braid.log.table.CopyNote#ofBatch}
+     */
+    public void addCopiedBatch(int partitionRow, int leaderEpoch, ByteBuffer v2Batch, long note) {
+        addBatch(partitionRow, leaderEpoch, v2Batch);
+        copied[size - 1] = true;
+        offsets[size - 1] = note;
+        hasCopies = true;
+    }
+
+    /** Adds an entry that updates the state of a copied partition; see {@link io.braid.log.table.CopyNote}. */
+    public void addCopyNote(long idMsb, long idLsb, int partition, int leaderEpoch, long note) {
+        int i = add(EntryType.COPY_NOTE, leaderEpoch, NO_PAYLOAD);
+        key(i, idMsb, idLsb, partition);
+        offsets[i] = note;
     }
 
     /** Adds an entry that advances a partition's log start offset, unless that offset is already higher. */
@@ -115,6 +138,10 @@ public final class EntryBatch {
         return types[i];
     }
 
+    public boolean isCopiedBatch(int i) {
+        return copied[i];
+    }
+
     /** Returns the partition row of a batch, or -1 for other entries. */
     public int row(int i) {
         return rows[i];
@@ -136,7 +163,7 @@ public final class EntryBatch {
         return idLsbs[i];
     }
 
-    /** Returns the base offset of a batch, the new offset of a log start entry, or 0 for other entries. */
+    /** Returns the base offset of a batch, the new offset of a log start entry, a copy's note, or otherwise 0. */
     public long offset(int i) {
         return offsets[i];
     }
@@ -155,7 +182,7 @@ public final class EntryBatch {
      * @param countsRecords whether a batch uses one LSN for each of its offsets
      */
     public void number(long firstLsn, boolean countsRecords) {
-        counts = countsRecords;
+        counts = countsRecords || hasCopies;
         nextLsn = firstLsn;
         for (int i = 0; i < size; i++) {
             lsns[i] = nextLsn;
@@ -193,6 +220,7 @@ public final class EntryBatch {
         }
         int i = size++;
         types[i] = type;
+        copied[i] = false;
         rows[i] = -1;
         partitions[i] = 0;
         leaderEpochs[i] = leaderEpoch;
@@ -206,6 +234,7 @@ public final class EntryBatch {
 
     private void grow(int capacity) {
         types = Arrays.copyOf(types, capacity);
+        copied = Arrays.copyOf(copied, capacity);
         rows = Arrays.copyOf(rows, capacity);
         partitions = Arrays.copyOf(partitions, capacity);
         leaderEpochs = Arrays.copyOf(leaderEpochs, capacity);

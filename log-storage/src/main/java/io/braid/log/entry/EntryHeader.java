@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *  0 CRC32C           uint32  covers the rest of the header, the tagged fields and the payload (first 21 bytes of a batch)
- *  4 format version   int8    1, or 2 if the entry uses one LSN per offset
+ *  4 format version   int8    1, 2 if the entry uses one LSN per offset, or 3 for a copied batch, which does too
  *  5 type             int8    {@link EntryType}
  *  6 tagged length    uint16  size of the tagged fields between header and payload
  *  8 LSN              int64   the next entry's LSN is greater by one, or by the number of offsets after a version 2 batch
@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * 24 topic id         16 bytes, zero if the entry has no topic
  * 40 partition        int32
  * 44 log tag          int32   random per shard log, so that client data cannot be mistaken for an entry
- * 48 base offset      int64   the batch's base offset, or the new offset of a log start entry
+ * 48 base offset      int64   the batch's base offset, the new offset of a log start entry, or a copy's note
  * 56 flushed segment  int32   \ the log was on disk up to this position when the entry was written;
  * 60 flushed position uint32  / recovery uses it to distinguish corruption from an unflushed tail
  * </pre>
@@ -37,6 +37,8 @@ public final class EntryHeader {
     private static final byte VERSION = 1;
     /** The version in which a batch uses one LSN for each of its offsets. */
     private static final byte COUNTING_VERSION = 2;
+    /** The version of a batch from another cluster. It has a note in place of the base offset, and no tagged fields. */
+    private static final byte COPIED_VERSION = 3;
 
     /** Entries start at multiples of this value and are padded with zeros. */
     public static final int ALIGNMENT = 4;
@@ -70,16 +72,25 @@ public final class EntryHeader {
     }
 
     /**
+     * Returns the format version of an entry.
+     *
+     * @param counts whether the entry uses one LSN per offset
+     */
+    public static byte version(boolean counts, boolean copiedBatch) {
+        return copiedBatch ? COPIED_VERSION : counts ? COUNTING_VERSION : VERSION;
+    }
+
+    /**
      * Writes the header of an entry without tagged fields at {@code at}, including the CRC over the header and
      * {@code payload}.
      *
-     * @param counts whether the entry uses one LSN per offset
+     * @param version the result of {@link #version}
      */
     public static void write(
             ByteBuffer target,
             int at,
             byte type,
-            boolean counts,
+            byte version,
             long lsn,
             int leaderEpoch,
             long idMsb,
@@ -90,7 +101,7 @@ public final class EntryHeader {
             long forced,
             ByteBuffer payload,
             CRC32C crc) {
-        target.put(at + VERSION_AT, counts ? COUNTING_VERSION : VERSION);
+        target.put(at + VERSION_AT, version);
         target.put(at + TYPE, type);
         target.putShort(at + TAGGED_LENGTH, (short) 0);
         target.putLong(at + LSN, lsn);
@@ -127,8 +138,11 @@ public final class EntryHeader {
 
     /** Returns whether an entry of any log could start at {@code at}. A cheap check that skips the CRC. */
     public static boolean plausible(ByteBuffer buffer, int at) {
-        return buffer.get(at + VERSION_AT) >= VERSION
-                && buffer.get(at + VERSION_AT) <= COUNTING_VERSION
+        byte version = buffer.get(at + VERSION_AT);
+        boolean known = version == COPIED_VERSION
+                ? type(buffer, at) == EntryType.BATCH && taggedLength(buffer, at) == 0
+                : version == VERSION || version == COUNTING_VERSION;
+        return known
                 && EntryType.known(buffer.get(at + TYPE))
                 && payloadLength(buffer, at) >= minPayload(type(buffer, at));
     }
@@ -164,7 +178,17 @@ public final class EntryHeader {
 
     /** Returns whether the entry, if it is a batch, uses one LSN for each of its offsets. */
     public static boolean counts(ByteBuffer buffer, int at) {
-        return buffer.get(at + VERSION_AT) == COUNTING_VERSION;
+        return buffer.get(at + VERSION_AT) >= COUNTING_VERSION;
+    }
+
+    /** Returns whether the entry is a batch that was copied from another cluster. */
+    public static boolean isCopiedBatch(ByteBuffer buffer, int at) {
+        return buffer.get(at + VERSION_AT) == COPIED_VERSION;
+    }
+
+    /** Returns the {@link io.braid.log.table.CopyNote} of a copied batch or of an {@link EntryType#COPY_NOTE}. */
+    public static long copyNote(ByteBuffer buffer, int at) {
+        return buffer.getLong(at + BASE_OFFSET);
     }
 
     /**
@@ -213,8 +237,9 @@ public final class EntryHeader {
         return buffer.getInt(at + LOG_TAG);
     }
 
+    /** Returns the entry's offset. For a copied batch, the buffer must also hold the batch header. */
     public static long baseOffset(ByteBuffer buffer, int at) {
-        return buffer.getLong(at + BASE_OFFSET);
+        return isCopiedBatch(buffer, at) ? BatchHeader.baseOffset(buffer, at + SIZE) : buffer.getLong(at + BASE_OFFSET);
     }
 
     /** Returns the {@link LogPosition} below which the log had been flushed when the entry was written. */

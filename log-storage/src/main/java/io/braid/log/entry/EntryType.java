@@ -23,7 +23,13 @@ public final class EntryType {
     /** Advances the log start offsets in its {@link PackedLogStarts} payload. Requires {@code metadata.version} 10. */
     public static final byte LOG_STARTS = 6;
 
-    private static final byte LAST = LOG_STARTS;
+    /**
+     * Updates the state of a copied partition with the header's {@link io.braid.log.table.CopyNote}. Requires
+     * {@code metadata.version} 11.
+     */
+    public static final byte COPY_NOTE = 7;
+
+    private static final byte LAST = COPY_NOTE;
 
     private EntryType() {}
 
@@ -34,6 +40,7 @@ public final class EntryType {
             case EPOCH_START -> "epoch-start";
             case LOG_START -> "log-start";
             case LOG_STARTS -> "log-starts";
+            case COPY_NOTE -> "copy-note";
             case TOPIC_DELETED -> "topic-deleted";
             case TRUNCATION -> "truncation";
             default -> "type-" + type;

@@ -17,12 +17,12 @@ public final class RunRows {
             while (walk.next()) {
                 int header = walk.header();
                 byte type = EntryHeader.type(bytes, header);
-                if (type == EntryType.BATCH || type == EntryType.LOG_START) {
+                if (type == EntryType.BATCH || type == EntryType.LOG_START || type == EntryType.COPY_NOTE) {
                     rows.add(
                             EntryHeader.topicIdMsb(bytes, header),
                             EntryHeader.topicIdLsb(bytes, header),
                             EntryHeader.partition(bytes, header),
-                            type == EntryType.BATCH
+                            type == EntryType.BATCH && !EntryHeader.isCopiedBatch(bytes, header)
                                     ? BatchHeader.producerId(bytes, EntryHeader.payload(bytes, header))
                                     : RowPrefetch.NO_PRODUCER);
                 } else if (type == EntryType.LOG_STARTS) {

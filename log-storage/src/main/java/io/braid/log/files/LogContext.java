@@ -24,4 +24,14 @@ public record LogContext(int shard, LogFiles files, LogListener events, Director
     public boolean usesNewestFormat() throws IOException {
         return files.useNewestVersion(config().formats().allowsNewest());
     }
+
+    /**
+     * Allows the newest formats, because only they can hold the state of copies. Copies prove that the cluster's
+     * {@code metadata.version} is high enough, even if this broker has not read its metadata yet.
+     */
+    public void onCopies() {
+        if (!config().formats().allowsNewest()) {
+            config().formats().allowNewest();
+        }
+    }
 }

@@ -107,7 +107,7 @@ public final class ActiveIndex {
                 position,
                 BatchHeader.sizeInBytes(batch, at),
                 BatchHeader.leaderEpoch(batch, at),
-                BatchHeader.maxTimestamp(batch, at));
+                BatchHeader.newestTimestamp(batch, at));
     }
 
     private void linkToRow(int row, int previous, long maxTimestamp) {

@@ -2,7 +2,6 @@ package io.braid.log.inspect;
 
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.SegmentIndex;
-import io.braid.log.sorted.SortedWriter;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
@@ -82,7 +81,7 @@ final class SegmentTally {
                 position,
                 size,
                 BatchHeader.leaderEpoch(batch, 0),
-                SortedWriter.newestTimestamp(batch, 0));
+                BatchHeader.newestTimestamp(batch, 0));
     }
 
     private void add(long idMsb, long idLsb, int partition, long... fields) {

@@ -9,6 +9,8 @@ import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentList;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedWriter;
+import io.braid.log.table.CopyState;
+import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -154,7 +156,8 @@ final class AdjacentMerge implements MergeOutput {
                     file, inputs.get(0).ordinal(), logTag, controls, manifest.writesPacked(), manifest.step());
         }
         if (partition != null) {
-            writer.begin(partition, previousSegment);
+            PartitionState state = partitions.find(partition.idMsb(), partition.idLsb(), partition.partition());
+            writer.begin(partition, previousSegment, state == null ? CopyState.NONE : state.copy());
             partition = null;
         }
         writer.add(lsn, batch);

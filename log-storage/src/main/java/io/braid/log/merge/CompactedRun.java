@@ -10,6 +10,7 @@ import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedWriter;
+import io.braid.log.table.CopyState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ final class CompactedRun implements AutoCloseable {
     private final List<CompactedSet.Member> done = new ArrayList<>();
 
     private PartitionKey partition;
+    private CopyState copy;
     /** Whether the current file has batches of the current partition. */
     private boolean started;
     /** The partition of the last batch written, which may continue in the next file. */
@@ -68,7 +70,8 @@ final class CompactedRun implements AutoCloseable {
     }
 
     /** Starts a partition, whose key must be above all earlier keys. */
-    void begin(PartitionKey next) {
+    void begin(PartitionKey next, CopyState state) {
+        copy = state;
         partition = next;
         started = false;
     }
@@ -88,7 +91,7 @@ final class CompactedRun implements AutoCloseable {
         }
         if (!started) {
             boolean more = partition.equals(lastPartition);
-            writer.begin(partition, more ? done.get(done.size() - 1).segment().ordinal() : -1);
+            writer.begin(partition, more ? done.get(done.size() - 1).segment().ordinal() : -1, copy);
             started = true;
         }
         budget.spend(batch.remaining());

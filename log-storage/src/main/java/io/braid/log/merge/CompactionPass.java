@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.LatestRecordSelector;
 import io.braid.log.compact.OffsetMap;
@@ -31,7 +32,7 @@ final class CompactionPass implements AutoCloseable {
     private final PartitionSource source;
     private final CompactedRun run;
     private final OffsetMap map;
-    private final boolean removesAbortMarkers;
+    private final CompactionPolicy policy;
     private final long nowMs;
     private final Consumer<Compactor.CompletedSegment> completed;
     private final BufferSupplier decompression = BufferSupplier.create();
@@ -71,13 +72,13 @@ final class CompactionPass implements AutoCloseable {
             PartitionSource source,
             CompactedRun run,
             OffsetMap map,
-            boolean removesAbortMarkers,
+            CompactionPolicy policy,
             long nowMs,
             Consumer<Compactor.CompletedSegment> completed) {
         this.source = source;
         this.run = run;
         this.map = map;
-        this.removesAbortMarkers = removesAbortMarkers;
+        this.policy = policy;
         this.nowMs = nowMs;
         this.completed = completed;
         run.onCompleted(this::onCompleted);
@@ -120,7 +121,7 @@ final class CompactionPass implements AutoCloseable {
     }
 
     private void copy() throws IOException {
-        run.begin(source.key());
+        run.begin(source.key(), source.state().copy());
         source.forEach(source.state().logStartOffset(), source.dirtyOffset(), batch -> {
             bytesRead += batch.remaining();
             run.add(source.lsn(), batch);
@@ -132,12 +133,18 @@ final class CompactionPass implements AutoCloseable {
     private boolean compact(PartitionJob job) throws IOException {
         map.clear();
         LatestRecordSelector latest = new LatestRecordSelector(
-                map, source, source::isNewestOfProducer, source.state().aborted(), removesAbortMarkers, decompression);
+                map,
+                source,
+                source::isNewestOfProducer,
+                source.state().aborted(),
+                policy.removesAbortMarkers(),
+                decompression);
+        latest.keepCommitMarkers(policy.keepsCommitMarkers());
         long endOffset = latest.map(source.dirtyOffset(), job.limitOffset());
         latest.select(nowMs, job.topic().deleteRetentionMs());
         progress = new Progress();
         if (endOffset > source.dirtyOffset()) {
-            run.begin(source.key());
+            run.begin(source.key(), source.state().copy());
             source.forEach(source.state().logStartOffset(), endOffset, batch -> write(latest, batch));
         }
         if (latest.isBlocked() && skipped.size() < MAX_SKIPPED) {

@@ -153,8 +153,7 @@ public final class Compactor {
             List<List<CompactedSet.Member>> absorbed = usage.absorb(view, source, work, nowMs);
             CompactedRun run = new CompactedRun(
                     context.files(), manifest, view.logTag(), context.config().segmentBytesMax(), nowMs, writes);
-            try (CompactionPass pass = new CompactionPass(
-                    source, run, map(limits), policy.removesAbortMarkers(), nowMs, this::onCompleted)) {
+            try (CompactionPass pass = new CompactionPass(source, run, map(limits), policy, nowMs, this::onCompleted)) {
                 if (work.bytes() > 0 || !absorbed.isEmpty()) {
                     write(pass, candidates, absorbed);
                     reads.settle();

@@ -4,6 +4,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryType;
 import io.braid.log.entry.PackedLogStarts;
 import io.braid.log.retention.LogStartAdvance;
+import io.braid.log.table.CopyNote;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
@@ -56,6 +57,9 @@ final class ControlFilter {
                     EntryHeader.partition(buffer, header),
                     EntryHeader.baseOffset(buffer, header));
         }
+        if (type == EntryType.COPY_NOTE) {
+            return CopyNote.fault(EntryHeader.copyNote(buffer, header)) != 0 && exists(buffer, header);
+        }
         return type == EntryType.EPOCH_START || (type == EntryType.TOPIC_DELETED && !oldest);
     }
 
@@ -74,7 +78,7 @@ final class ControlFilter {
                         entry,
                         0,
                         EntryType.LOG_START,
-                        EntryHeader.counts(buffer, header),
+                        EntryHeader.version(EntryHeader.counts(buffer, header), false),
                         EntryHeader.lsn(buffer, header),
                         EntryHeader.leaderEpoch(buffer, header),
                         one.topicIdMsb(),
@@ -89,6 +93,12 @@ final class ControlFilter {
                 unpacked++;
             }
         }
+    }
+
+    private boolean exists(ByteBuffer buffer, int header) throws IOException {
+        long idMsb = EntryHeader.topicIdMsb(buffer, header);
+        long idLsb = EntryHeader.topicIdLsb(buffer, header);
+        return partitions.find(idMsb, idLsb, EntryHeader.partition(buffer, header)) != null;
     }
 
     private boolean isCurrent(long idMsb, long idLsb, int partition, long logStartOffset) throws IOException {

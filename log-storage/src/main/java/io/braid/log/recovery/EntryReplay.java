@@ -9,6 +9,7 @@ import io.braid.log.files.LogContext;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.LogTables;
+import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -197,7 +198,11 @@ final class EntryReplay {
             int row = toTables
                     ? tables.partitions.findOrAdd(msb, lsb, partition)
                     : tables.partitions.find(msb, lsb, partition);
-            if (toTables) {
+            if (toTables && EntryHeader.isCopiedBatch(buffer, header)) {
+                context.onCopies();
+                tables.onCopiedBatch(
+                        row, buffer, batch, EntryHeader.copyNote(buffer, header), TransactionTable.SETTLED);
+            } else if (toTables) {
                 reportOffsetsLost(row, lsn, segment, BatchHeader.baseOffset(buffer, batch), scanner.entryPosition());
                 tables.onBatch(row, buffer, batch);
             }
@@ -209,6 +214,10 @@ final class EntryReplay {
             tables.onLogStart(msb, lsb, partition, EntryHeader.baseOffset(buffer, header));
         } else if (toTables && type == EntryType.LOG_STARTS) {
             PackedLogStarts.forEach(PackedLogStarts.payloadAt(buffer, header), tables::onLogStart);
+        } else if (toTables && type == EntryType.COPY_NOTE) {
+            context.onCopies();
+            int row = tables.partitions.findOrAdd(msb, lsb, partition);
+            tables.onCopyNote(row, EntryHeader.copyNote(buffer, header), TransactionTable.SETTLED);
         } else if (toTables && type == EntryType.TOPIC_DELETED) {
             tables.onTopicDeleted(msb, lsb);
         }

@@ -18,7 +18,6 @@ import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.sorted.IndexFile;
 import io.braid.log.sorted.SortedFile;
-import io.braid.log.sorted.SortedWriter;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -156,7 +155,7 @@ public final class IndexRepair {
                     position,
                     BatchHeader.sizeInBytes(batch, 0),
                     BatchHeader.leaderEpoch(batch, 0),
-                    SortedWriter.newestTimestamp(batch, 0),
+                    BatchHeader.newestTimestamp(batch, 0),
                     lsn);
         }
 
@@ -253,6 +252,6 @@ public final class IndexRepair {
                 scanner.entryPosition() + (batch - header),
                 BatchHeader.sizeInBytes(buffer, batch),
                 BatchHeader.leaderEpoch(buffer, batch),
-                BatchHeader.maxTimestamp(buffer, batch));
+                BatchHeader.newestTimestamp(buffer, batch));
     }
 }

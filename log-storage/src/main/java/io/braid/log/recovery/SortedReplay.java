@@ -7,7 +7,9 @@ import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.sorted.SortedFile;
 import io.braid.log.table.Checkpoint;
+import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
+import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +46,34 @@ public final class SortedReplay {
         return replay.entries;
     }
 
-    private static final class Replay implements SortedFile.Visitor {
+    /** Tracks the current partition of a file, and which of its batches are copies. */
+    private abstract static class PartitionReplay implements SortedFile.Visitor {
+        int row;
+        private long copiedEnd;
+        private int sourceEpoch;
+
+        void start(int partitionRow) {
+            row = partitionRow;
+            copiedEnd = 0;
+        }
+
+        @Override
+        public void onCopies(long endOffset, int epoch) {
+            copiedEnd = endOffset;
+            sourceEpoch = epoch;
+        }
+
+        boolean isCopy(ByteBuffer batch) {
+            return BatchHeader.baseOffset(batch, 0) < copiedEnd;
+        }
+
+        /** Returns the source's leader epoch of a copy, which the file has only for the last one. */
+        int sourceEpoch(ByteBuffer batch) {
+            return BatchHeader.lastOffset(batch, 0) + 1 == copiedEnd ? sourceEpoch : -1;
+        }
+    }
+
+    private static final class Replay extends PartitionReplay {
         private final Path file;
         private final SegmentInfo info;
         private final CorruptionListener corruption;
@@ -54,7 +83,6 @@ public final class SortedReplay {
         private final TreeMap<Integer, Long> epochs = new TreeMap<>();
 
         private final CRC32C crc = new CRC32C();
-        private int row;
         private long entries;
 
         Replay(Path file, SegmentInfo info, CorruptionListener corruption, LogTables tables) {
@@ -79,13 +107,17 @@ public final class SortedReplay {
 
         @Override
         public void onPartition(long idMsb, long idLsb, int partition, int previousSegment) {
-            row = tables.partitions.findOrAdd(idMsb, idLsb, partition);
+            start(tables.partitions.findOrAdd(idMsb, idLsb, partition));
         }
 
         @Override
         public void onBatch(long lsn, ByteBuffer batch, long position) {
             epochs.merge(BatchHeader.leaderEpoch(batch, 0), lsn, Math::min);
-            tables.onBatch(row, batch, 0);
+            if (isCopy(batch)) {
+                tables.onSortedCopy(row, batch, 0, sourceEpoch(batch));
+            } else {
+                tables.onBatch(row, batch, 0);
+            }
             entries++;
         }
 
@@ -102,6 +134,9 @@ public final class SortedReplay {
                 long idLsb = EntryHeader.topicIdLsb(entry, 0);
                 if (EntryHeader.type(entry, 0) == EntryType.LOG_START) {
                     tables.onLogStart(idMsb, idLsb, EntryHeader.partition(entry, 0), EntryHeader.baseOffset(entry, 0));
+                } else if (EntryHeader.type(entry, 0) == EntryType.COPY_NOTE) {
+                    int noted = tables.partitions.findOrAdd(idMsb, idLsb, EntryHeader.partition(entry, 0));
+                    tables.onCopyNote(noted, EntryHeader.copyNote(entry, 0), TransactionTable.SETTLED);
                 } else if (EntryHeader.type(entry, 0) == EntryType.TOPIC_DELETED) {
                     tables.onTopicDeleted(idMsb, idLsb);
                 }
@@ -125,30 +160,33 @@ public final class SortedReplay {
             throws IOException {
         for (CompactedSet.Member member : set.members()) {
             spill.run(tables);
-            SortedFile.forEach(store, member.segment().file().path(), logTag, new SortedFile.Visitor() {
-                private int row;
-
+            SortedFile.forEach(store, member.segment().file().path(), logTag, new PartitionReplay() {
                 @Override
                 public void onPartition(long idMsb, long idLsb, int partition, int previousSegment) {
-                    row = knownOnly
-                            ? tables.partitions.find(idMsb, idLsb, partition)
-                            : tables.partitions.findOrAdd(idMsb, idLsb, partition);
+                    start(
+                            knownOnly
+                                    ? tables.partitions.find(idMsb, idLsb, partition)
+                                    : tables.partitions.findOrAdd(idMsb, idLsb, partition));
                 }
 
                 @Override
                 public void onBatch(long lsn, ByteBuffer batch, long position) {
+                    if (row >= 0 && isCopy(batch)) {
+                        CopyState before = tables.partitions.copy(row);
+                        tables.partitions.setCopy(row, before.withSortedBatch(batch, 0, sourceEpoch(batch)));
+                    }
                     if (row >= 0) {
-                        applyCompacted(tables, row, batch);
+                        applyCompacted(tables, row, batch, isCopy(batch));
                     }
                 }
             });
         }
     }
 
-    private static void applyCompacted(LogTables tables, int row, ByteBuffer batch) {
+    private static void applyCompacted(LogTables tables, int row, ByteBuffer batch, boolean copied) {
         long lastOffset = BatchHeader.lastOffset(batch, 0);
         tables.partitions.setNextOffset(row, Math.max(tables.partitions.nextOffset(row), lastOffset + 1));
-        long producerId = BatchHeader.producerId(batch, 0);
+        long producerId = copied ? -1 : BatchHeader.producerId(batch, 0);
         int known = producerId < 0 ? -1 : tables.producers.find(row, producerId);
         if (producerId >= 0 && (known < 0 || tables.producers.lastOffset(known) < lastOffset)) {
             tables.producers.onBatch(row, batch, 0, 0);

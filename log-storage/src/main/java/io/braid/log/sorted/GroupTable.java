@@ -1,6 +1,7 @@
 package io.braid.log.sorted;
 
 import io.braid.log.index.PartitionKey;
+import io.braid.log.table.CopyState;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * size * 8 + flags       1 new partition, 2 new topic, 4 new leader epoch
  * topic id               16 bytes, only with flag 2
  * partition, previous    only with flag 1; previous is the ordinal of the partition's previous segment, or -1
+ * copied end, its epoch  only with flag 1 in a group with copies; see {@link CopyState}
  * leader epoch           only with flag 4
  * base offset, LSN       the LSN is -1 if unknown
  * </pre>
@@ -28,29 +30,33 @@ final class GroupTable {
     private static final int FLAG_BITS = 3;
 
     /** An upper bound on a row plus the padding of the table. */
-    private static final int MAX_ROW_BYTES = 96;
+    private static final int MAX_ROW_BYTES = 112;
 
+    private final boolean hasCopies;
     private ByteBuffer bytes;
     private int rows;
     private PartitionKey key = new PartitionKey(0, 0, 0);
     private int previousSegment;
+    private long copiedEnd;
+    private int sourceEpoch;
     private int sizeBytes;
     private int leaderEpoch;
     private long baseOffset;
     private long lsn;
 
     /** Starts an empty table for writing. */
-    GroupTable() {
-        this(ByteBuffer.allocate(4096));
+    GroupTable(boolean hasCopies) {
+        this(ByteBuffer.allocate(4096), hasCopies);
     }
 
     /** Starts reading a table whose CRC has been verified. */
-    GroupTable(ByteBuffer bytes) {
+    GroupTable(ByteBuffer bytes, boolean hasCopies) {
+        this.hasCopies = hasCopies;
         this.bytes = bytes;
     }
 
     /** Appends the row of the batch between the buffer's position and limit. */
-    void add(PartitionKey owner, int previous, long batchLsn, ByteBuffer batch) {
+    void add(PartitionKey owner, int previous, CopyState copy, long batchLsn, ByteBuffer batch) {
         if (bytes.remaining() < MAX_ROW_BYTES) {
             bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), 2 * bytes.capacity()))
                     .position(bytes.position());
@@ -71,6 +77,12 @@ final class GroupTable {
             put(previous - previousSegment);
             key = owner;
             previousSegment = previous;
+        }
+        if (newPartition && hasCopies) {
+            put(copy.endOffset() - copiedEnd);
+            put((long) copy.sourceEpoch() - sourceEpoch);
+            copiedEnd = copy.endOffset();
+            sourceEpoch = copy.sourceEpoch();
         }
         if (epoch != leaderEpoch) {
             put(epoch - leaderEpoch);
@@ -109,6 +121,10 @@ final class GroupTable {
             key = new PartitionKey(key.idMsb(), key.idLsb(), key.partition() + (int) ByteUtils.readVarlong(bytes));
             previousSegment += (int) ByteUtils.readVarlong(bytes);
         }
+        if ((head & NEW_PARTITION) != 0 && hasCopies) {
+            copiedEnd += ByteUtils.readVarlong(bytes);
+            sourceEpoch += (int) ByteUtils.readVarlong(bytes);
+        }
         if ((head & NEW_EPOCH) != 0) {
             leaderEpoch += (int) ByteUtils.readVarlong(bytes);
         }
@@ -123,6 +139,18 @@ final class GroupTable {
 
     int previousSegment() {
         return previousSegment;
+    }
+
+    boolean hasCopies() {
+        return hasCopies;
+    }
+
+    long copiedEnd() {
+        return copiedEnd;
+    }
+
+    int sourceEpoch() {
+        return sourceEpoch;
     }
 
     int sizeBytes() {

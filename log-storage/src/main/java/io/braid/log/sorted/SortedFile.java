@@ -34,6 +34,13 @@ public final class SortedFile implements AutoCloseable {
         default void onPartition(long idMsb, long idLsb, int partition, int previousSegment) throws IOException {}
 
         /**
+         * Follows {@link #onPartition} if the partition's batches below an offset are copies from another cluster.
+         *
+         * @param sourceEpoch the source's leader epoch of the batch that ends at that offset, or -1
+         */
+        default void onCopies(long copiedEnd, int sourceEpoch) {}
+
+        /**
          * Receives a valid batch of the current partition at {@code position} in the file.
          *
          * @param lsn the LSN of its entry, or -1 if unknown
@@ -176,7 +183,7 @@ public final class SortedFile implements AutoCloseable {
                 }
             } else if (section.type() == SortedFormat.BATCHES) {
                 batches(at, section, visitor);
-            } else if (section.type() == SortedFormat.GROUP) {
+            } else if (section.isGroup()) {
                 group(at, section, visitor);
             }
             sections += sections >= 0 ? 1 : 0;
@@ -215,12 +222,15 @@ public final class SortedFile implements AutoCloseable {
 
     /** Visits a group section. Its table has the size of each batch, so a corrupt batch does not hide the others. */
     private void group(long start, SortedFormat.Section section, Visitor visitor) throws IOException {
-        GroupTable table = new GroupTable(table(start, section));
+        GroupTable table = groupTable(start, section);
         long at = start + SortedFormat.HEADER_BYTES;
         for (int i = 0; i < section.count(); i++) {
             if (table.next()) {
                 PartitionKey key = table.key();
                 visitor.onPartition(key.idMsb(), key.idLsb(), key.partition(), table.previousSegment());
+                if (table.copiedEnd() > 0) {
+                    visitor.onCopies(table.copiedEnd(), table.sourceEpoch());
+                }
             }
             ByteBuffer batch = emptyBuffer(table.sizeBytes());
             if (ahead.read(reader, batch, at)
@@ -242,7 +252,7 @@ public final class SortedFile implements AutoCloseable {
         try (SortedFile file = open(store, path, logTag)) {
             SortedFormat.Section section = file.head(SortedFormat.HEADER_BYTES);
             section = section == null ? null : file.head(next(SortedFormat.HEADER_BYTES, section));
-            return section != null && section.type() == SortedFormat.GROUP;
+            return section != null && section.isGroup();
         }
     }
 
@@ -268,8 +278,8 @@ public final class SortedFile implements AutoCloseable {
                 for (int i = 0; i < section.count(); i++) {
                     lsns[found++] = SortedFormat.lsn(table, i);
                 }
-            } else if (section.type() == SortedFormat.GROUP) {
-                GroupTable table = new GroupTable(table(at, section));
+            } else if (section.isGroup()) {
+                GroupTable table = groupTable(at, section);
                 for (int i = 0; i < section.count(); i++) {
                     table.next();
                     lsns[found++] = table.lsn();
@@ -294,6 +304,10 @@ public final class SortedFile implements AutoCloseable {
         }
         ByteBuffer table = section.rows() == 0 ? NO_TABLE : table(at, section);
         return SortedFormat.isIntact(read(at, SortedFormat.HEADER_BYTES), table) ? section : null;
+    }
+
+    private GroupTable groupTable(long at, SortedFormat.Section section) throws IOException {
+        return new GroupTable(table(at, section), section.type() == SortedFormat.GROUP_WITH_COPIES);
     }
 
     /** Reads a section's table into a new buffer. */

@@ -29,7 +29,7 @@ import java.util.zip.CRC32C;
  *
  * section: 64-byte header, data, table
  *  0 CRC32C           uint32  covers the rest of the header and the table
- *  4 type             int8    1 controls, 2 batches, 3 end of the sections, 4 group
+ *  4 type             int8    1 controls, 2 batches, 3 end of the sections, 4 group, 5 group with copies
  *  5 flags            int8    bit 0: a reader that does not know the type must reject the file
  *  6 zero             2 bytes
  *  8 topic id         16 bytes
@@ -77,6 +77,8 @@ final class SortedFormat {
     static final byte BATCHES = 2;
     static final byte END = 3;
     static final byte GROUP = 4;
+    /** A group that may hold copied batches. Requires {@code metadata.version} 11. */
+    static final byte GROUP_WITH_COPIES = 5;
 
     private static final int LOG_TAG = 12;
     private static final int HEADER_CRC = 60;
@@ -97,11 +99,15 @@ final class SortedFormat {
             long dataBytes,
             int previousSegment) {
         boolean isKnown() {
-            return type >= CONTROLS && type <= GROUP;
+            return type >= CONTROLS && type <= GROUP_WITH_COPIES;
         }
 
         boolean hasBatches() {
-            return type == BATCHES || type == GROUP;
+            return type == BATCHES || isGroup();
+        }
+
+        boolean isGroup() {
+            return type == GROUP || type == GROUP_WITH_COPIES;
         }
 
         int tableBytes() {

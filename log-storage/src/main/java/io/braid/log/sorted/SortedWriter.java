@@ -7,6 +7,7 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.index.SortedIndexBuilder;
+import io.braid.log.table.CopyState;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,6 +38,7 @@ public final class SortedWriter implements AutoCloseable {
 
     private PartitionKey key;
     private int previousSegment;
+    private CopyState copy = CopyState.NONE;
     /** The start of the current section, or -1 before its first batch. */
     private long section = -1;
 
@@ -83,9 +85,19 @@ public final class SortedWriter implements AutoCloseable {
      * @param previous the ordinal of the partition's previous segment, or -1
      */
     public void begin(PartitionKey partition, int previous) throws IOException {
-        if (!packed || out.position() - section >= GROUP_BYTES) {
+        begin(partition, previous, CopyState.NONE);
+    }
+
+    /** Starts a partition that may have copied batches, which a replay must be able to tell from the others. */
+    public void begin(PartitionKey partition, int previous, CopyState state) throws IOException {
+        boolean hasCopies = state.endOffset() > 0;
+        if (hasCopies && !packed) {
+            throw new IllegalStateException("the format of metadata.version 9 cannot hold the copies of " + partition);
+        }
+        if (!packed || out.position() - section >= GROUP_BYTES || (hasCopies && section >= 0 && !group.hasCopies())) {
             endBatches();
         }
+        copy = state;
         key = partition;
         previousSegment = previous;
     }
@@ -101,12 +113,12 @@ public final class SortedWriter implements AutoCloseable {
             out.zeros(SortedFormat.align(out.position()) - out.position());
             section = out.position();
             out.zeros(SortedFormat.HEADER_BYTES);
-            group = packed ? new GroupTable() : null;
+            group = packed ? new GroupTable(copy.endOffset() > 0) : null;
         }
         int at = batch.position();
         int size = batch.remaining();
         if (packed) {
-            group.add(key, previousSegment, lsn, batch);
+            group.add(key, previousSegment, copy, lsn, batch);
         } else {
             table = table.hasRemaining()
                     ? table
@@ -122,7 +134,7 @@ public final class SortedWriter implements AutoCloseable {
                 out.position(),
                 size,
                 BatchHeader.leaderEpoch(batch, at),
-                newestTimestamp(batch, at),
+                BatchHeader.newestTimestamp(batch, at),
                 lsn);
         out.write(batch.duplicate());
         batches++;
@@ -131,14 +143,10 @@ public final class SortedWriter implements AutoCloseable {
         endLsn = Math.max(endLsn, lsn + 1);
     }
 
-    /** Returns the timestamp to index for a batch. An empty batch has none, regardless of its header. */
-    public static long newestTimestamp(ByteBuffer buffer, int batch) {
-        return BatchHeader.count(buffer, batch) == 0 ? -1 : BatchHeader.maxTimestamp(buffer, batch);
-    }
-
     private void endBatches() throws IOException {
         if (section >= 0 && packed) {
-            endSection(section, SortedFormat.GROUP, NO_KEY, group.rows(), -1, group.finish());
+            byte type = group.hasCopies() ? SortedFormat.GROUP_WITH_COPIES : SortedFormat.GROUP;
+            endSection(section, type, NO_KEY, group.rows(), -1, group.finish());
         } else if (section >= 0) {
             int count = table.position() / SortedFormat.ROW_BYTES;
             endSection(section, SortedFormat.BATCHES, key, count, previousSegment, table.flip());

@@ -103,7 +103,7 @@ public final class LogTables implements AutoCloseable {
 
     /** Returns the memory of the cached rows, without free rows. */
     public long cachedBytes() {
-        return (long) partitions.cachedRows() * PartitionTable.ROW_BYTES
+        return (long) partitions.cachedRows() * partitions.rowBytes()
                 + (long) producers.cachedRows() * ProducerRow.BYTES
                 + (long) loader.deletedTopics() * OTHER_CHANGE_BYTES
                 + transactions.cachedBytes();
@@ -111,7 +111,7 @@ public final class LogTables implements AutoCloseable {
 
     /** Returns the approximate memory of the changes that the runs lack. */
     public long unflushedBytes() {
-        return (partitions.changes() - flushed.partitions()) * PartitionTable.ROW_BYTES
+        return (partitions.changes() - flushed.partitions()) * partitions.rowBytes()
                 + (producers.changes() - flushed.producers()) * ProducerRow.BYTES
                 + (transactions.aborts() - flushed.aborts() + loader.deletedTopics()) * OTHER_CHANGE_BYTES;
     }
@@ -240,12 +240,49 @@ public final class LogTables implements AutoCloseable {
      * @param lsn the entry's LSN if it may be undone, otherwise {@link TransactionTable#SETTLED}
      */
     public void onBatch(int row, ByteBuffer buffer, int at, long lsn) {
-        int size = BatchHeader.sizeInBytes(buffer, at);
-        long lastOffset = BatchHeader.lastOffset(buffer, at);
-        partitions.setNextOffset(row, lastOffset + 1);
-        partitions.addBytes(row, size);
+        extend(row, buffer, at);
         producers.onBatch(row, buffer, at, nowMs);
         transactions.onBatch(row, buffer, at, lsn);
+    }
+
+    private void extend(int row, ByteBuffer buffer, int at) {
+        partitions.setNextOffset(row, BatchHeader.lastOffset(buffer, at) + 1);
+        partitions.addBytes(row, BatchHeader.sizeInBytes(buffer, at));
+    }
+
+    /**
+     * Like {@link #onBatch(int, ByteBuffer, int, long)}, for a batch from another cluster. Its producer stays out of the
+     * producer table, where it would make the batches of a local producer with the same id look like duplicates.
+     *
+     * @param note see {@link CopyNote#ofBatch}
+     */
+    public void onCopiedBatch(int row, ByteBuffer buffer, int at, long note, long lsn) {
+        extend(row, buffer, at);
+        partitions.setCopy(row, partitions.copy(row).withBatch(buffer, at, note));
+        transactions.onBatch(row, buffer, at, lsn);
+    }
+
+    /**
+     * Like {@link #onCopiedBatch}, for a batch from a sorted segment, which has no note.
+     *
+     * @param sourceEpoch the source's leader epoch of the batch, or -1
+     */
+    public void onSortedCopy(int row, ByteBuffer buffer, int at, int sourceEpoch) {
+        extend(row, buffer, at);
+        partitions.setCopy(row, partitions.copy(row).withSortedBatch(buffer, at, sourceEpoch));
+        transactions.onBatch(row, buffer, at, TransactionTable.SETTLED);
+    }
+
+    /**
+     * Applies a {@link CopyNote} that has no batch.
+     *
+     * @param lsn the entry's LSN if it may be undone, otherwise {@link TransactionTable#SETTLED}
+     */
+    public void onCopyNote(int row, long note, long lsn) {
+        partitions.setCopy(row, partitions.copy(row).withNote(note));
+        if ((note & CopyNote.DROP_TRANSACTION) != 0) {
+            transactions.dropOldest(row, partitions.nextOffset(row), lsn);
+        }
     }
 
     /** Like {@link #onLogStart(long, long, int, long, long)}, for an entry that will never be undone. */

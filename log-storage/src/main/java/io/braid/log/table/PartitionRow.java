@@ -34,7 +34,7 @@ final class PartitionRow {
 
     private PartitionRow() {}
 
-    static PartitionState state(RowView rows, int row, long firstOpenOffset, AbortedRanges aborted) {
+    static PartitionState state(RowView rows, int row, long firstOpenOffset, AbortedRanges aborted, CopyState copy) {
         return new PartitionState(
                 rows.getLong(row, ID_MSB),
                 rows.getLong(row, ID_LSB),
@@ -45,6 +45,7 @@ final class PartitionRow {
                 rows.getInt(row, NEWEST_SEGMENT),
                 rows.getInt(row, NEWEST_ACTIVE_ROW),
                 firstOpenOffset,
-                aborted);
+                aborted,
+                copy);
     }
 }

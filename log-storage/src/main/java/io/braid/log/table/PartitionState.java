@@ -21,7 +21,8 @@ public record PartitionState(
         int newestSegment,
         int newestActiveRow,
         long firstOpenOffset,
-        AbortedRanges aborted) {
+        AbortedRanges aborted,
+        CopyState copy) {
 
     @FunctionalInterface
     public interface Visitor {

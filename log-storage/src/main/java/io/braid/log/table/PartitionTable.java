@@ -41,6 +41,7 @@ public final class PartitionTable {
     static final int MIN_TRIMMED_ROWS = 512;
 
     private final RowChunks rows = new RowChunks(PartitionRow.BYTES);
+    private final CopyRows copies = new CopyRows();
     private final BitSet used = new BitSet();
 
     /** The rows that were looked up since eviction last visited them. */
@@ -123,7 +124,8 @@ public final class PartitionTable {
         if (partition < 0) {
             throw new IllegalArgumentException("partition=" + partition);
         }
-        int row = cache(new PartitionState(idMsb, idLsb, partition, 0, 0, 0, NONE, NONE, 0, AbortedRanges.NONE));
+        int row = cache(new PartitionState(
+                idMsb, idLsb, partition, 0, 0, 0, NONE, NONE, 0, AbortedRanges.NONE, CopyState.NONE));
         hasAllProducers(row, true);
         onChanged(row);
         size++;
@@ -144,6 +146,7 @@ public final class PartitionTable {
         rows.setInt(row, NEWEST_ACTIVE_ROW, NONE);
         rows.setInt(row, PRODUCERS, NONE);
         rows.setInt(row, GENERATION, Generations.LOADED);
+        copies.set(row, state.copy());
         hasAllProducers(row, false);
         link(row);
         return row;
@@ -183,6 +186,7 @@ public final class PartitionTable {
         }
         byPartition.remove(row);
         rows.setInt(row, PARTITION, NONE);
+        copies.set(row, CopyState.NONE);
         used.clear(row);
         firstFree = Math.min(firstFree, row);
         cachedRows--;
@@ -207,6 +211,7 @@ public final class PartitionTable {
     int moveDown(int row) {
         int to = allocate();
         int partition = partition(row);
+        copies.set(to, copies.get(row));
         evict(row);
         rows.copy(rows, row, to);
         rows.setInt(to, PARTITION, partition);
@@ -221,6 +226,7 @@ public final class PartitionTable {
         }
         limit = used.length();
         rows.truncate(limit);
+        copies.truncate(limit);
         byPartition = new LinearHash(new PartitionLinks(), 1);
         byTopic = new LinearHash(new TopicLinks(), 4);
         forEachCached(this::link);
@@ -329,6 +335,30 @@ public final class PartitionTable {
         rows.setLong(row, NEXT_OFFSET, offset);
     }
 
+    /** Returns the offset below which the partition's batches are copies from another cluster. */
+    public long copiedEnd(int row) {
+        return copies.endOffset(row);
+    }
+
+    public CopyState copy(int row) {
+        return copies.get(row);
+    }
+
+    public void setCopy(int row, CopyState state) {
+        onChanged(row);
+        copies.set(row, state);
+    }
+
+    /** Returns whether any partition that was ever cached had a copy's state. */
+    public boolean hasCopies() {
+        return copies.isUsed();
+    }
+
+    /** Returns the memory of a cached row. */
+    int rowBytes() {
+        return hasCopies() ? ROW_BYTES + CopyRows.BYTES : ROW_BYTES;
+    }
+
     /** Returns the size of the partition's live batches, as tracked by {@link #addBytes}. */
     public long sizeBytes(int row) {
         return rows.getLong(row, SIZE_BYTES);
@@ -424,7 +454,7 @@ public final class PartitionTable {
      */
     public boolean allOfTopicMatch(long idMsb, long idLsb, Predicate<PartitionState> test) {
         for (int row = firstOfTopic(idMsb, idLsb); row != NONE; row = rows.getInt(row, TOPIC_NEXT)) {
-            if (!test.test(PartitionRow.state(rows.view(), row, nextOffset(row), AbortedRanges.NONE))) {
+            if (!test.test(PartitionRow.state(rows.view(), row, nextOffset(row), AbortedRanges.NONE, copy(row)))) {
                 return false;
             }
         }
@@ -448,12 +478,13 @@ public final class PartitionTable {
      * later.
      */
     public PartitionTableSnapshot snapshot() {
-        return new PartitionTableSnapshot(rows.snapshot(), byPartition.snapshot(), size, cachedRows, added, limit);
+        return new PartitionTableSnapshot(
+                rows.snapshot(), copies.snapshot(), byPartition.snapshot(), size, cachedRows, added, limit);
     }
 
     /** Returns the exact heap size of this table's arrays. */
     public long heapBytes() {
-        return rows.heapBytes() + byPartition.heapBytes() + byTopic.heapBytes();
+        return rows.heapBytes() + copies.heapBytes() + byPartition.heapBytes() + byTopic.heapBytes();
     }
 
     static int hash(long idMsb, long idLsb, int partition) {

@@ -6,6 +6,7 @@ import java.util.function.IntConsumer;
 /** A snapshot of the cached rows of a {@link PartitionTable}, with the same row numbers. {@link TableSnapshot} has all partitions. Immutable and thread-safe. */
 public final class PartitionTableSnapshot {
     private final RowView rows;
+    private final CopyRows.Snapshot copies;
     private final LinearHash.Buckets byPartition;
     private final int size;
     private final int cachedRows;
@@ -13,8 +14,15 @@ public final class PartitionTableSnapshot {
     private final int limit;
 
     PartitionTableSnapshot(
-            RowView rows, LinearHash.Buckets byPartition, int size, int cachedRows, long added, int limit) {
+            RowView rows,
+            CopyRows.Snapshot copies,
+            LinearHash.Buckets byPartition,
+            int size,
+            int cachedRows,
+            long added,
+            int limit) {
         this.rows = rows;
+        this.copies = copies;
         this.byPartition = byPartition;
         this.size = size;
         this.cachedRows = cachedRows;
@@ -89,7 +97,7 @@ public final class PartitionTableSnapshot {
     }
 
     PartitionState state(int row, long firstOpenOffset, AbortedRanges aborted) {
-        return PartitionRow.state(rows, row, firstOpenOffset, aborted);
+        return PartitionRow.state(rows, row, firstOpenOffset, aborted, copies.get(row));
     }
 
     int generation(int row) {

@@ -61,6 +61,15 @@ final class StateEntries {
                     .putSigned(last - aborted.stableOffset(i));
             previous = last;
         }
+        CopyState copy = state.copy();
+        if (!copy.isNone()) {
+            value.putSigned(state.nextOffset() - copy.endOffset())
+                    .putSigned(copy.sourceEpoch())
+                    .putSigned(copy.lastCrc())
+                    .putSigned(copy.lastTimestampMs())
+                    .put(copy.syncedMs() / 1000)
+                    .putSigned(copy.fault());
+        }
         return value;
     }
 
@@ -90,7 +99,18 @@ final class StateEntries {
                 newestSegment,
                 -1,
                 nextOffset,
-                aborted);
+                aborted,
+                value.remaining() == 0 ? CopyState.NONE : readCopy(value, nextOffset));
+    }
+
+    private static CopyState readCopy(StateValue value, long nextOffset) {
+        return new CopyState(
+                nextOffset - value.getSigned(),
+                (int) value.getSigned(),
+                (int) value.getSigned(),
+                value.getSigned(),
+                value.get() * 1000,
+                (byte) value.getSigned());
     }
 
     static StateValue write(StateValue value, ProducerState state) {

@@ -57,12 +57,13 @@ public final class TransactionTable {
     }
 
     /**
-     * Applies a batch. Non-transactional batches have no effect.
+     * Applies a batch. Non-transactional batches have no effect, and neither have batches that a source's compaction has
+     * emptied.
      *
      * @param lsn the entry's LSN, or {@link #SETTLED}
      */
     public void onBatch(int partitionRow, ByteBuffer buffer, int at, long lsn) {
-        if (!BatchHeader.isTransactional(buffer, at)) {
+        if (!BatchHeader.isTransactional(buffer, at) || BatchHeader.count(buffer, at) == 0) {
             return;
         }
         long producerId = BatchHeader.producerId(buffer, at);
@@ -93,7 +94,18 @@ public final class TransactionTable {
         }
     }
 
-    private long firstOpen(int partitionRow, long otherwise) {
+    /** Ends the partition's oldest open transaction, if there is one, without a marker. Its records are deleted. */
+    void dropOldest(int partitionRow, long nextOffset, long lsn) {
+        for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
+            if (!open.hasEnded(row)) {
+                end(row, true, lsn, nextOffset);
+                return;
+            }
+        }
+    }
+
+    /** Returns the first offset of the partition's oldest open transaction, or {@code otherwise} if there is none. */
+    public long firstOpen(int partitionRow, long otherwise) {
         for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
             if (!open.hasEnded(row)) {
                 return open.firstOffset(row);
@@ -310,6 +322,15 @@ public final class TransactionTable {
             }
         }
         return Map.copyOf(found);
+    }
+
+    /** Returns the number of open transactions in a partition. */
+    public int openCount(int partitionRow) {
+        int count = 0;
+        for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
+            count += open.hasEnded(row) ? 0 : 1;
+        }
+        return count;
     }
 
     /** Returns the number of open transactions, counting each once per partition. */

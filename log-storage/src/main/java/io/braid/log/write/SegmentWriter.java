@@ -242,7 +242,7 @@ public final class SegmentWriter implements AutoCloseable {
                     headers,
                     i * SCRATCH_BYTES + FRAME_BYTES,
                     entries.type(i),
-                    entries.counts(),
+                    EntryHeader.version(entries.counts(), entries.isCopiedBatch(i)),
                     entries.lsn(i),
                     entries.leaderEpoch(i),
                     entries.idMsb(i),

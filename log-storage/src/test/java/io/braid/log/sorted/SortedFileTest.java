@@ -218,7 +218,7 @@ class SortedFileTest {
                 ByteBuffer more = ByteBuffer.allocate(end + 3 * SortedFormat.HEADER_BYTES)
                         .put(written, 0, end)
                         .put(SortedFormat.sectionHeader(
-                                new SortedFormat.Section((byte) 5, required, 0, 0, 0, 1, 0, 64, -1), none, TAG))
+                                new SortedFormat.Section((byte) 99, required, 0, 0, 0, 1, 0, 64, -1), none, TAG))
                         .put(new byte[64])
                         .put(SortedFormat.sectionHeader(
                                 new SortedFormat.Section(SortedFormat.END, true, 0, 0, 0, all.size() + 2, 0, 0, -1),

@@ -121,6 +121,11 @@ public final class BatchHeader {
         return buffer.getLong(batch + MAX_TIMESTAMP);
     }
 
+    /** Returns the highest timestamp of the batch's records, or -1 if compaction has removed them all. */
+    public static long newestTimestamp(ByteBuffer buffer, int batch) {
+        return count(buffer, batch) == 0 ? -1 : maxTimestamp(buffer, batch);
+    }
+
     /** Returns -1 for a non-idempotent producer. */
     public static long producerId(ByteBuffer buffer, int batch) {
         return buffer.getLong(batch + PRODUCER_ID);

@@ -16,6 +16,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 public final class EndOfTransaction {
     private static final int TIMESTAMP_DELTA = BatchHeader.SIZE + 2;
     private static final int TYPE = BatchHeader.SIZE + 7;
+    private static final int KEY_BYTES = 4;
     private static final short COMMIT = 1;
 
     private EndOfTransaction() {}
@@ -33,7 +34,24 @@ public final class EndOfTransaction {
                 .buffer();
     }
 
-    /** Returns whether a transaction marker is a commit. */
+    /** Returns whether a complete control batch has the layout that {@link #commits} requires. */
+    public static boolean isMarker(ByteBuffer buffer, int batch) {
+        int end = batch + BatchHeader.sizeInBytes(buffer, batch);
+        int at = batch + TIMESTAMP_DELTA;
+        while (at < end && buffer.get(at) < 0) {
+            at++;
+        }
+        int type = at + TYPE - TIMESTAMP_DELTA;
+        return BatchHeader.count(buffer, batch) == 1
+                && BatchHeader.compression(buffer, batch) == 0
+                && type + Short.BYTES <= end
+                && buffer.get(batch + BatchHeader.SIZE) == 2 * (end - batch - BatchHeader.SIZE - 1)
+                && buffer.get(at + 1) == 0
+                && buffer.get(at + 2) == 2 * KEY_BYTES
+                && (buffer.getShort(type) & ~COMMIT) == 0;
+    }
+
+    /** Returns whether a transaction marker, which must have its record, is a commit. */
     public static boolean commits(ByteBuffer buffer, int batch) {
         // The timestamp delta, a varint, takes more than one byte once compaction has set a delete horizon.
         int shift = 0;

@@ -86,7 +86,7 @@ public final class DeleteRecordsHandler
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
         TopicSettings effective = settings.apply(image, topic);
-        if (effective.compact() && !effective.delete()) {
+        if (topic.isMirrored() || (effective.compact() && !effective.delete())) {
             return Errors.POLICY_VIOLATION;
         }
         return partition.request < HIGH_WATERMARK ? Errors.OFFSET_OUT_OF_RANGE : Errors.NONE;

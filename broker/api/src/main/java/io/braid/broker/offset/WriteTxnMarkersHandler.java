@@ -70,6 +70,9 @@ public final class WriteTxnMarkersHandler
                 || named.partition() >= topic.get().partitionCount()) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
+        if (topic.get().isMirrored()) {
+            return CompletableFuture.completedFuture(Errors.POLICY_VIOLATION); // only the source ends these
+        }
         CompletableFuture<Errors> response = new CompletableFuture<>();
         shards.endIn(
                 topic.get().shardOf(named.partition()),

@@ -165,6 +165,9 @@ public final class ProduceHandler implements ApiHandler {
             error = Errors.INVALID_TOPIC_EXCEPTION;
             message = name + " is a view of the topics with the prefix "
                     + topic.get().viewOf() + " and is read-only; write to those topics instead";
+        } else if (error == Errors.NONE && topic.get().isMirrored()) {
+            error = Errors.POLICY_VIOLATION;
+            message = topic.get().mirror().orElseThrow().readOnlyMessage(name);
         }
         if (error == Errors.NONE) {
             message = rules.writeBlock(now, topic.get()).orElse(null);

@@ -78,6 +78,11 @@ public final class CompactedTopics implements CompactionPolicy {
     }
 
     @Override
+    public boolean keepsCommitMarkers() {
+        return image.metadataVersion() >= MetadataVersion.MIRRORING;
+    }
+
+    @Override
     public long version() {
         return version;
     }

@@ -4,7 +4,6 @@ import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.SharedLog;
 import io.braid.log.table.RowPrefetch;
-import io.braid.protocol.records.BatchHeader;
 import java.util.ArrayDeque;
 import java.util.function.ObjLongConsumer;
 import org.agrona.collections.Int2IntCounterMap;
@@ -76,7 +75,7 @@ final class ParkedAppends {
                         append.topicId().getMostSignificantBits(),
                         append.topicId().getLeastSignificantBits(),
                         append.partition(),
-                        BatchHeader.producerId(append.batch(), append.batch().position()));
+                        append.producerId());
             }
         }
         if (rows.isEmpty() && (loading.isEmpty() || !sharesPartition(task))) {

@@ -34,6 +34,11 @@ final class RowReads {
         requested.add(new Read(rows, then));
     }
 
+    /** Runs a task that reads files on a reader thread. */
+    void execute(Runnable task) {
+        readers.execute(task);
+    }
+
     private void start() {
         List<Read> job = requested;
         requested = new ArrayList<>();

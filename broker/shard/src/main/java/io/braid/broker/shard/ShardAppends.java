@@ -137,6 +137,7 @@ final class ShardAppends {
         long countBefore = replica.appendedBatches();
         long recordsBefore = replica.appendedRecords();
         long bytesBefore = replica.appendedBytes();
+        long lsnBefore = replica.nextLsn();
         Exception failure = null;
         try {
             replica.append(batches, nowMs);
@@ -148,6 +149,8 @@ final class ShardAppends {
                     (int) (replica.appendedBatches() - countBefore),
                     replica.appendedRecords() - recordsBefore,
                     replica.appendedBytes() - bytesBefore);
+        } else if (failure == null && replica.nextLsn() > lsnBefore) {
+            host.onControlEntry();
         }
         if (failure != null) {
             host.onAppendFailed(failure, nowMs);

@@ -66,6 +66,7 @@ final class ShardHost implements TransactionParticipant.Host {
     private final TransactionParticipant transactions;
     private final ShardDeletions deletions;
     private final ClosedTopics closed;
+    private final CopiedPartitions copies;
     private final EpochResumption resumption;
     private final InSyncWithdrawal withdrawal;
     private final InSyncChanges inSync;
@@ -99,6 +100,7 @@ final class ShardHost implements TransactionParticipant.Host {
         this.transactions = new TransactionParticipant(this, store, replica, context.transactions());
         this.deletions = new ShardDeletions(this, store, replica, log.retentionChecks(), context.background());
         this.closed = new ClosedTopics(this, store, replica);
+        this.copies = new CopiedPartitions(this, store, replica);
         this.appends = new ShardAppends(this, replica, transactions, closed, context.counters());
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(
@@ -160,6 +162,10 @@ final class ShardHost implements TransactionParticipant.Host {
 
     ShardDeletions deletions() {
         return deletions;
+    }
+
+    CopiedPartitions copies() {
+        return copies;
     }
 
     ClosedTopics closed() {

@@ -166,12 +166,19 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
             TransactionTable transactions = log.transactions();
             IntArrayList rows = new IntArrayList();
             transactions.forEachOf(end.producerId(), row -> {
-                if (transactions.epoch(row, end.producerId()) <= end.producerEpoch()) {
+                if (!isCopied(row, end.producerId())
+                        && transactions.epoch(row, end.producerId()) <= end.producerEpoch()) {
                     rows.addInt(row);
                 }
             });
             append(rows, end, minInSyncReplicas, nowMs, response);
         }
+    }
+
+    /** Returns whether an open transaction belongs to a producer of another cluster, which may have any id. */
+    private boolean isCopied(int row, long producerId) {
+        return log.transactions().firstOffset(row, producerId)
+                < log.partitions().copiedEnd(row);
     }
 
     /** Implements {@link io.braid.broker.transaction.TransactionalShards#endIn}. */
@@ -292,7 +299,9 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         log.transactions().forEachOf(producerId, row -> {
             Uuid topic =
                     new Uuid(log.partitions().topicIdMsb(row), log.partitions().topicIdLsb(row));
-            open.add(new OpenPartition(topic, log.partitions().partition(row)));
+            if (!isCopied(row, producerId)) {
+                open.add(new OpenPartition(topic, log.partitions().partition(row)));
+            }
         });
         response.accept(Errors.NONE, open);
     }

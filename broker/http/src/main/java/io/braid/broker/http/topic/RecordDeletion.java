@@ -37,6 +37,10 @@ final class RecordDeletion {
                             ? "topic " + topic.name() + " is a view; delete the records from its source topics"
                             : "you cannot delete records from the internal topic " + topic.name());
         }
+        if (topic.isMirrored()) {
+            throw HttpError.of(
+                    Errors.POLICY_VIOLATION, topic.mirror().orElseThrow().readOnlyMessage(topic.name()));
+        }
         String before = call.query()
                 .text("before")
                 .orElseThrow(() -> HttpError.invalid(

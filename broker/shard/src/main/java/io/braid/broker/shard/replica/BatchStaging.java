@@ -34,6 +34,10 @@ final class BatchStaging {
         transactionLimit = limit;
     }
 
+    OpenTransactionLimit.Account transactionLimit() {
+        return transactionLimit;
+    }
+
     /** Returns the entries to append. The batches come last. */
     EntryBatch entries() {
         return entries;
@@ -188,7 +192,10 @@ final class BatchStaging {
                     store.producers().lastOffset(known));
             int newest = store.producers().lastSequence(known);
             boolean unclear = original.isPresent() && original.getAsLong() == PartitionView.GAVE_UP;
-            if (original.isPresent() && (!unclear || SequenceCheck.isShortlyAfter(newest, lastSequence))) {
+            // A copied batch can have the same producer id, epoch and sequences.
+            boolean own = original.isPresent()
+                    && (unclear || original.getAsLong() >= store.partitions().copiedEnd(row));
+            if (own && (!unclear || SequenceCheck.isShortlyAfter(newest, lastSequence))) {
                 // The search gives up if very many producers write to one partition. Sequences have no gaps, so the
                 // batch is most likely in the log. Clients treat the result as a success with an unknown offset.
                 duplicate(append, row, original.getAsLong());

@@ -35,4 +35,12 @@ public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage
         ClusterImage image = newest.get();
         return image.version() != version && image.topic(topicId).isEmpty();
     }
+
+    /** Returns whether the latest metadata lets a link append to the partition. */
+    boolean acceptsCopies(Uuid topicId, int partition) {
+        return newest.get()
+                .topic(topicId)
+                .filter(topic -> topic.acceptsCopies() && partition < topic.partitionCount())
+                .isPresent();
+    }
 }

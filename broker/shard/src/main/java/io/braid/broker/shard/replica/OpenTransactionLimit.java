@@ -56,6 +56,15 @@ public final class OpenTransactionLimit {
             return true;
         }
 
+        /** Counts copied transactions. They may fill only half of the limit, so that they leave room for local ones. */
+        boolean tryAddCopied(int count) {
+            if (open.get() + count > limit / 2) {
+                return false;
+            }
+            recount(counted + count);
+            return true;
+        }
+
         /** Replaces the running count, which misses replicated and ended transactions. */
         public void recount(long count) {
             if (count != counted) {

@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.protocol.AppendCondition;
+import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
@@ -20,6 +21,8 @@ public final class PartitionAppend {
     private final ByteBuffer batch;
     private final int minInSyncReplicas;
     private final long logAppendTimeMs;
+    /** Null unless this is a change of a mirrored partition, in which case {@link #batch} has any number of batches. */
+    private PartitionCopy copy;
 
     private Errors error = Errors.NONE;
     private String message;
@@ -49,6 +52,21 @@ public final class PartitionAppend {
         this.logAppendTimeMs = logAppendTimeMs;
     }
 
+    PartitionAppend(Uuid topicId, int partition, PartitionCopy copy, int minInSyncReplicas) {
+        this(topicId, partition, copy.batches().bytes(), minInSyncReplicas, -1);
+        this.copy = copy;
+    }
+
+    /** Returns the change of a mirrored partition, or null for a producer's batch. */
+    PartitionCopy copy() {
+        return copy;
+    }
+
+    /** Returns the id of the producer in this cluster, or -1 if there is none. */
+    public long producerId() {
+        return copy != null ? -1 : BatchHeader.producerId(batch, batch.position());
+    }
+
     /** Makes the append conditional on the partition ending at this offset. */
     public PartitionAppend onlyAt(long offset) {
         onlyAt = offset;
@@ -72,6 +90,10 @@ public final class PartitionAppend {
 
     boolean isTopicDeleted() {
         return fence != null && fence.isDeleted(topicId);
+    }
+
+    boolean acceptsCopies() {
+        return fence == null || fence.acceptsCopies(topicId, partition);
     }
 
     public Uuid topicId() {

@@ -8,12 +8,16 @@ import io.braid.log.entry.AppliedEntries;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.EpochEndLsn;
+import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -33,7 +37,7 @@ public final class ShardReplica {
     /** The maximum number of transaction markers in one document; together they take about 1 MiB. */
     private static final int MAX_ENDS = 1 << 13;
     /** The staged size at which a document is appended even if more batches are waiting. */
-    private static final int MAX_DOCUMENT_BYTES = 1 << 20;
+    static final int MAX_DOCUMENT_BYTES = 1 << 20;
 
     private final int shardId;
     private final ReplicaConfig config;
@@ -44,6 +48,8 @@ public final class ShardReplica {
     private final RejectedBatches rejected = new RejectedBatches();
 
     private ShardAssignment assignment;
+    /** Null until the first copy. */
+    private CopyStaging copyStaging;
     /** Null unless this broker leads. */
     private LeaderState leader;
     /** Null unless this broker follows a leader. */
@@ -157,24 +163,78 @@ public final class ShardReplica {
      */
     public void append(List<PartitionAppend> appends, long nowMs) throws IOException {
         int next = 0;
+        List<PartitionCopy> copies = List.of();
         try {
             while (next < appends.size()) {
                 PartitionAppend append = appends.get(next);
-                if (admit(append)) {
-                    int row = findOrAdd(append);
-                    if (staging.entries().bytes() > MAX_DOCUMENT_BYTES || staging.has(row)) {
-                        appendStaged(nowMs);
-                    }
-                    staging.stage(append, row, leader.leaderEpoch());
+                boolean admitted = admit(append);
+                if (admitted && append.copy() == null) {
+                    stage(append, nowMs);
+                } else if (admitted) {
+                    copies = copies.isEmpty() ? new ArrayList<>() : copies;
+                    copies.add(append.copy());
                 }
                 next++;
             }
             appendStaged(nowMs);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
+            copies.forEach(copy -> copy.asAppend().fail(Errors.KAFKA_STORAGE_ERROR, e.getMessage()));
             while (next < appends.size()) {
                 reject(appends.get(next++), Errors.KAFKA_STORAGE_ERROR, e.getMessage());
             }
             throw e;
+        }
+        if (!copies.isEmpty()) {
+            copyStaging = copyStaging == null ? new CopyStaging(store, commit, new CopyLeader()) : copyStaging;
+            copyStaging.append(copies, leader.leaderEpoch(), staging.transactionLimit(), nowMs);
+        }
+    }
+
+    private void stage(PartitionAppend append, long nowMs) throws IOException {
+        int row = findOrAdd(append);
+        // A promotion aborts the copied transactions, but an unclean election can lose those markers.
+        boolean aborts = hasCopiedTransactions(row);
+        if (aborts || staging.entries().bytes() > MAX_DOCUMENT_BYTES || staging.has(row)) {
+            appendStaged(nowMs);
+        }
+        if (aborts) {
+            abortCopiedTransactions(row, nowMs);
+        }
+        staging.stage(append, row, leader.leaderEpoch());
+    }
+
+    private boolean hasCopiedTransactions(int row) {
+        long copiedEnd = store.partitions().copiedEnd(row);
+        return copiedEnd > 0 && store.transactions().firstOpen(row, copiedEnd) < copiedEnd;
+    }
+
+    /** Appends an abort marker for each copied transaction that is open in a partition. The markers are not copies. */
+    public void abortCopiedTransactions(int row, long nowMs) throws IOException {
+        TransactionTable transactions = store.transactions();
+        for (long producerId : new TreeSet<>(transactions.openIn(row).keySet())) {
+            if (transactions.firstOffset(row, producerId) < store.partitions().copiedEnd(row)) {
+                short epoch = transactions.epoch(row, producerId);
+                appendEnds(new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, nowMs), nowMs);
+            }
+        }
+    }
+
+    /** Returns the position of a mirrored partition at the end of the log. The row is -1 if it has no state. */
+    public CopyPosition copyPosition(int row) {
+        return CopyStaging.position(store, row);
+    }
+
+    private final class CopyLeader implements CopyStaging.Leader {
+        @Override
+        public boolean commitImmediately() {
+            return ShardReplica.this.commitImmediately();
+        }
+
+        @Override
+        public void onAppended(int batches, long records, long bytes) {
+            appendedBatches += batches;
+            appendedRecords += records;
+            appendedBytes += bytes;
         }
     }
 
@@ -186,7 +246,7 @@ public final class ShardReplica {
             append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
         } else if (!leader.hasEnoughInSync(append.minInSyncReplicas())) {
             reject(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append));
-        } else if (append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {
+        } else if (append.copy() == null && append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {
             append.fail(Errors.MESSAGE_TOO_LARGE, tooLarge(append));
         } else {
             return true;
@@ -196,14 +256,14 @@ public final class ShardReplica {
 
     /** Rejects a batch with a retriable error. Its producer is expected to resend it. Does not wait for rows. */
     public void reject(PartitionAppend append, Errors error, String message) {
-        if (!tryRecordRejection(append)) {
+        if (append.copy() == null && !tryRecordRejection(append)) {
             onBatchesDropped();
         }
         append.fail(error, message);
     }
 
     private boolean tryRecordRejection(PartitionAppend append) {
-        long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
+        long producerId = append.producerId();
         try {
             if (!store.isCached(append.topicId(), append.partition(), producerId)) {
                 return false;

@@ -1,0 +1,121 @@
+package io.braid.broker.shard;
+
+import io.braid.broker.shard.replica.CopyPosition;
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.shard.replica.ShardStore;
+import io.braid.log.disk.LogFullException;
+import io.braid.log.table.PartitionTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A shard leader's responses to the queries of {@link ShardCopies}. Each response waits until the log that it describes
+ * is committed. A pure core, owned by the shard thread.
+ */
+public final class CopiedPartitions {
+    private final TransactionParticipant.Host host;
+    private final ShardStore log;
+    private final ShardReplica replica;
+
+    public CopiedPartitions(TransactionParticipant.Host host, ShardStore log, ShardReplica replica) {
+        this.host = host;
+        this.log = log;
+        this.replica = replica;
+    }
+
+    /** Implements {@link ShardCopies#positions}. Blocks if a partition is not cached. */
+    public void positions(
+            int leaderEpoch,
+            List<ShardCopies.Partition> partitions,
+            long nowMs,
+            Consumer<ShardCopies.Result<CopyPosition>> response) {
+        if (leads(leaderEpoch, nowMs, response)) {
+            respond(
+                    partitions.stream()
+                            .map(one -> position(replica.find(one.topicId(), one.partition())))
+                            .toList(),
+                    response);
+        }
+    }
+
+    CopyPosition position(int row) {
+        return replica.copyPosition(row);
+    }
+
+    /** Implements {@link ShardCopies#openTransactions}. */
+    public void openTransactions(
+            int leaderEpoch,
+            Predicate<Uuid> topics,
+            long nowMs,
+            Consumer<ShardCopies.Result<ShardCopies.Transaction>> response) {
+        if (leads(leaderEpoch, nowMs, response)) {
+            respond(open(topics), response);
+        }
+    }
+
+    /** Implements {@link ShardCopies#abortTransactions}. */
+    public void abortTransactions(
+            int leaderEpoch,
+            Predicate<Uuid> topics,
+            long nowMs,
+            Consumer<ShardCopies.Result<ShardCopies.Transaction>> response) {
+        if (!leads(leaderEpoch, nowMs, response)) {
+            return;
+        }
+        List<ShardCopies.Transaction> open = open(topics);
+        try {
+            for (ShardCopies.Transaction one : open) {
+                replica.abortCopiedTransactions(replica.find(one.topicId(), one.partition()), nowMs);
+            }
+        } catch (IOException | RuntimeException e) {
+            if (!(e instanceof LogFullException)) {
+                host.goOffline(e);
+            }
+            response.accept(ShardCopies.Result.failed(Errors.KAFKA_STORAGE_ERROR));
+            return;
+        } finally {
+            if (!open.isEmpty() && !host.offline()) {
+                host.onControlEntry();
+            }
+        }
+        respond(open, response);
+    }
+
+    private List<ShardCopies.Transaction> open(Predicate<Uuid> topics) {
+        PartitionTable partitions = log.partitions();
+        List<ShardCopies.Transaction> open = new ArrayList<>();
+        log.transactions().forEachOpen((row, producerId, epoch, firstOffset) -> {
+            if (firstOffset < partitions.copiedEnd(row)) {
+                Uuid topic = new Uuid(partitions.topicIdMsb(row), partitions.topicIdLsb(row));
+                if (topics.test(topic)) {
+                    open.add(new ShardCopies.Transaction(topic, partitions.partition(row), producerId, firstOffset));
+                }
+            }
+        });
+        return open;
+    }
+
+    /** Appends the waiting batches, and responds with an error unless this broker leads in the epoch. */
+    <T> boolean leads(int leaderEpoch, long nowMs, Consumer<ShardCopies.Result<T>> response) {
+        host.appendPending(nowMs);
+        boolean leads = leaderEpoch >= 0 && host.leaderEpoch() == leaderEpoch;
+        if (!leads) {
+            response.accept(ShardCopies.Result.failed(Errors.NOT_LEADER_OR_FOLLOWER));
+        }
+        return leads;
+    }
+
+    <T> void respond(List<T> values, Consumer<ShardCopies.Result<T>> response) {
+        host.whenCommitted(
+                log.nextLsn(),
+                error -> response.accept(
+                        error == Errors.NONE
+                                ? new ShardCopies.Result<>(error, values)
+                                : ShardCopies.Result.failed(error)));
+    }
+}

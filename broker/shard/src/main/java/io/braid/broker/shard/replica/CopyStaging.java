@@ -1,0 +1,280 @@
+package io.braid.broker.shard.replica;
+
+import io.braid.log.entry.EntryBatch;
+import io.braid.log.table.CopyNote;
+import io.braid.log.table.CopyState;
+import io.braid.log.table.PartitionTable;
+import io.braid.log.table.TransactionTable;
+import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.agrona.collections.IntHashSet;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Checks the changes of mirrored partitions against a leader's log, and turns them into entries. A crash or a follower
+ * can keep any prefix of the entries, so every prefix leaves a valid copy: the log start offset never passes the end,
+ * and the time of completeness and the fault come after the batches. Owned by the shard thread.
+ */
+final class CopyStaging {
+    /** The leader that appends the entries. */
+    interface Leader {
+        /**
+         * Commits the appended entries immediately if no other replica must acknowledge them, and returns whether it
+         * did.
+         */
+        boolean commitImmediately();
+
+        void onAppended(int batches, long records, long bytes);
+    }
+
+    /** A staged entry that moves an offset of a partition. A log start entry has no bytes. */
+    private record Move(int entry, int row, long from, long to, int bytes) {}
+
+    private record Staged(PartitionCopy copy, int row) {}
+
+    private final ShardStore store;
+    private final CommitState commit;
+    private final Leader leader;
+    private final EntryBatch entries = new EntryBatch();
+    private final List<Move> moves = new ArrayList<>();
+    private final List<Staged> staged = new ArrayList<>();
+    private final IntHashSet rows = new IntHashSet();
+    private int leaderEpoch;
+    private long records;
+    private long nowMs;
+
+    CopyStaging(ShardStore store, CommitState commit, Leader leader) {
+        this.store = store;
+        this.commit = commit;
+        this.leader = leader;
+    }
+
+    /** Returns the position of the partition in a row, or of a partition without state if the row is -1. */
+    static CopyPosition position(ShardStore store, int row) {
+        if (row < 0) {
+            return CopyPosition.EMPTY;
+        }
+        PartitionTable partitions = store.partitions();
+        TransactionTable transactions = store.transactions();
+        long end = partitions.nextOffset(row);
+        return new CopyPosition(
+                partitions.logStartOffset(row),
+                end,
+                transactions.openCount(row),
+                transactions.firstOpen(row, end),
+                partitions.copy(row));
+    }
+
+    /**
+     * Appends changes in order. Afterward each has a result or an error.
+     *
+     * @throws IOException if some changes were not appended completely
+     */
+    void append(List<PartitionCopy> copies, int epoch, OpenTransactionLimit.Account limit, long timeMs)
+            throws IOException {
+        leaderEpoch = epoch;
+        nowMs = timeMs;
+        try {
+            for (PartitionCopy copy : copies) {
+                add(copy, limit);
+            }
+            flush();
+        } catch (IOException | RuntimeException e) {
+            clear();
+            for (PartitionCopy copy : copies) {
+                if (copy.position() == null) {
+                    copy.asAppend().fail(Errors.KAFKA_STORAGE_ERROR, e.getMessage());
+                }
+            }
+            throw e;
+        }
+    }
+
+    private void add(PartitionCopy copy, OpenTransactionLimit.Account limit) throws IOException {
+        Uuid id = copy.topicId();
+        int row = store.partitions().find(id.getMostSignificantBits(), id.getLeastSignificantBits(), copy.partition());
+        if (row >= 0 && rows.contains(row)) {
+            flush();
+        }
+        CopyPosition before = position(store, row);
+        CopyRejection rejection = check(copy, row, before, limit);
+        if (rejection != null || !changes(copy, before)) {
+            copy.complete(rejection, before, store.nextLsn());
+            return;
+        }
+        row = store.partitions().findOrAdd(id.getMostSignificantBits(), id.getLeastSignificantBits(), copy.partition());
+        stage(copy, row, before);
+        rows.add(row);
+        staged.add(new Staged(copy, row));
+    }
+
+    private CopyRejection check(PartitionCopy copy, int row, CopyPosition before, OpenTransactionLimit.Account limit) {
+        if (!copy.asAppend().acceptsCopies()) {
+            return CopyRejection.NOT_MIRRORED;
+        }
+        if (before.hasOwnBatches()) {
+            return CopyRejection.HAS_OWN_BATCHES;
+        }
+        if (before.copy().fault() != 0) {
+            return CopyRejection.FAULTED;
+        }
+        if (before.endOffset() != copy.batches().fromOffset()) {
+            return CopyRejection.WRONG_OFFSET;
+        }
+        return copy.batches().hasTransactions() ? checkTransactions(copy, row, before, limit) : null;
+    }
+
+    private CopyRejection checkTransactions(
+            PartitionCopy copy, int row, CopyPosition before, OpenTransactionLimit.Account limit) {
+        Set<Long> open = new HashSet<>();
+        if (before.openTransactions() > 0 && !dropsTransactions(copy, before)) {
+            open.addAll(store.transactions().openIn(row).keySet());
+        }
+        ByteBuffer bytes = copy.batches().bytes();
+        for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeInBytes(bytes, at)) {
+            boolean hasRecords = BatchHeader.count(bytes, at) > 0;
+            if (BatchHeader.isControl(bytes, at)) {
+                if (open.remove(BatchHeader.producerId(bytes, at)) && !hasRecords) {
+                    return CopyRejection.MARKER_REMOVED;
+                }
+            } else if (BatchHeader.isTransactional(bytes, at) && hasRecords) {
+                open.add(BatchHeader.producerId(bytes, at));
+            }
+        }
+        int added = open.size() - before.openTransactions();
+        return added > 0 && !limit.tryAddCopied(added) ? CopyRejection.TOO_MANY_TRANSACTIONS : null;
+    }
+
+    /** Returns whether the source has deleted offsets that were never copied, and that may have held markers. */
+    private static boolean dropsTransactions(PartitionCopy copy, CopyPosition before) {
+        return before.openTransactions() > 0 && copy.logStartOffset() > before.endOffset();
+    }
+
+    private static boolean changes(PartitionCopy copy, CopyPosition before) {
+        return copy.endOffset() > before.endOffset()
+                || Math.min(copy.logStartOffset(), copy.endOffset()) > before.logStartOffset()
+                || dropsTransactions(copy, before)
+                || copy.fault() != 0
+                || syncs(copy, before.copy());
+    }
+
+    private static boolean syncs(PartitionCopy copy, CopyState before) {
+        return CopyNote.syncedMs(CopyNote.of((byte) 0, copy.syncedMs())) > before.syncedMs();
+    }
+
+    private void stage(PartitionCopy copy, int row, CopyPosition before) throws IOException {
+        long logStart = before.logStartOffset();
+        if (dropsTransactions(copy, before)) {
+            // The records must be invisible before their transactions stop holding readers back.
+            logStart = addLogStart(copy, row, logStart, before.endOffset());
+            for (int i = 0; i < before.openTransactions(); i++) {
+                addNote(copy, CopyNote.DROP_TRANSACTION);
+            }
+        }
+        long end = before.endOffset();
+        ByteBuffer bytes = copy.batches().bytes();
+        long start = bytes.limit() == 0 ? 0 : Math.min(copy.logStartOffset(), BatchHeader.baseOffset(bytes, 0));
+        if (start > end) {
+            // Moving the log start offset first keeps the partition's size exact.
+            end = addBatch(copy, row, end, emptyBatch(start - 1));
+            logStart = addLogStart(copy, row, logStart, start);
+        }
+        for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeInBytes(bytes, at)) {
+            end = addBatch(copy, row, end, bytes.slice(at, BatchHeader.sizeInBytes(bytes, at)));
+        }
+        if (end < copy.endOffset()) {
+            addBatch(copy, row, end, emptyBatch(copy.endOffset() - 1));
+        }
+        addLogStart(copy, row, logStart, Math.min(copy.logStartOffset(), copy.endOffset()));
+        if (copy.fault() != 0 || (copy.endOffset() == before.endOffset() && syncs(copy, before.copy()))) {
+            addNote(copy, CopyNote.of(copy.fault(), copy.syncedMs()));
+        }
+    }
+
+    private static ByteBuffer emptyBatch(long offset) {
+        ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
+        BatchHeader.write(batch, 0, BatchHeader.SIZE, offset, -1, offset, -1, -1, 0);
+        return batch;
+    }
+
+    /** Stages a batch that still has the source's leader epoch, and returns its end offset. */
+    private long addBatch(PartitionCopy copy, int row, long from, ByteBuffer batch) throws IOException {
+        makeRoom();
+        long end = BatchHeader.lastOffset(batch, 0) + 1;
+        long note = CopyNote.ofBatch(BatchHeader.leaderEpoch(batch, 0), end == copy.endOffset() ? copy.syncedMs() : 0);
+        // A client that holds an epoch from another cluster would wait forever for this shard to reach it.
+        BatchHeader.setLeaderEpoch(batch, 0, leaderEpoch);
+        moves.add(new Move(entries.size(), row, from, end, batch.limit()));
+        entries.addCopiedBatch(row, leaderEpoch, batch, note);
+        records += BatchHeader.count(batch, 0);
+        return end;
+    }
+
+    /** Returns the resulting log start offset. */
+    private long addLogStart(PartitionCopy copy, int row, long from, long to) throws IOException {
+        if (to <= from) {
+            return from;
+        }
+        makeRoom();
+        Uuid id = copy.topicId();
+        moves.add(new Move(entries.size(), row, from, to, 0));
+        entries.addLogStart(
+                id.getMostSignificantBits(), id.getLeastSignificantBits(), copy.partition(), leaderEpoch, to);
+        return to;
+    }
+
+    private void addNote(PartitionCopy copy, long note) throws IOException {
+        makeRoom();
+        Uuid id = copy.topicId();
+        entries.addCopyNote(
+                id.getMostSignificantBits(), id.getLeastSignificantBits(), copy.partition(), leaderEpoch, note);
+    }
+
+    private void makeRoom() throws IOException {
+        if (entries.bytes() > ShardReplica.MAX_DOCUMENT_BYTES) {
+            flush();
+        }
+        if (entries.size() == 0 && store.epochs().latestEpoch() < leaderEpoch) {
+            entries.addEpochStart(leaderEpoch);
+        }
+    }
+
+    private void flush() throws IOException {
+        if (entries.size() == 0) {
+            return;
+        }
+        store.append(entries, nowMs);
+        leader.onAppended(entries.batches(), records, entries.bytes());
+        for (Move move : moves) {
+            if (move.bytes() == 0) {
+                commit.onLogStart(entries.lsn(move.entry()), move.row(), move.from(), move.to());
+            }
+        }
+        boolean committed = leader.commitImmediately();
+        for (Move move : moves) {
+            if (move.bytes() > 0 && committed) {
+                commit.onCommittedImmediately(move.row(), move.bytes());
+            } else if (move.bytes() > 0) {
+                commit.onBatch(entries.lsn(move.entry()), move.row(), move.from(), move.to(), move.bytes());
+            }
+        }
+        for (Staged one : staged) {
+            one.copy().complete(null, position(store, one.row()), store.nextLsn());
+        }
+        clear();
+    }
+
+    private void clear() {
+        entries.clear();
+        moves.clear();
+        staged.clear();
+        rows.clear();
+        records = 0;
+    }
+}

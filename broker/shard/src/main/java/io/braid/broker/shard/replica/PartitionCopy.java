@@ -1,0 +1,130 @@
+package io.braid.broker.shard.replica;
+
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * One change of a mirrored partition, and its result. The change applies only if the partition ends at
+ * {@link CopiedBatches#fromOffset}, so several can be in flight and a failed one leaves no gap. Submit it only once.
+ *
+ * <p>The fetcher creates it, the shard thread owns it until the append completes, and the fetcher then reads it.
+ */
+public final class PartitionCopy {
+    private final PartitionAppend append;
+    private final CopiedBatches batches;
+    private long logStartOffset;
+    private long endOffset;
+    private long syncedMs;
+    private byte fault;
+
+    private CopyRejection rejection;
+    private CopyPosition position;
+
+    /** @param minInSyncReplicas the number of in-sync replicas that the append requires, as for acks=all */
+    public PartitionCopy(Uuid topicId, int partition, CopiedBatches batches, int minInSyncReplicas) {
+        this.batches = batches;
+        this.endOffset = batches.endOffset();
+        this.append = new PartitionAppend(topicId, partition, this, minInSyncReplicas);
+    }
+
+    /**
+     * Follows the source's log start offset, up to the end of the copy. If the offset is beyond
+     * {@link CopiedBatches#fromOffset}, the source has deleted records that were never copied, so the partition also
+     * drops its open transactions along with their records.
+     */
+    public PartitionCopy logStart(long offset) {
+        logStartOffset = offset;
+        return this;
+    }
+
+    /**
+     * Extends the copy to an offset, if the source has no batch between the end of the batches and that offset. An empty
+     * batch marks the gap, so that consumers can reach the end. Together with {@link #logStart}, this copies an empty
+     * partition that does not start at 0. The offset must not lie inside a batch of the source, so a log start offset
+     * qualifies only if it equals the high watermark. An offset of 2^62 or more has no effect.
+     */
+    public PartitionCopy skipTo(long offset) {
+        endOffset = CopiedBatches.isValidOffset(offset) ? Math.max(endOffset, offset) : endOffset;
+        return this;
+    }
+
+    /**
+     * Records a wall-clock time at which the source had no record beyond this change. Without batches, that costs an
+     * entry of 64 bytes.
+     */
+    public PartitionCopy syncedAt(long timeMs) {
+        syncedMs = timeMs;
+        return this;
+    }
+
+    /** Records a reason, other than 0, why copying stops after these batches. The leader rejects all later changes. */
+    public PartitionCopy fault(byte code) {
+        fault = code;
+        return this;
+    }
+
+    public Uuid topicId() {
+        return append.topicId();
+    }
+
+    public int partition() {
+        return append.partition();
+    }
+
+    public CopiedBatches batches() {
+        return batches;
+    }
+
+    /** Returns the offset at which the partition ends after this change. */
+    public long endOffset() {
+        return endOffset;
+    }
+
+    /** Returns the form in which a shard queues this change. */
+    public PartitionAppend asAppend() {
+        return append;
+    }
+
+    /**
+     * Returns NONE if the change was committed or has a {@link #rejection}. After any other error, any prefix of the
+     * change may be in the log, so the caller must read the partition's position again.
+     */
+    public Errors error() {
+        return append.error();
+    }
+
+    /** Returns the explanation of the error, or null. */
+    public String message() {
+        return append.message();
+    }
+
+    /** Returns the reason why nothing was appended. Valid if the error is NONE. */
+    public Optional<CopyRejection> rejection() {
+        return Optional.ofNullable(rejection);
+    }
+
+    /** Returns the committed position after the change or its rejection. Valid if the error is NONE. */
+    public CopyPosition position() {
+        return position;
+    }
+
+    long logStartOffset() {
+        return logStartOffset;
+    }
+
+    long syncedMs() {
+        return syncedMs;
+    }
+
+    byte fault() {
+        return fault;
+    }
+
+    /** @param reason null if the change was appended */
+    void complete(CopyRejection reason, CopyPosition after, long lsnAfter) {
+        rejection = reason;
+        position = after;
+        append.appended(lsnAfter);
+    }
+}

@@ -1,0 +1,45 @@
+package io.braid.log.table;
+
+/**
+ * The 64 bits of an entry header that update a partition's {@link CopyState}. Stateless.
+ *
+ * <pre>
+ * bits 32-63   with a copied batch: the source's leader epoch
+ *              without a batch: the fault (bits 32-39), and whether to drop the oldest open transaction (bit 40)
+ * bits  0-31   the time at which the copy was complete, in unsigned seconds, or 0 for no change
+ * </pre>
+ */
+public final class CopyNote {
+    /** Drops the partition's oldest open transaction, whose records are below the log start offset. */
+    public static final long DROP_TRANSACTION = 1L << 40;
+
+    private static final long SECONDS = 0xffff_ffffL;
+
+    private CopyNote() {}
+
+    /** Returns the note of a copied batch. */
+    public static long ofBatch(int sourceEpoch, long syncedMs) {
+        return (long) Math.max(-1, sourceEpoch) << 32 | seconds(syncedMs);
+    }
+
+    /** Returns a note without a batch. */
+    public static long of(byte fault, long syncedMs) {
+        return (fault & 0xffL) << 32 | seconds(syncedMs);
+    }
+
+    private static long seconds(long timeMs) {
+        return Math.max(0, Math.min(SECONDS, timeMs / 1000));
+    }
+
+    public static int sourceEpoch(long note) {
+        return (int) (note >> 32);
+    }
+
+    public static byte fault(long note) {
+        return (byte) (note >> 32);
+    }
+
+    public static long syncedMs(long note) {
+        return (note & SECONDS) * 1000;
+    }
+}
