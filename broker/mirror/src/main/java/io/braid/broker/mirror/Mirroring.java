@@ -13,6 +13,7 @@ import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.driver.Activities;
 import io.braid.broker.mirror.driver.CopyEnds;
 import io.braid.broker.mirror.driver.Drivers;
+import io.braid.broker.mirror.driver.LedCopies;
 import io.braid.broker.mirror.operate.AlterMirrorHandler;
 import io.braid.broker.mirror.operate.DescribeMirrorsHandler;
 import io.braid.broker.mirror.operate.MirrorTopicsHandler;
@@ -23,6 +24,7 @@ import io.braid.broker.mirror.sync.TopicDiscovery;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.shard.ShardCopies;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.PoolPolicy;
@@ -66,12 +68,8 @@ public final class Mirroring implements AutoCloseable {
     public Mirroring(Node node) {
         this.node = node;
         syncs = syncs(node);
-        copyEnds = new CopyEnds(
-                node.id(),
-                node.metadata(),
-                (shard, partitions, abort) ->
-                        CompletableFuture.failedFuture(new IllegalStateException("its shards cannot store copies")),
-                node.peers());
+        copyEnds =
+                new CopyEnds(node.id(), node.metadata(), new LedCopies(new ShardCopies(node.shards())), node.peers());
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
         drivers = new Drivers(new Drivers.Node(
                 node.id(), node.metadata(), link -> syncs.start(link, BraidCatalog::new), copyEnds, activities));

@@ -12,6 +12,7 @@ import io.braid.image.TopicScope;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,26 @@ class MirrorLinksTest extends MirrorFixture {
         targetAdmin.deleteTopics(List.of("life.a")).all().get();
         alter(AlterMirrorRequest.delete("life"));
         assertThat(attempt(AlterMirrorRequest.resume("life")).error()).isEqualTo(Errors.RESOURCE_NOT_FOUND);
+    }
+
+    @Test
+    void promotedTopicsAreWritableAndOutliveTheirLink() throws Exception {
+        for (boolean force : List.of(false, true)) {
+            String link = "force-" + force;
+            createAtSource(link + ".a", 2, Map.of());
+            createLink(link);
+            awaitTopics(link, 1);
+
+            assertThat(promote(link, force)).isEmpty();
+
+            try (var producer = target.producer()) {
+                assertThat(producer.send(new ProducerRecord<>(link + ".a", new byte[1]))
+                                .get()
+                                .offset())
+                        .isZero();
+            }
+            alter(AlterMirrorRequest.delete(link));
+        }
     }
 
     @Test
