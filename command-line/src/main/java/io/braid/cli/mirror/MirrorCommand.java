@@ -15,6 +15,7 @@ public final class MirrorCommand {
 
     public static CommandLine line(Console console) {
         return new CommandLine(new MirrorCommand())
+                .addSubcommand(new MirrorPlanCommand(console))
                 .addSubcommand(new MirrorCreateCommand(console))
                 .addSubcommand(new MirrorListCommand(console))
                 .addSubcommand(new MirrorStatusCommand(console))

@@ -66,6 +66,11 @@ abstract class TargetOptions {
     /** Returns this cluster's client properties file, or null. */
     abstract Path file();
 
+    /** Returns whether an option names this cluster. */
+    boolean isNamed() {
+        return bootstrap.isGiven() || profile != null || file() != null;
+    }
+
     boolean json() {
         return json;
     }

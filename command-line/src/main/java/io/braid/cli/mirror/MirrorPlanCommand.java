@@ -1,0 +1,132 @@
+package io.braid.cli.mirror;
+
+import io.braid.broker.mirror.source.SourceSettings;
+import io.braid.broker.mirror.sync.SourceCalls;
+import io.braid.broker.mirror.sync.SyncException;
+import io.braid.broker.mirror.sync.SyncNote;
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.PageClient;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.console.Progress;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.MirrorLink;
+import io.braid.image.MirrorSource;
+import io.braid.image.SecretSettings;
+import io.braid.protocol.page.PageApis;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FinalizedVersionRange;
+import org.apache.kafka.common.Uuid;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "plan",
+        description = {
+            "Show what a link would copy from a source, its size, and what Braid would treat differently. Changes nothing.",
+            "If you also name this cluster, with --bootstrap, --profile or --target-config, the plan considers its"
+                    + " topics, users and number of brokers."
+        },
+        sortOptions = false)
+final class MirrorPlanCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Mixin
+    private SourceOptions source = new SourceOptions();
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "Only the topics that start with this prefix; repeatable. Default: all topics.")
+    private List<String> prefixes = new ArrayList<>();
+
+    @Mixin
+    private TargetOptions.WithSource target = new TargetOptions.WithSource();
+
+    private final Console console;
+
+    MirrorPlanCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+        String addresses = source.addresses();
+        SourceSettings settings = SourceSettings.of(addresses, source.settings(console, addresses));
+        ClientOptions options = source.client(addresses);
+        MirrorSource from = new MirrorSource(options.reachable(), SecretSettings.NONE, "");
+        MirrorLink link = MirrorLink.of(Uuid.ZERO_UUID, "plan", from, prefixes, MirrorLink.UNLIMITED);
+        // The link's own client shows whether the source accepts the settings as a broker would use them.
+        try (Admin admin = settings.newAdmin(link.name());
+                Admin here = target.isNamed() ? Admin.create(target.client().connected(Map.of())) : null;
+                Progress progress = Progress.ofOutput(console, "topics")) {
+            MirrorPlan plan = new MirrorPlan(link, admin, Optional.ofNullable(here));
+            Map<String, Object> total = plan.read(topic -> {
+                print("topic", topic);
+                progress.add(1);
+            });
+            if (plan.hasCompactedTopics() && removesMarkersEarly(options, admin)) {
+                plan.note(new SyncNote(
+                        SyncNote.Kind.TOPIC,
+                        "",
+                        "below metadata.version " + MetadataVersion.MIRRORING + ", Braid's compaction removes commit"
+                                + " markers immediately, so the copy of a compacted topic with transactions may stop",
+                        ""));
+            }
+            plan.notes().forEach(this::print);
+            print("total", total);
+            return ExitCode.DONE;
+        } catch (SyncException e) {
+            throw CliException.failed(e.getMessage());
+        }
+    }
+
+    /** Returns whether the source is a Braid cluster that does not keep commit markers in compacted topics. */
+    private static boolean removesMarkersEarly(ClientOptions options, Admin admin) {
+        if (options.hasProperties()) {
+            return false;
+        }
+        try (PageClient pages = new PageClient(options, TIMEOUT)) {
+            if (!pages.supports(PageApis.TOPIC_SUMS)) {
+                return false;
+            }
+        }
+        FinalizedVersionRange level = SourceCalls.await(
+                        "read the features", admin.describeFeatures().featureMetadata())
+                .finalizedFeatures()
+                .get("metadata.version");
+        return level != null && level.maxVersionLevel() < MetadataVersion.MIRRORING;
+    }
+
+    private void print(String type, Map<String, Object> fields) {
+        Map<String, Object> json = Fields.of("type", type);
+        json.putAll(fields);
+        Map<String, Object> flat = new LinkedHashMap<>(fields);
+        if (flat.remove("settings") instanceof Map<?, ?> settings) {
+            settings.forEach((key, value) -> flat.put(key.toString(), value));
+        }
+        target.print(console, json, (type.equals("total") ? "total: " : "") + Fields.text(flat));
+    }
+
+    private void print(SyncNote note) {
+        target.print(
+                console,
+                Fields.of(
+                        "type", "note",
+                        "kind", note.kind().label(),
+                        "subject", note.subject(),
+                        "message", note.message(),
+                        "command", note.command()),
+                "note: " + note.text());
+    }
+}
