@@ -3,16 +3,19 @@
 # `bin/braid perf compare`.
 #   perf/compare.sh [--quick] [--only WORKLOAD,...] [--list] ...   see --help
 #   perf/compare.sh --fetch                                        only downloads Kafka and prints its path
+#   perf/compare.sh --fetch-mirror-maker                           the same, including MirrorMaker 2
 # Set KAFKA_HOME to use an existing distribution or jar directory.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-kafka=${KAFKA_HOME:-$here/target/kafka-4.3.1}
+name=kafka profile=()
+if [ "${1:-}" = --fetch-mirror-maker ]; then name=mirror-maker profile=(-Pmirror-maker); fi
+kafka=${KAFKA_HOME:-$here/target/$name-4.3.1}
 if [ ! -d "$kafka" ]; then
   echo "compare: downloading Apache Kafka 4.3.1" >&2
-  mvn -B -ntp -q -f "$here/kafka/pom.xml" dependency:copy-dependencies -DoutputDirectory="$kafka.part" >&2
+  mvn -B -ntp -q -f "$here/kafka/pom.xml" ${profile[@]+"${profile[@]}"} dependency:copy-dependencies -DoutputDirectory="$kafka.part" >&2
   mv "$kafka.part" "$kafka"
 fi
-if [ "${1:-}" = --fetch ]; then
+if [ "${1:-}" = --fetch ] || [ "$name" = mirror-maker ]; then
   echo "$kafka"
   exit
 fi

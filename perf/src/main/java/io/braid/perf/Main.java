@@ -15,6 +15,7 @@ import io.braid.perf.load.SoakCommand;
 import io.braid.perf.load.SpreadCommand;
 import io.braid.perf.load.StandbyCommand;
 import io.braid.perf.load.TenantsCommand;
+import io.braid.perf.mirror.MirrorCommand;
 import io.braid.perf.profile.AccountCommand;
 import io.braid.perf.profile.ProfileCommand;
 import io.braid.perf.report.ReportCommand;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Command;
             GroupLoadCommand.class,
             TransactionLoadCommand.class,
             CompareCommand.class,
+            MirrorCommand.class,
             PartitionsCommand.class,
             ReportCommand.class,
             ProfileCommand.class,

@@ -79,7 +79,6 @@ public final class KafkaNodes {
 
     private static LocalCluster cluster(Setup setup, Ports ports, IntFunction<String> host, Map<String, String> quorum)
             throws IOException {
-        String classPath = classPath(setup);
         Path directory = setup.directory();
         Files.createDirectories(directory);
         Files.writeString(
@@ -99,7 +98,12 @@ public final class KafkaNodes {
             nodes.put(
                     node,
                     new NodeProcess(
-                            command(setup, classPath, properties),
+                            command(
+                                    setup.home(),
+                                    setup.heap(),
+                                    "-Dlog4j2.configurationFile=" + directory.resolve("log4j2.properties"),
+                                    "kafka.Kafka",
+                                    properties.toString()),
                             Map.of(),
                             LocalCluster.log(directory, node),
                             "Kafka Server started"));
@@ -118,7 +122,7 @@ public final class KafkaNodes {
                 java(),
                 "-Xmx256m",
                 "-cp",
-                classPath(setup),
+                classPath(setup.home()),
                 "kafka.tools.StorageTool",
                 "format",
                 "-t",
@@ -136,11 +140,10 @@ public final class KafkaNodes {
         return setup.directory().resolve("node-" + node + ".properties");
     }
 
-    private static String classPath(Setup setup) throws IOException {
-        Path jars =
-                Files.isDirectory(setup.home().resolve("libs")) ? setup.home().resolve("libs") : setup.home();
+    private static String classPath(Path home) throws IOException {
+        Path jars = Files.isDirectory(home.resolve("libs")) ? home.resolve("libs") : home;
         if (!Files.isDirectory(jars)) {
-            throw new IOException("no Apache Kafka jars found in " + setup.home());
+            throw new IOException("no Apache Kafka jars found in " + home);
         }
         return jars.toAbsolutePath() + "/*";
     }
@@ -149,22 +152,27 @@ public final class KafkaNodes {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    private static List<String> command(Setup setup, String classPath, Path properties) {
-        return List.of(
+    /**
+     * Returns a command that runs one of Kafka's programs with the JVM flags of Kafka's scripts.
+     *
+     * @param arguments further JVM flags, the main class and its arguments
+     * @throws IOException if the jars are missing
+     */
+    public static List<String> command(Path home, String heap, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
                 java(),
-                "-Xmx" + setup.heap(),
-                "-Xms" + setup.heap(),
+                "-Xmx" + heap,
+                "-Xms" + heap,
                 "-server",
                 "-XX:+UseG1GC",
                 "-XX:MaxGCPauseMillis=20",
                 "-XX:InitiatingHeapOccupancyPercent=35",
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "-Djava.awt.headless=true",
-                "-Dlog4j2.configurationFile=" + setup.directory().resolve("log4j2.properties"),
                 "-cp",
-                classPath,
-                "kafka.Kafka",
-                properties.toString());
+                classPath(home)));
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     private static String text(Setup setup, Ports ports, int node, String host, Map<String, String> quorum) {
