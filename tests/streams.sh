@@ -9,12 +9,12 @@
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 times=${1:-3}
-build=${CLIENTS_BUILD:-${TMPDIR:-/tmp}/braid-clients}
 work=$(mktemp -d "${TMPDIR:-/tmp}/braid-streams.XXXXXX")
 export DIR=$work/cluster BASE=${BASE:-25200} NODES=3 BRAID_HEAP=${BRAID_HEAP:-256m}
 export SETTINGS="default.replication.factor=3 min.insync.replicas=2 shards.per.pool=6 offsets.topic.num.partitions=4 transaction.state.log.num.partitions=4 log.segment.bytes=1048576"
 SETTINGS+=" group.streams.session.timeout.ms=6000 group.streams.heartbeat.interval.ms=500 group.streams.num.standby.replicas=1"
-apps=()
+# shellcheck source=tests/streams/application.sh
+. "$here/streams/application.sh"
 cleanup() {
   local status=$?
   [ ${#apps[@]} -eq 0 ] || kill -9 "${apps[@]}" 2> /dev/null || true
@@ -30,43 +30,6 @@ cleanup() {
 }
 trap cleanup EXIT
 
-fetch() { # VERSION: downloads Kafka Streams and compiles the test programs against it
-  lib=$build/kafka-streams-$1
-  if [ ! -f "$lib/.done" ]; then
-    mkdir -p "$lib"
-    cat > "$lib/pom.xml" << P
-<project><modelVersion>4.0.0</modelVersion><groupId>x</groupId><artifactId>x</artifactId><version>1</version>
-<dependencies><dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>$1</version></dependency></dependencies></project>
-P
-    mvn -B -ntp -q -f "$lib/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$lib"
-    touch "$lib/.done"
-  fi
-  mkdir -p "$work/$1"
-  javac -cp "$lib/*" -d "$work/$1" "$here"/streams/*.java
-  classes="$work/$1:$lib/*"
-}
-java_small() { java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$classes" "$@"; }
-start_app() { # INSTANCE
-  : > "$work/app$1.out" # discard the states of the previous process
-  java -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$classes" WordCount "$boot" "$guarantee" "$work/state/$1" "$protocol" >> "$work/app$1.out" 2>&1 &
-  apps[$1]=$!
-}
-kill_app() { # INSTANCE: fails if the instance has already exited or reported a fatal exception
-  kill -9 "${apps[$1]}"
-  wait "${apps[$1]}" 2> /dev/null || true
-  ! grep -q '^fatal' "$work/app$1.out"
-}
-await_running() { # INSTANCE
-  for _ in $(seq 1200); do
-    ! grep -q '^state RUNNING' "$work/app$1.out" || return 0
-    kill -0 "${apps[$1]}" 2> /dev/null || break
-    sleep 0.1
-  done
-  tail -n 5 "$work/app$1.out" >&2
-  echo "the application did not reach the RUNNING state" >&2
-  exit 1
-}
-
 for run in ${RUNS:-4.4.0:exactly_once_v2:streams 4.4.0:exactly_once_v2 2.8.2:exactly_once}; do
   IFS=: read -r version guarantee protocol <<< "$run"
   protocol=${protocol:-classic} instances=(0)
@@ -76,7 +39,7 @@ for run in ${RUNS:-4.4.0:exactly_once_v2:streams 4.4.0:exactly_once_v2 2.8.2:exa
   boot=$("$here/cluster.sh" start 3 | tail -n 1)
   for topic in lines counts; do "${BRAID:-$here/../bin/braid}" topics create "$topic" --partitions 4 --bootstrap "$boot" > /dev/null; done
   for instance in "${instances[@]}"; do start_app "$instance"; done
-  rm -f "$work/stop"
+  rm -f "$work/stop" "$work/written"
   java_small Words write "$boot" "$work/stop" "$work/written" > "$work/write.out" 2>&1 &
   writer=$!
   for i in $(seq "$times"); do

@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * Produces lines of words and verifies their counts.
  *
  * <pre>
- * Words write BOOTSTRAP STOP-FILE FILE  produces to "lines" until STOP-FILE exists, then saves each word's total in FILE
+ * Words write BOOTSTRAP STOP-FILE FILE  produces to "lines" until STOP-FILE exists, then adds each word's total to FILE
  * Words check BOOTSTRAP SECONDS FILE    checks that a read_committed consumer of "counts" sees 1, 2, 3, ... up to each total
  * </pre>
  */
@@ -39,7 +39,7 @@ final class Words {
     }
 
     private static void write(String bootstrap, Path stopFile, Path file) throws Exception {
-        Map<String, Long> written = new TreeMap<>();
+        Map<String, Long> written = Files.exists(file) ? totals(file) : new TreeMap<>();
         Random random = new Random(1);
         Properties settings = new Properties();
         settings.put("bootstrap.servers", bootstrap);
@@ -74,11 +74,16 @@ final class Words {
                         .collect(Collectors.toList()));
     }
 
-    private static void check(String bootstrap, long deadlineMs, Path file) throws Exception {
-        Map<String, Long> expected = new TreeMap<>();
+    private static Map<String, Long> totals(Path file) throws Exception {
+        Map<String, Long> totals = new TreeMap<>();
         for (String line : Files.readAllLines(file)) {
-            expected.put(line.split(" ")[0], Long.parseLong(line.split(" ")[1]));
+            totals.put(line.split(" ")[0], Long.parseLong(line.split(" ")[1]));
         }
+        return totals;
+    }
+
+    private static void check(String bootstrap, long deadlineMs, Path file) throws Exception {
+        Map<String, Long> expected = totals(file);
         Map<String, Long> counted = new TreeMap<>();
         Properties settings = new Properties();
         settings.put("bootstrap.servers", bootstrap);
