@@ -44,6 +44,41 @@ declare namespace Api {
     scanned?: number;
   }
 
+  interface Mirror {
+    name: string;
+    state: 'mirroring' | 'paused' | 'promoting' | 'promoted';
+    from: string;
+    prefixes: string[];
+    bytesPerSecondLimit?: number;
+    topics: number;
+    promotedTopics: number;
+    stoppedPartitions: number;
+    failingPartitions: number;
+    lag?: number;
+    lagMs?: number;
+    allChecked: boolean;
+    copiedBytes: number;
+    errors: string[];
+  }
+
+  interface MirrorPartition {
+    topic: string;
+    partition?: number;
+    end?: number;
+    sourceEnd?: number;
+    lag?: number;
+    lagMs?: number;
+    fault?: string;
+    problem?: string;
+  }
+
+  interface MirrorDetails extends Mirror, Page {
+    partitionStates: MirrorPartition[];
+    promotions: { topic?: string; prefix?: string; forced: boolean; phase: string; waitingFor?: string; report: string[] }[];
+    notes: { kind: string; subject?: string; message: string; command?: string }[];
+    omittedNotes: number;
+  }
+
   interface Broker {
     id: number;
     host: string;

@@ -13,6 +13,7 @@ import { Groups } from './pages/groups.js';
 import { Group } from './pages/group.js';
 import { Transaction, Transactions } from './pages/transactions.js';
 import { Rules } from './pages/rules.js';
+import { Mirror, Mirrors } from './pages/mirrors.js';
 import { Access } from './pages/access.js';
 import { Shards } from './pages/shards.js';
 import { Configuration } from './pages/configuration.js';
@@ -25,6 +26,7 @@ const SECTIONS = [
   ['Consumer groups', ['groups']],
   ['Transactions', ['transactions']],
   ['Rules', ['rules']],
+  ['Mirrors', ['mirrors']],
   ['Access', ['access']],
   ['Shards', ['shards']],
   ['Configuration', ['configuration']],
@@ -44,6 +46,8 @@ function page({ parts, query }) {
       return name === undefined ? Transactions({ query }) : Transaction({ key: name, id: name });
     case 'rules':
       return Rules({ query });
+    case 'mirrors':
+      return name === undefined ? Mirrors() : Mirror({ key: name, name });
     case 'access':
       return Access({ tab: name, query });
     case 'shards':

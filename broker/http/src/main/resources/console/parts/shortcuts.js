@@ -15,6 +15,7 @@ const GLOBAL_SHORTCUTS = [
   ['g g', 'Consumer groups', () => go(link(['groups']))],
   ['g x', 'Transactions', () => go(link(['transactions']))],
   ['g r', 'Rules', () => go(link(['rules']))],
+  ['g m', 'Mirrors', () => go(link(['mirrors']))],
   ['g a', 'ACLs, users and quotas', () => go(link(['access']))],
   ['g s', 'Shards and brokers', () => go(link(['shards']))],
   ['g c', 'Configuration', () => go(link(['configuration']))],

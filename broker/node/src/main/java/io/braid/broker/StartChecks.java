@@ -59,7 +59,7 @@ public final class StartChecks {
         if (KAFKA_FILES.stream().map(directory::resolve).anyMatch(Files::exists)) {
             throw new NodeStartException(
                     key + "=" + directory + " contains data of Apache Kafka, which Braid cannot read;"
-                            + " use an empty directory, and copy the topics with MirrorMaker 2");
+                            + " use an empty directory, and copy the topics with braid mirror");
         }
     }
 

@@ -20,8 +20,6 @@ import java.util.stream.Collectors;
 /** Formats the status of a link as fields and as text. Stateless. */
 final class StatusLines {
 
-    private static final Driver NO_DRIVER = new Driver(-1, -1, List.of(), 0, Map.of());
-
     private StatusLines() {}
 
     /** Returns the fields of a link's first line. A lag of 0 is unknown until every partition has been checked. */
@@ -159,7 +157,7 @@ final class StatusLines {
     }
 
     private static Driver driver(MirrorStatus link) {
-        return link.activity().driver().orElse(NO_DRIVER);
+        return link.activity().driver().orElse(Driver.SILENT);
     }
 
     private static String waitingFor(MirrorStatus link, Promotion promotion) {

@@ -105,6 +105,9 @@ public record MirrorActivity(Totals totals, List<String> errors, List<Partition>
             List<Note> notes,
             long omittedNotes,
             Map<Long, String> waitingFor) {
+        /** Stands in for a driver that has not reported. */
+        public static final Driver SILENT = new Driver(-1, -1, List.of(), 0, Map.of());
+
         public Driver {
             notes = List.copyOf(notes);
             waitingFor = Map.copyOf(waitingFor);
