@@ -171,6 +171,7 @@ class ConsoleTest {
                     transactions                  | checkout-1
                     transactions/checkout-1       | carts
                     rules                         | 7 days
+                    mirrors                       | There are no links yet
                     access                        | ACLs are disabled
                     access/users                  | Change password
                     access/quotas                 | 2 of 2

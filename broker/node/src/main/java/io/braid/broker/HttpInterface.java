@@ -1,6 +1,5 @@
 package io.braid.broker;
 
-import io.braid.broker.http.mirror.MirrorRoutes;
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.HostPort;
@@ -24,6 +23,7 @@ import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Router;
 import io.braid.broker.http.cluster.ClusterRoutes;
 import io.braid.broker.http.group.GroupRoutes;
+import io.braid.broker.http.mirror.MirrorRoutes;
 import io.braid.broker.http.record.RecordRoutes;
 import io.braid.broker.http.topic.RuleRoutes;
 import io.braid.broker.http.topic.TopicRoutes;

@@ -100,6 +100,8 @@ class HttpAdministrationTest {
     @CsvSource({
         "tenant, GET,    /v1/acls,                     CLUSTER",
         "tenant, GET,    /v1/users,                    CLUSTER",
+        "tenant, GET,    /v1/mirrors,                  CLUSTER",
+        "tenant, GET,    /v1/mirrors/any,              CLUSTER",
         "viewer, GET,    /v1/quotas,                   CLUSTER",
         "viewer, POST,   /v1/acls,                     CLUSTER",
         "viewer, DELETE, /v1/acls,                     CLUSTER",

@@ -30,7 +30,8 @@ public final class MirrorRoutes {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/v1/mirrors", this::list), Route.get("/v1/mirrors/{link}", this::describe, "after", "limit"));
+                Route.get("/v1/mirrors", this::list),
+                Route.get("/v1/mirrors/{link}", this::describe, "after", "limit"));
     }
 
     private CompletableFuture<Response> list(Call call) {
@@ -50,7 +51,8 @@ public final class MirrorRoutes {
                     MirrorStatus link = links.get(0);
                     return new ListPage<>(link.activity().partitions(), "")
                             .limit(paging.limit(), last -> Integer.toString(first + paging.limit() - 1))
-                            .toResponse("partitionStates", MirrorRoutes::writePartition, out -> writeDetails(out, link));
+                            .toResponse(
+                                    "partitionStates", MirrorRoutes::writePartition, out -> writeDetails(out, link));
                 });
     }
 
@@ -122,7 +124,10 @@ public final class MirrorRoutes {
         known(out, "partition", partition.partition());
         known(out, "end", partition.endOffset());
         known(out, "sourceEnd", partition.sourceEndOffset());
-        known(out, "lag", Math.min(partition.endOffset(), partition.sourceEndOffset()) < 0 ? -1 : partition.lagRecords());
+        known(
+                out,
+                "lag",
+                Math.min(partition.endOffset(), partition.sourceEndOffset()) < 0 ? -1 : partition.lagRecords());
         known(out, "lagMs", partition.stopped() ? -1 : partition.lagMs());
         nonEmpty(out, "fault", partition.fault());
         nonEmpty(out, "problem", partition.problem());
