@@ -7,6 +7,8 @@
 #   docker compose --profile monitoring up -d
 # With both, and a simulated fleet of a million devices; the console is at http://127.0.0.1:19644:
 #   docker compose --profile fleet up -d
+# With Apache Kafka, and an application that moves from it to Braid:
+#   docker compose --profile migration run --rm migration
 # See docs/guides/deploy.md for details.
 
 x-node: &node
@@ -87,6 +89,41 @@ services:
     healthcheck:
       disable: true
     mem_limit: 384m
+    security_opt: ["no-new-privileges:true"]
+    cap_drop: [ALL]
+
+  kafka:
+    profiles: [migration]
+    image: ${KAFKA_IMAGE:-apache/kafka:4.3.1}
+    hostname: kafka
+    mem_limit: 768m
+    environment:
+      KAFKA_HEAP_OPTS: -Xmx384m
+      KAFKA_NODE_ID: "1"
+      KAFKA_PROCESS_ROLES: broker,controller
+      KAFKA_LISTENERS: PLAINTEXT://:9092,CONTROLLER://:9093
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092
+      KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka:9093
+      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: "1"
+
+  migration:
+    profiles: [migration]
+    image: ${BRAID_IMAGE:-braid:latest}
+    depends_on:
+      kafka: {condition: service_started}
+      braid-1: {condition: service_healthy}
+      braid-2: {condition: service_healthy}
+      braid-3: {condition: service_healthy}
+    command: [bash, /opt/migration/demo.sh]
+    volumes: ["./deploy/migration:/opt/migration:ro"]
+    environment:
+      SOURCE: kafka:9092
+      TARGET: braid-1:9092,braid-2:9092,braid-3:9092
+      LIVE_SECONDS: ${LIVE_SECONDS:-60}
+    healthcheck:
+      disable: true
+    mem_limit: 768m
     security_opt: ["no-new-privileges:true"]
     cap_drop: [ALL]
 
