@@ -1,25 +1,31 @@
 package io.braid.broker.mirror.source;
 
-import java.util.Locale;
+import java.util.Arrays;
+import java.util.Optional;
 
-/** The reason why a partition has stopped copying. Logs store the code, so codes never change. */
+/** The reason why a partition has stopped copying. Logs store the code and the metadata the label, so neither changes. */
 public enum CopyFault {
-    NONE(0, ""),
-    TRUNCATED(1, "the source truncated records that were already copied"),
-    RECREATED(2, "the source topic was deleted and created again"),
-    DELETED(3, "the source topic was deleted"),
-    OVERTAKEN(4, "the source's retention deleted records before they were copied"),
+    NONE(0, "", ""),
+    TRUNCATED(1, "source_truncated", "the source has truncated or replaced records that were already copied"),
+    RECREATED(2, "source_recreated", "the source topic was deleted and created again"),
+    DELETED(3, "source_deleted", "the source topic was deleted"),
+    OVERTAKEN(4, "source_expired", "the source's retention deleted records before they were copied"),
     COMPACTED(
             5,
-            "the copy lagged for longer than delete.retention.ms, so the source may have compacted away tombstones or"
-                    + " transaction markers"),
-    INVALID_BATCH(6, "the source has a batch that is corrupt or cannot be stored");
+            "source_compacted",
+            "the copy lagged for longer than delete.retention.ms, and the source has compacted records that were not"
+                    + " copied, so tombstones or transaction markers may be missing"),
+    INVALID_BATCH(6, "invalid_batch", "the source has a batch that is corrupt or too large to store"),
+    MARKER_MISSING(7, "marker_missing", "the source has compacted away the marker of a copied transaction"),
+    ABORTED(8, "aborted_here", "a forced promotion has aborted copied transactions");
 
     private final byte code;
+    private final String label;
     private final String problem;
 
-    CopyFault(int code, String problem) {
+    CopyFault(int code, String label, String problem) {
         this.code = (byte) code;
+        this.label = label;
         this.problem = problem;
     }
 
@@ -29,17 +35,20 @@ public enum CopyFault {
 
     /** Returns the fault with this code. */
     public static CopyFault of(int code) {
-        for (CopyFault fault : values()) {
-            if (fault.code == code) {
-                return fault;
-            }
-        }
-        return INVALID_BATCH;
+        return Arrays.stream(values())
+                .filter(fault -> fault.code == code)
+                .findFirst()
+                .orElse(INVALID_BATCH);
     }
 
-    /** Returns the name in statuses and logs, such as {@code invalid_batch}. */
+    /** Returns the fault that a reason in the metadata names. */
+    public static Optional<CopyFault> ofLabel(String label) {
+        return Arrays.stream(values()).filter(fault -> fault.label.equals(label)).findFirst();
+    }
+
+    /** Returns the name in the metadata, statuses and logs, such as {@code source_truncated}. */
     public String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return label;
     }
 
     public String problem() {
