@@ -17,7 +17,12 @@ import io.braid.broker.mirror.driver.LedCopies;
 import io.braid.broker.mirror.operate.AlterMirrorHandler;
 import io.braid.broker.mirror.operate.DescribeMirrorsHandler;
 import io.braid.broker.mirror.operate.MirrorTopicsHandler;
-import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.mirror.fetch.FetchLimits;
+import io.braid.broker.mirror.fetch.Fetchers;
+import io.braid.broker.mirror.standby.BraidChanges;
+import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.config.TopicSettingsCache;
+import io.netty.util.internal.PlatformDependent;
 import io.braid.broker.mirror.standby.BraidCatalog;
 import io.braid.broker.mirror.sync.LinkSyncs;
 import io.braid.broker.mirror.sync.TopicDiscovery;
@@ -64,10 +69,18 @@ public final class Mirroring implements AutoCloseable {
     private final CopyEnds copyEnds;
     private final Activities activities;
     private final Drivers drivers;
+    private final Fetchers fetchers;
 
     public Mirroring(Node node) {
         this.node = node;
         syncs = syncs(node);
+        fetchers = new Fetchers(new Fetchers.Node(
+                node.id(),
+                node.metadata(),
+                new ShardCopies(node.shards()),
+                new TopicSettingsCache(new TopicConfigs(node.config().values()), node.id()),
+                BraidChanges::open,
+                FetchLimits.of(PlatformDependent.maxDirectMemory())));
         copyEnds =
                 new CopyEnds(node.id(), node.metadata(), new LedCopies(new ShardCopies(node.shards())), node.peers());
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
@@ -122,17 +135,19 @@ public final class Mirroring implements AutoCloseable {
 
     /** Follows the metadata. Call it after the shards have applied the image; it does not block. */
     public void onImage(ClusterImage image) {
+        fetchers.onImage(image);
         drivers.onImage(image);
     }
 
     /** Returns this broker's part of a link's status. */
     private CompletableFuture<MirrorActivity> activity(MirrorLink link, int maxPartitions) {
-        return CompletableFuture.completedFuture(LinkProgress.UNKNOWN)
+        return CompletableFuture.completedFuture(fetchers.progress(link))
                 .thenApply(progress -> Activities.of(progress).plus(drivers.activity(link), maxPartitions));
     }
 
     @Override
     public void close() {
         drivers.close();
+        fetchers.close();
     }
 }

@@ -123,6 +123,10 @@ public final class PartitionFetcher {
         return skipOffset > 0 ? -1 : last.epoch();
     }
 
+    boolean hasSourceId() {
+        return !sourceId.equals(Uuid.ZERO_UUID);
+    }
+
     public void onRules(CopyRules changed) {
         rules = changed;
     }
@@ -230,7 +234,9 @@ public final class PartitionFetcher {
     /** Like {@link #onFetched} for a paused link, which only measures its lag. */
     public void onFetchedWhilePaused(Fetched fetched, long nowMs) {
         if (accepts(fetched, nowMs) && !fetched.diverged()) {
-            onOffsets(fetched, -1);
+            sourceEnd = fetched.highWatermark();
+            sourceStable = -1;
+            heard = true;
         }
     }
 

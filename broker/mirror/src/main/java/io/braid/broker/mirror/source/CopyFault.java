@@ -43,7 +43,9 @@ public enum CopyFault {
 
     /** Returns the fault that a reason in the metadata names. */
     public static Optional<CopyFault> ofLabel(String label) {
-        return Arrays.stream(values()).filter(fault -> fault.label.equals(label)).findFirst();
+        return Arrays.stream(values())
+                .filter(fault -> fault.label.equals(label))
+                .findFirst();
     }
 
     /** Returns the name in the metadata, statuses and logs, such as {@code source_truncated}. */

@@ -17,10 +17,12 @@ public final class SourceConnection implements AutoCloseable {
 
     private final ProtocolClient client;
     private final Map<Short, Short> versions;
+    private final boolean vendorApis;
     private final Duration timeout;
 
-    SourceConnection(ProtocolClient client, Map<Short, Short> versions, Duration timeout) {
+    SourceConnection(ProtocolClient client, Map<Short, Short> versions, boolean vendorApis, Duration timeout) {
         this.client = client;
+        this.vendorApis = vendorApis;
         this.versions = Map.copyOf(versions);
         this.timeout = timeout;
     }
@@ -64,6 +66,11 @@ public final class SourceConnection implements AutoCloseable {
                 client.close();
             }
         });
+    }
+
+    /** Returns whether the source has request types of its own, as Braid does and Apache Kafka does not. */
+    public boolean hasVendorApis() {
+        return vendorApis;
     }
 
     public boolean isOpen() {

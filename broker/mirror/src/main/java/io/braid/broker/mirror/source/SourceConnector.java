@@ -78,8 +78,12 @@ public final class SourceConnector implements AutoCloseable {
     private CompletableFuture<SourceConnection> negotiate(ProtocolClient client, String host, ApiCatalog catalog) {
         Duration timeout = Duration.ofMillis(settings.requestTimeoutMs());
         return client.send(ApiKeys.API_VERSIONS.id, (short) 0, new ApiVersionsRequestData(), timeout)
-                .thenApply(response ->
-                        new SourceConnection(client, common((ApiVersionsResponseData) response, catalog), timeout))
+                .thenApply(ApiVersionsResponseData.class::cast)
+                .thenApply(response -> new SourceConnection(
+                        client,
+                        common(response, catalog),
+                        response.apiKeys().stream().anyMatch(api -> api.apiKey() >= ApiCatalog.FIRST_VENDOR_KEY),
+                        timeout))
                 .thenCompose(connection -> security.login()
                         .map(login -> LoginExchange.run(client, login, host, timeout))
                         .orElse(CompletableFuture.completedFuture(null))

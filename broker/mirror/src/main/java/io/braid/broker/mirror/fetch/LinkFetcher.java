@@ -1,0 +1,319 @@
+package io.braid.broker.mirror.fetch;
+
+import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.mirror.source.SourceConnector;
+import io.braid.broker.shard.SteadyClock;
+import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.image.ClusterImage;
+import io.braid.image.ImageChanges;
+import io.braid.image.MirrorLink;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies one link's partitions on this broker with one set of source settings. It keeps the active set filled, and
+ * performs the steps that the cores ask for. It holds no state that the logs lack, so it closes itself after an unexpected
+ * failure and is replaced. Owned by the link's thread.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // every callback runs in guard()
+final class LinkFetcher {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LinkFetcher.class);
+    /** The most partitions that one turn of the loop activates, or sends in one request for a step. */
+    private static final int PAGE = 2_000;
+
+    private static final long RETRY_TICK_MS = 25;
+    private static final long IMAGE_INTERVAL_MS = 100;
+    /** The time for which a full set may wait for idle partitions before busy ones must make room. */
+    private static final long MAX_FULL_MS = 5_000;
+
+    private final Fetchers.Node node;
+    private final SourceConnector connector;
+    private final CopyTotals totals;
+    private final FetchBudget budget = new FetchBudget();
+    private final ActiveSet active;
+    private final Candidates candidates;
+    private final SourceMetadata source;
+    private final LocalCopies local;
+    /** The partitions whose step needs a request. */
+    private final Set<ActivePartition> due = new LinkedHashSet<>();
+
+    private ClusterImage image;
+    private MirrorLink link;
+    private long imageMs;
+    private int capacity;
+    private long hadRoomMs;
+    private boolean needsRoom;
+    private boolean woken;
+    private boolean retrying;
+    private boolean closed;
+
+    LinkFetcher(Fetchers.Node node, SourceConnector connector, CopyTotals totals, ClusterImage image, MirrorLink link) {
+        this.node = node;
+        this.connector = connector;
+        this.totals = totals;
+        this.image = image;
+        this.link = link;
+        this.active = new ActiveSet(node.brokerId(), node.settings());
+        this.candidates = new Candidates(this, connector, node.feeds());
+        this.source = new SourceMetadata(this, connector, link.source().clusterId());
+        this.local = new LocalCopies(this, node.shards(), node.metadata(), totals);
+        applyLimits();
+    }
+
+    /** Returns whether the fetcher can go on with the link's latest settings. */
+    boolean serves(MirrorLink latest) {
+        return !closed
+                && link.source().equals(latest.source())
+                && link.prefixes().equals(latest.prefixes());
+    }
+
+    /** Does the periodic work, and returns the link's status. */
+    LinkProgress tick() {
+        guard(() -> {
+            active.evict(needsRoom, candidates, nowMs());
+            if (needsRoom && active.all().size() >= capacity && nowMs() - hadRoomMs > MAX_FULL_MS) {
+                active.evictBusy(candidates);
+            }
+            source.closeUnused();
+            poll();
+        });
+        String error = candidates.error().isEmpty() && !active.all().isEmpty() ? source.error() : candidates.error();
+        return ProgressReport.of(active.all(), candidates, totals, error, nowMs());
+    }
+
+    private void poll() {
+        long nowMs = nowMs();
+        followImage(nowMs);
+        int room = Math.min(PAGE, capacity - active.all().size());
+        boolean more = candidates.poll(image, link, room, (topic, index) -> active.activate(
+                        image, link, topic, index, nowMs)
+                .ifPresent(due::add));
+        needsRoom = more && active.all().size() >= capacity;
+        hadRoomMs = room > 0 || !more ? nowMs : hadRoomMs;
+        startSteps(nowMs);
+        source.fetch();
+        if (more && !needsRoom) {
+            wake();
+        } else if (!due.isEmpty() && !retrying) {
+            retrying = true;
+            after(RETRY_TICK_MS, () -> {
+                retrying = false;
+                poll();
+            });
+        }
+    }
+
+    private void followImage(long nowMs) {
+        ClusterImage latest = node.metadata().image();
+        Optional<MirrorLink> found = latest.mirrorLink(link.id()).filter(this::serves);
+        if (latest.version() == image.version() || nowMs - imageMs < IMAGE_INTERVAL_MS || found.isEmpty()) {
+            return;
+        }
+        ImageChanges changes = latest.changesSince(image);
+        if (changes.shardsChanged().stream().anyMatch(this::isGained)) {
+            candidates.onShardGained();
+        }
+        image = latest;
+        link = found.get();
+        imageMs = nowMs;
+        applyLimits();
+        if (changes.configsChanged()
+                || Stream.of(changes.topicsDeleted(), changes.topicsChanged(), changes.shardsChanged())
+                        .anyMatch(some -> !some.isEmpty())) {
+            active.onImage(image, link);
+        }
+        for (List<TopicImage> topics : List.of(changes.topicsCreated(), changes.topicsChanged())) {
+            for (TopicImage topic : topics) {
+                if (topic.acceptsCopies() && link.created(topic)) {
+                    candidates.onTopic(topic.name());
+                }
+            }
+        }
+    }
+
+    /** A new shard has only new topics, which are candidates anyway. */
+    private boolean isGained(ShardImage shard) {
+        return shard.leader() == node.brokerId()
+                && image.shard(shard.id())
+                        .filter(before -> before.leaderEpoch() != shard.leaderEpoch())
+                        .isPresent();
+    }
+
+    private void applyLimits() {
+        long links = image.mirrorLinks().stream().filter(one -> !one.finished()).count();
+        long brokers = image.brokers().stream().filter(one -> !one.fenced()).count();
+        FetchLimits share = node.limits().sharedBy((int) Math.max(1, links));
+        long rate = link.bytesPerSecond();
+        capacity = share.activePartitions();
+        budget.limit(share.memoryBytes(), rate == MirrorLink.UNLIMITED ? 0 : Math.max(1, rate / Math.max(1, brokers)));
+    }
+
+    private void startSteps(long nowMs) {
+        List<ActivePartition> positions = new ArrayList<>();
+        List<ActivePartition> stopped = new ArrayList<>();
+        Map<String, List<ActivePartition>> leaders = new LinkedHashMap<>();
+        Map<SourceBroker, List<ActivePartition>> logStarts = new LinkedHashMap<>();
+        for (Iterator<ActivePartition> each = due.iterator(); each.hasNext(); ) {
+            ActivePartition partition = each.next();
+            if (partition.removed || partition.waiting || !needsRequest(partition)) {
+                each.remove();
+                continue;
+            }
+            if (partition.core.retryAtMs() > nowMs) {
+                continue;
+            }
+            List<ActivePartition> request =
+                    switch (partition.core.step()) {
+                        case POSITION -> positions.size() < PAGE ? positions : null;
+                        case LEADER ->
+                            source.isReady() && leaders.size() < SourceMetadata.MAX_TOPICS
+                                    ? leaders.computeIfAbsent(partition.name.topic(), name -> new ArrayList<>())
+                                    : null;
+                        case LOG_START -> logStarts.computeIfAbsent(partition.leader, leader -> new ArrayList<>());
+                        default -> stopped.size() < PAGE ? stopped : null;
+                    };
+            if (request != null) {
+                request.add(partition);
+                partition.waiting = true;
+                each.remove();
+            }
+        }
+        local.readPositions(positions);
+        logStarts.forEach(SourceBroker::findLogStarts);
+        if (!leaders.isEmpty()) {
+            source.findLeaders(leaders);
+        }
+        if (!stopped.isEmpty()) {
+            local.recordFaults(link.id(), link.name(), stopped);
+        }
+    }
+
+    private static boolean needsRequest(ActivePartition partition) {
+        PartitionFetcher.Step step = partition.core.step();
+        return step != PartitionFetcher.Step.FETCH && step != PartitionFetcher.Step.APPEND;
+    }
+
+    /** Follows up on an event that may have changed a partition's step. */
+    void advance(ActivePartition partition) {
+        PartitionFetcher.Step step = partition.core.step();
+        if (partition.removed || step == PartitionFetcher.Step.FETCH) {
+            return;
+        }
+        if (partition.leader != null && step == PartitionFetcher.Step.LOG_START) {
+            partition.leader.suspend(partition);
+        } else if (partition.leader != null) {
+            partition.leader.remove(partition);
+            partition.waiting = false;
+        }
+        if (needsRequest(partition) && due.add(partition)) {
+            wake();
+        }
+    }
+
+    void append(ActivePartition partition, PartitionCopy copy) {
+        append(Map.of(partition, copy), 0, () -> {});
+    }
+
+    /** Appends the changes from a response, and releases the response afterward, even if this fetcher has closed. */
+    void append(Map<ActivePartition, PartitionCopy> copies, long bytes, Runnable release) {
+        budget.onReceived(bytes, nowMs());
+        then(local.append(copies, image.version()).thenRun(release), (nothing, failure) -> {
+            boolean wasFull = !budget.hasMemory();
+            budget.onReleased(bytes);
+            if (wasFull) {
+                source.fetch();
+            }
+        });
+    }
+
+    FetchBudget budget() {
+        return budget;
+    }
+
+    int fetchBytes() {
+        return budget.fetchBytes(source.brokerCount());
+    }
+
+    boolean paused() {
+        return link.paused();
+    }
+
+    long nowMs() {
+        return SteadyClock.SYSTEM.nowMs();
+    }
+
+    /** Polls soon, once for any number of calls. */
+    void wake() {
+        if (!woken) {
+            woken = true;
+            after(0, () -> {
+                woken = false;
+                poll();
+            });
+        }
+    }
+
+    void after(long delayMs, Runnable task) {
+        connector.loop().schedule(() -> guard(task), delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    <T> void then(CompletableFuture<T> future, BiConsumer<T, Throwable> next) {
+        then(future, late -> {}, next);
+    }
+
+    /** Continues in a later task of the link's thread, or discards the result if this fetcher has closed by then. */
+    <T> void then(CompletableFuture<T> future, Consumer<T> discard, BiConsumer<T, Throwable> next) {
+        EventLoop loop = connector.loop();
+        future.whenComplete((value, failure) -> {
+            Runnable drop = () -> Optional.ofNullable(value).ifPresent(discard);
+            try {
+                loop.execute(() -> {
+                    if (closed) {
+                        drop.run();
+                    }
+                    guard(() -> next.accept(value, failure));
+                });
+            } catch (RejectedExecutionException e) {
+                drop.run();
+            }
+        });
+    }
+
+    private void guard(Runnable task) {
+        try {
+            if (!closed) {
+                task.run();
+            }
+        } catch (RuntimeException e) {
+            LOG.error("event=mirror_fetcher_failed link={}", link.name(), e);
+            close();
+        }
+    }
+
+    void close() {
+        if (!closed) {
+            closed = true;
+            candidates.close();
+            source.close();
+            connector.close();
+        }
+    }
+}

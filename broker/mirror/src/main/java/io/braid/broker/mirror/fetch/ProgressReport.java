@@ -1,0 +1,59 @@
+package io.braid.broker.mirror.fetch;
+
+import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.mirror.source.PartitionProgress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/** Summarizes a link's active set. Stateless. */
+final class ProgressReport {
+
+    private static final int MAX_PARTITIONS = 1_000;
+    /** The age up to which the knowledge about inactive partitions counts as current. */
+    private static final long FRESH_MS = 3_000;
+
+    private static final Comparator<PartitionProgress> WORST_FIRST = Comparator.comparing(PartitionProgress::stopped)
+            .thenComparing(one -> !one.problem().isEmpty())
+            .thenComparingLong(PartitionProgress::lagRecords)
+            .reversed();
+
+    private ProgressReport() {}
+
+    static LinkProgress of(
+            Collection<ActivePartition> active, Candidates candidates, CopyTotals totals, String error, long nowMs) {
+        List<PartitionProgress> notable = new ArrayList<>();
+        int stopped = 0;
+        int failing = 0;
+        long lagRecords = 0;
+        long unknownMs = nowMs - candidates.currentMs();
+        long lagMs = unknownMs > FRESH_MS ? unknownMs : 0;
+        boolean complete = candidates.scanned();
+        for (ActivePartition partition : active) {
+            PartitionFetcher core = partition.core;
+            boolean hasStopped = core.step() == PartitionFetcher.Step.STOPPED;
+            long itsLagMs = hasStopped ? 0 : core.lagMs(nowMs);
+            stopped += hasStopped ? 1 : 0;
+            failing += core.failing() ? 1 : 0;
+            lagRecords += hasStopped ? 0 : core.lagRecords();
+            lagMs = Math.max(lagMs, itsLagMs);
+            complete &= core.measured();
+            if (hasStopped || core.failing() || core.lagRecords() > 0 || itsLagMs > 0) {
+                notable.add(core.progress(partition.name.topic(), nowMs));
+            }
+        }
+        notable.sort(WORST_FIRST);
+        return new LinkProgress(
+                active.size(),
+                stopped,
+                failing,
+                lagRecords,
+                lagMs,
+                totals.records(),
+                totals.bytes(),
+                complete,
+                error,
+                notable.subList(0, Math.min(notable.size(), MAX_PARTITIONS)));
+    }
+}
