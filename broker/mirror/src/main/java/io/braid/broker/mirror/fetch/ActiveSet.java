@@ -42,6 +42,9 @@ final class ActiveSet {
         ActivePartition known = partitions.get(name);
         if (known != null) {
             known.usedMs = nowMs;
+            if (known.leader != null) {
+                known.leader.refresh(known);
+            }
             return Optional.empty();
         }
         ShardImage shard = image.shardOf(topic, index);

@@ -129,11 +129,14 @@ final class Candidates {
 
     private void open(MirrorLink of, long nowMs) {
         requesting = true;
-        link.then(feeds.open(connector, of.prefixes()), late -> late.ifPresent(SourceChanges::close), (found, failure) -> {
-            if (succeeded(failure)) {
-                onOpened(found, of, nowMs);
-            }
-        });
+        link.then(
+                feeds.open(connector, of.prefixes()),
+                late -> late.ifPresent(SourceChanges::close),
+                (found, failure) -> {
+                    if (succeeded(failure)) {
+                        onOpened(found, of, nowMs);
+                    }
+                });
     }
 
     private void onOpened(Optional<SourceChanges> found, MirrorLink of, long nowMs) {

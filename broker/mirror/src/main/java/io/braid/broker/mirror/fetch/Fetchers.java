@@ -43,7 +43,7 @@ public final class Fetchers implements AutoCloseable {
         if (closed) {
             return;
         }
-        for (Uuid id : threads.keySet()) {
+        for (Uuid id : List.copyOf(threads.keySet())) {
             if (image.mirrorLink(id).filter(link -> !link.finished()).isEmpty()) {
                 var unused = threads.remove(id).close();
             }

@@ -103,9 +103,9 @@ final class LinkFetcher {
         long nowMs = nowMs();
         followImage(nowMs);
         int room = Math.min(PAGE, capacity - active.all().size());
-        boolean more = candidates.poll(image, link, room, (topic, index) -> active.activate(
-                        image, link, topic, index, nowMs)
-                .ifPresent(due::add));
+        boolean more =
+                candidates.poll(image, link, room, (topic, index) -> active.activate(image, link, topic, index, nowMs)
+                        .ifPresent(due::add));
         needsRoom = more && active.all().size() >= capacity;
         hadRoomMs = room > 0 || !more ? nowMs : hadRoomMs;
         startSteps(nowMs);

@@ -74,8 +74,9 @@ final class LocalCopies {
         for (List<ActivePartition> group : byShard(copies.keySet())) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             List<PartitionCopy> changes = group.stream().map(copies::get).toList();
-            long[] records =
-                    group.stream().mapToLong(one -> one.core.takeCopiedRecords()).toArray();
+            long[] records = group.stream()
+                    .mapToLong(one -> one.core.takeCopiedRecords())
+                    .toArray();
             link.then(done, (nothing, failure) -> {
                 for (int i = 0; i < records.length; i++) {
                     onAppended(group.get(i), changes.get(i), records[i]);
@@ -102,21 +103,24 @@ final class LocalCopies {
                 .map(one -> new MirrorChange.PartitionFault(
                         one.topicId, one.name.partition(), one.core.fault().label()))
                 .toList();
-        link.then(metadata.submit(new Command.Mirror(linkId, new MirrorChange.SetFaults(faults))), (result, failure) -> {
-            if (failure == null && result.ok()) {
-                ActivePartition first = stopped.get(0);
-                LOG.warn(
-                        "event=mirror_partitions_stopped link={} count={} first={} fault={} reason=\"{}\"",
-                        name,
-                        stopped.size(),
-                        first.name,
-                        first.core.fault().label(),
-                        first.core.fault().message());
-            }
-            link.after(FAULT_RETRY_MS, () -> stopped.forEach(partition -> {
-                partition.waiting = false;
-                link.advance(partition);
-            }));
-        });
+        link.then(
+                metadata.submit(new Command.Mirror(linkId, new MirrorChange.SetFaults(faults))), (result, failure) -> {
+                    if (failure == null && result.ok()) {
+                        ActivePartition first = stopped.get(0);
+                        LOG.warn(
+                                "event=mirror_partitions_stopped link={} count={} first={} fault={} reason=\"{}\"",
+                                name,
+                                stopped.size(),
+                                first.name,
+                                first.core.fault().label(),
+                                first.core.fault().message());
+                    }
+                    link.after(
+                            FAULT_RETRY_MS,
+                            () -> stopped.forEach(partition -> {
+                                partition.waiting = false;
+                                link.advance(partition);
+                            }));
+                });
     }
 }

@@ -218,7 +218,8 @@ public final class PartitionFetcher {
             records = converted.get();
         }
         CopiedBatches batches = CopiedBatches.of(records, endOffset);
-        CopiedBatches.Defect defect = batches.count() > 0 ? null : batches.defect().orElse(null);
+        CopiedBatches.Defect defect =
+                batches.count() > 0 ? null : batches.defect().orElse(null);
         if (defect == CopiedBatches.Defect.CORRUPT || defect == CopiedBatches.Defect.TOO_LARGE) {
             return doubt(CopyFault.INVALID_BATCH, nowMs);
         }
@@ -317,7 +318,8 @@ public final class PartitionFetcher {
         if (endOffset == sourceEnd) {
             recovered();
         }
-        // An idle compacted partition stores its time now and then, so that the next leader does not suspect a long lag.
+        // An idle compacted partition stores its time now and then, so that the next leader does not suspect a long
+        // lag.
         boolean storesTime = rules.compacted()
                 && endOffset > startOffset
                 && clock.fetchedMs() - storedSyncMs > Math.max(rules.deleteRetentionMs() / 4, 60_000);

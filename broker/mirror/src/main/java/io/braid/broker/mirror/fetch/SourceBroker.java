@@ -37,6 +37,7 @@ final class SourceBroker {
     private static final long LINGER_MS = 10;
 
     private static final long QUIET_INTERVAL_MS = 200;
+    private static final long REFRESH_INTERVAL_MS = 10_000;
     private static final long PAUSED_INTERVAL_MS = 2_000;
 
     private final LinkFetcher link;
@@ -50,6 +51,7 @@ final class SourceBroker {
     private boolean fetching;
     private boolean closed;
     private long quietMs;
+    private long refreshedMs;
 
     /** @param hasIds whether the source's metadata has topic ids */
     SourceBroker(LinkFetcher link, String address, boolean hasIds) {
@@ -106,6 +108,13 @@ final class SourceBroker {
         }
     }
 
+    /** Requests a partition's offsets again. */
+    void refresh(ActivePartition partition) {
+        if (session != null) {
+            session.refresh(partition);
+        }
+    }
+
     void remove(ActivePartition partition) {
         suspend(partition);
         partitions.remove(partition);
@@ -123,6 +132,10 @@ final class SourceBroker {
             pause(Math.min(delayMs, 1_000));
         } else if (link.budget().hasMemory()) {
             fetching = true;
+            if (connection.hasVendorApis() && sentMs - refreshedMs >= REFRESH_INTERVAL_MS) {
+                refreshedMs = sentMs;
+                partitions.forEach(session::refresh);
+            }
             boolean paused = link.paused();
             int maxBytes = paused ? 1 : link.fetchBytes();
             link.then(

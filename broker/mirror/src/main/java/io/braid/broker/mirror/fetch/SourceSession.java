@@ -84,6 +84,14 @@ final class SourceSession {
         }
     }
 
+    /** Names a partition in the next request. Braid reports a new log start offset only then, or along with records. */
+    void refresh(ActivePartition partition) {
+        Member member = members.get(key(partition));
+        if (member != null) {
+            changed.add(member);
+        }
+    }
+
     Collection<Member> members() {
         return members.values();
     }

@@ -1,0 +1,118 @@
+package io.braid.broker.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.operator.AlterMirrorRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+
+/** Checks that a link's fetcher copies records from a live source. */
+class MirrorFetchTest extends MirrorFixture {
+
+    @Test
+    void copyHasTheSameRecordsAndLogStart() throws Exception {
+        TopicPartition partition = new TopicPartition("same.a", 0);
+        createAtSource(partition.topic(), 1, Map.of());
+        try (KafkaProducer<String, String> producer =
+                producer(Map.of("transactional.id", "same", "compression.type", "lz4", "linger.ms", 1000))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            send(producer, partition, 10);
+            producer.commitTransaction();
+            Waits.await("the marker").until(() -> offset(sourceAdmin, partition, OffsetSpec.latest()) == 11);
+            deleteAtSource(partition, 4);
+
+            createLink("same");
+            awaitTopics("same", 1);
+            producer.beginTransaction();
+            send(producer, partition, 5);
+            producer.abortTransaction();
+        }
+
+        awaitOffset(partition, OffsetSpec.latest(), 17);
+        assertThat(read(target, partition, "read_committed")).hasSize(6);
+        assertThat(read(target, partition, "read_uncommitted"))
+                .hasSize(11)
+                .isEqualTo(read(source, partition, "read_uncommitted"));
+        deleteAtSource(partition, 13);
+        awaitOffset(partition, OffsetSpec.earliest(), 13);
+    }
+
+    @Test
+    void pausedLinkReportsItsLagAndResumes() throws Exception {
+        TopicPartition partition = new TopicPartition("pause.a", 0);
+        createAtSource(partition.topic(), 1, Map.of());
+        createLink("pause");
+        awaitTopics("pause", 1);
+        alter(AlterMirrorRequest.pause("pause"));
+        try (KafkaProducer<String, String> producer = producer(Map.of())) {
+            send(producer, partition, 7);
+        }
+
+        Waits.await("the lag").until(() -> status("pause").activity().totals().lagRecords() == 7);
+        assertThat(offset(targetAdmin, partition, OffsetSpec.latest())).isZero();
+        alter(AlterMirrorRequest.resume("pause"));
+        awaitOffset(partition, OffsetSpec.latest(), 7);
+    }
+
+    private static KafkaProducer<String, String> producer(Map<String, Object> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("bootstrap.servers", source.bootstrap());
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+    }
+
+    private static void send(KafkaProducer<String, String> producer, TopicPartition to, int count) {
+        for (int i = 0; i < count; i++) {
+            var unused = producer.send(new ProducerRecord<>(to.topic(), to.partition(), "key" + i, "value" + i));
+        }
+        producer.flush();
+    }
+
+    private static void deleteAtSource(TopicPartition partition, long before) throws Exception {
+        sourceAdmin
+                .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before)))
+                .all()
+                .get();
+    }
+
+    private static long offset(Admin admin, TopicPartition partition, OffsetSpec which) throws Exception {
+        return admin.listOffsets(Map.of(partition, which))
+                .partitionResult(partition)
+                .get()
+                .offset();
+    }
+
+    private static void awaitOffset(TopicPartition partition, OffsetSpec which, long expected) {
+        Waits.await("offset " + expected).until(() -> offset(targetAdmin, partition, which) == expected);
+    }
+
+    private static List<String> read(TestNode node, TopicPartition partition, String isolation) {
+        List<String> found = new ArrayList<>();
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", node.bootstrap(), "isolation.level", isolation, "fetch.max.wait.ms", 10);
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(List.of(partition));
+            consumer.seekToBeginning(List.of(partition));
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            while (consumer.position(partition) < end) {
+                consumer.poll(Duration.ofMillis(20))
+                        .forEach(one -> found.add(one.offset() + " " + one.timestamp() + " " + one.value()));
+            }
+        }
+        return found;
+    }
+}
