@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.PartitionView;
+import io.braid.log.table.CopyNote;
+import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
@@ -42,9 +44,10 @@ final class LogModel {
             int epoch,
             String bytes,
             long producer,
-            int sequence) {
+            int sequence,
+            boolean copied) {
         Entry(Kind kind, int topic, int partition, long offset, long nextOffset, int epoch) {
-            this(kind, topic, partition, offset, nextOffset, epoch, null, -1, -1);
+            this(kind, topic, partition, offset, nextOffset, epoch, null, -1, -1, false);
         }
     }
 
@@ -99,9 +102,32 @@ final class LogModel {
         int last = -1;
         for (Entry entry : entries) {
             boolean same = entry.topic == topic && entry.partition == partition && entry.producer == producer;
-            last = same ? entry.sequence : last;
+            last = same && !entry.copied ? entry.sequence : last;
         }
         return last;
+    }
+
+    /** Returns the note of a copied batch, which varies with its offset. */
+    static long note(long offset) {
+        return CopyNote.ofBatch((int) offset / 4, offset * 1000);
+    }
+
+    /** Returns the state that a partition's last copied batch left. */
+    CopyState copy(int topic, int partition) {
+        CopyState state = CopyState.NONE;
+        for (Entry entry : entries) {
+            if (entry.copied && entry.topic == topic && entry.partition == partition) {
+                ByteBuffer batch = ByteBuffer.wrap(entry.bytes.getBytes(StandardCharsets.ISO_8859_1));
+                state = new CopyState(
+                        entry.nextOffset,
+                        (int) entry.offset / 4,
+                        BatchHeader.crc(batch, 0),
+                        BatchHeader.maxTimestamp(batch, 0),
+                        entry.offset * 1000,
+                        (byte) 0);
+            }
+        }
+        return state;
     }
 
     boolean deleted(int topic) {
@@ -234,6 +260,7 @@ final class LogModel {
             assertThat(found < 0 ? -1 : checked.log.producers().lastSequence(found))
                     .isEqualTo(sequence(id, partition, producer));
         }
+        assertThat(checked.log.partitions().copy(row)).isEqualTo(copy(id, partition));
         checkTransactions(checked, row, id, partition);
         byte[] wanted = bytes(id, partition);
         assertThat(checked.readAll(view)).isEqualTo(wanted);

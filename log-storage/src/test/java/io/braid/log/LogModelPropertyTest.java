@@ -78,6 +78,9 @@ class LogModelPropertyTest {
     private long committed;
 
     private int topic;
+    /** Whether partitions start with batches that were copied from another cluster. */
+    private boolean mirrors;
+
     private Path root;
 
     @AfterProperty
@@ -164,6 +167,11 @@ class LogModelPropertyTest {
         log = new LogFixture(root.resolve("0"), config);
         follower = new LogFixture(root.resolve("follower"), config);
         reader = new EntryReader();
+        mirrors = Math.floorMod(actions.get(0).seed(), 3) == 0;
+        if (mirrors) {
+            log.countRecords();
+            model.countRecords();
+        }
         commit(0);
         try {
             for (Action action : actions) {
@@ -289,7 +297,8 @@ class LogModelPropertyTest {
 
     /** Commits everything and advances the clock until segments are rewritten. */
     private void rewrite() throws IOException {
-        PartitionView before = model.nextOffset(topic, 0) > 0 ? log.log.view(row(0)) : null;
+        // A stale view makes its reader take a new one at a gap, which retention might have caused.
+        PartitionView before = !mirrors && model.nextOffset(topic, 0) > 0 ? log.log.view(row(0)) : null;
         log.log.flusher().flush();
         commit(log.log.nextLsn());
         for (int i = 0; i < 4; i++) {
@@ -314,7 +323,8 @@ class LogModelPropertyTest {
         EntryBatch entries = new EntryBatch();
         for (int i = 0; i < batches; i++) {
             int partition = (first + i) % LogModel.PARTITIONS;
-            long offset = model.nextOffset(topic, partition);
+            boolean copied = continuesCopy(partition, random);
+            long offset = model.nextOffset(topic, partition) + (copied ? random.nextInt(3) : 0);
             int epoch = model.epoch();
             long producer = random.nextInt(7) - 2L;
             int sequence = producer < 0 ? -1 : model.sequence(topic, partition, producer) + 1;
@@ -330,7 +340,7 @@ class LogModelPropertyTest {
                             Batches.record(1000 + offset, "v".repeat(random.nextInt(300))));
             byte[] bytes = new byte[batch.remaining()];
             batch.duplicate().get(bytes);
-            entries.addBatch(row(partition), epoch, batch);
+            add(entries, partition, batch, copied);
             long next = BatchHeader.lastOffset(batch, batch.position()) + 1;
             model.entries.add(new LogModel.Entry(
                     LogModel.Kind.BATCH,
@@ -341,9 +351,26 @@ class LogModelPropertyTest {
                     epoch,
                     new String(bytes, StandardCharsets.ISO_8859_1),
                     producer,
-                    sequence));
+                    sequence,
+                    copied));
         }
         log.append(entries);
+    }
+
+    /** Decides whether a partition's next batch is a copy. No copy follows one of its own batches. */
+    private boolean continuesCopy(int partition, Random random) {
+        return mirrors
+                && model.copy(topic, partition).endOffset() == model.nextOffset(topic, partition)
+                && random.nextInt(20) > 0;
+    }
+
+    private void add(EntryBatch entries, int partition, ByteBuffer batch, boolean copied) {
+        if (copied) {
+            long note = LogModel.note(BatchHeader.baseOffset(batch, batch.position()));
+            entries.addCopiedBatch(row(partition), model.epoch(), batch, note);
+        } else {
+            entries.addBatch(row(partition), model.epoch(), batch);
+        }
     }
 
     /** Ends a producer's open transaction in all partitions. */
@@ -361,10 +388,20 @@ class LogModelPropertyTest {
                 byte[] copy = new byte[batch.remaining()];
                 batch.duplicate().get(copy);
                 String bytes = new String(copy, StandardCharsets.ISO_8859_1);
-                entries.addBatch(row(partition), epoch, batch);
+                boolean copied = continuesCopy(partition, random);
+                add(entries, partition, batch, copied);
                 int sequence = model.sequence(topic, partition, producer);
                 model.entries.add(new LogModel.Entry(
-                        LogModel.Kind.BATCH, topic, partition, offset, offset + 1, epoch, bytes, producer, sequence));
+                        LogModel.Kind.BATCH,
+                        topic,
+                        partition,
+                        offset,
+                        offset + 1,
+                        epoch,
+                        bytes,
+                        producer,
+                        sequence,
+                        copied));
             }
         }
         if (entries.size() > 0) {

@@ -127,7 +127,8 @@ class MetadataLimitsTest {
     @Test
     @Limit(
             kind = STATE,
-            of = "Partitions with open transactions, at 200 bytes per transaction and partition; at least 5,000",
+            of =
+                    "Partitions with open transactions, at 200 bytes per transaction and partition; at least 5,000. Mirror links pause a partition that would open one beyond half of the limit",
             value = 50,
             unit = "% of the state cache",
             error = "`POLICY_VIOLATION` for a transaction's first write to a partition")
