@@ -23,6 +23,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -169,6 +171,30 @@ class CopiedBatchesLogTest extends CompactedLog {
         compact();
 
         assertThat(records(1)).containsExactly("1:a=new");
+    }
+
+    @Test
+    void logOfMetadataVersion11StaysReadable() throws IOException {
+        log.close();
+        log.path = root.resolve("fixture");
+        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("metadata-version-11-log.zip"))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = log.path.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+        assertThat(Problems.in(log.path)).isEmpty();
+        log.open();
+        assertThat(log.log.segments().all().get(0).isSorted()).isTrue();
+        int crc = BatchHeader.crc(idempotent(7, 1, record("a", "copied")), 0);
+        assertThat(log.log.partitions().copy(row(1))).isEqualTo(new CopyState(8, SOURCE_EPOCH, crc, 1000, 0, (byte) 3));
+        assertThat(log.log.partitions().copy(row(2))).isEqualTo(new CopyState(8, SOURCE_EPOCH, crc, 1000, 0, (byte) 0));
+
+        loseCheckpoints();
+
+        assertOnlyOwnProducer(411);
+        assertThat(records(0)).containsExactly("410:a=copied", "411:b=own");
     }
 
     /** Pins the format of {@code metadata.version} 11. */

@@ -9,9 +9,11 @@ import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
+import io.braid.image.MirrorState;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.image.TopicMirror;
 import io.braid.log.retention.Retention;
 import java.util.Arrays;
 import java.util.List;
@@ -80,6 +82,25 @@ class TopicRetentionTest {
                 101,
                 List.of(new MetadataRecord.ConfigsChanged(ClusterImage.PREFIX_RULE_RESOURCE, "t", retentionMs(5))));
         assertThat(retention.updatedTo(image).changedSince(100)).isEmpty();
+    }
+
+    @Test
+    void mirroredTopicHasNoRetentionUntilItIsPromoted() throws ConfigException {
+        Uuid id = new Uuid(1, 1);
+        TopicMirror mirror = new TopicMirror(new Uuid(2, 2), "link", MirrorState.MIRRORING, Uuid.ZERO_UUID, List.of());
+        TopicImage topic =
+                new TopicImage(id, "t", 1, false, Placements.of(new Placement(0, 0, 0, 1, 1)), retentionMs(5));
+        ClusterImage image =
+                ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.TopicCreated(topic.withMirror(mirror))));
+        TopicSettingsCache settings = new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1);
+        TopicRetention mirrored = new TopicRetention(image, settings);
+
+        TopicRetention promoted = mirrored.updatedTo(image.apply(
+                2, List.of(new MetadataRecord.TopicMirrorChanged(id, mirror.withState(MirrorState.PROMOTED)))));
+
+        assertThat(mirrored.of(id)).isEqualTo(Retention.UNLIMITED);
+        assertThat(promoted.of(id)).isEqualTo(new Retention(5, -1, 604_800_000, 128 << 20));
+        assertThat(promoted.changedSince(1)).contains(Set.of(id));
     }
 
     private static Configs retentionMs(long ms) {

@@ -1,7 +1,9 @@
 package io.braid.cli.log;
 
 import io.braid.cli.console.Console;
+import io.braid.log.entry.EntryType;
 import io.braid.log.inspect.InspectedEntry;
+import io.braid.log.table.CopyNote;
 import io.braid.protocol.json.Json;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.DecompressionLimitException;
@@ -72,6 +74,13 @@ final class LogLines {
             line.put("baseSequence", BatchHeader.baseSequence(batch, 0));
             line.put("codec", codec(batch));
             line.put("bytes", BatchHeader.sizeInBytes(batch, 0));
+            if (entry.copied()) {
+                line.put("copied", true);
+            }
+        } else if (entry.type().equals(EntryType.name(EntryType.COPY_NOTE))) {
+            line.put("fault", (int) CopyNote.fault(entry.offset()));
+            line.put("syncedMs", CopyNote.syncedMs(entry.offset()));
+            line.put("dropsTransaction", (entry.offset() & CopyNote.DROP_TRANSACTION) != 0);
         } else {
             line.put("offset", entry.offset());
         }

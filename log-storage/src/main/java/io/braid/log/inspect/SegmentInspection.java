@@ -171,7 +171,8 @@ final class SegmentInspection {
                 new Uuid(EntryHeader.topicIdMsb(buffer, header), EntryHeader.topicIdLsb(buffer, header)),
                 EntryHeader.partition(buffer, header),
                 EntryHeader.baseOffset(buffer, header),
-                batch));
+                batch,
+                EntryHeader.isCopiedBatch(buffer, header)));
     }
 
     /** Checks that an LSN follows the previous one. */
@@ -229,12 +230,19 @@ final class SegmentInspection {
             private long idMsb;
             private long idLsb;
             private int partition;
+            private long copiedEnd;
 
             @Override
             public void onPartition(long msb, long lsb, int number, int previousSegment) {
                 idMsb = msb;
                 idLsb = lsb;
                 partition = number;
+                copiedEnd = 0;
+            }
+
+            @Override
+            public void onCopies(long endOffset, int sourceEpoch) {
+                copiedEnd = endOffset;
             }
 
             @Override
@@ -251,7 +259,8 @@ final class SegmentInspection {
                         new Uuid(idMsb, idLsb),
                         partition,
                         BatchHeader.baseOffset(bytes, 0),
-                        Optional.of(bytes)));
+                        Optional.of(bytes),
+                        BatchHeader.baseOffset(bytes, 0) < copiedEnd));
             }
 
             @Override
@@ -271,7 +280,8 @@ final class SegmentInspection {
                         new Uuid(EntryHeader.topicIdMsb(entry, 0), EntryHeader.topicIdLsb(entry, 0)),
                         EntryHeader.partition(entry, 0),
                         EntryHeader.baseOffset(entry, 0),
-                        Optional.empty()));
+                        Optional.empty(),
+                        false));
             }
 
             @Override

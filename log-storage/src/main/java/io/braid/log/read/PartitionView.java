@@ -360,14 +360,23 @@ public final class PartitionView implements ReadableRecords {
      */
     public OptionalLong findBatch(long producerId, short epoch, int baseSequence, int lastSequence, long newestOffset)
             throws IOException {
-        return lookup(view -> view.findBatchHere(producerId, epoch, baseSequence, lastSequence, newestOffset));
+        return findBatch(producerId, epoch, baseSequence, lastSequence, 0, newestOffset);
+    }
+
+    /** Like the other overload, but stops at {@code copiedEnd}, below which batches have another cluster's producers. */
+    public OptionalLong findBatch(
+            long producerId, short epoch, int baseSequence, int lastSequence, long copiedEnd, long newestOffset)
+            throws IOException {
+        long from = Math.max(logStartOffset, copiedEnd);
+        return lookup(view -> view.findBatchHere(producerId, epoch, baseSequence, lastSequence, from, newestOffset));
     }
 
     private OptionalLong findBatchHere(
-            long producerId, short epoch, int baseSequence, int lastSequence, long newestOffset) throws IOException {
+            long producerId, short epoch, int baseSequence, int lastSequence, long from, long newestOffset)
+            throws IOException {
         long before = Math.min(nextOffset, newestOffset + 1);
         int own = 0;
-        for (int i = 0; before > logStartOffset; i++) {
+        for (int i = 0; before > from; i++) {
             if (i == SEARCHED_BATCHES) {
                 return own < PRODUCER_BATCHES ? OptionalLong.of(GAVE_UP) : OptionalLong.empty();
             }

@@ -11,8 +11,12 @@ import io.braid.broker.operator.MirrorTopicsResponse;
 import io.braid.image.TopicScope;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +66,40 @@ class MirrorLinksTest extends MirrorFixture {
             }
             alter(AlterMirrorRequest.delete(link));
         }
+    }
+
+    @Test
+    void clientsCannotChangeACopyUntilItIsPromoted() throws Exception {
+        TopicPartition partition = new TopicPartition("fence.a", 0);
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(partition.topic(), new byte[1]);
+        createAtSource(partition.topic(), 1, Map.of());
+        try (var producer = source.producer()) {
+            producer.send(record).get();
+        }
+        createLink("fence");
+        awaitTopics("fence", 1);
+
+        try (var producer = target.producer()) {
+            assertThatThrownBy(() -> producer.send(record).get())
+                    .hasCauseInstanceOf(PolicyViolationException.class)
+                    .hasMessageContaining("braid mirror promote fence");
+        }
+        assertThatThrownBy(() -> targetAdmin
+                        .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(0)))
+                        .all()
+                        .get())
+                .hasCauseInstanceOf(PolicyViolationException.class);
+        assertThatThrownBy(() -> targetAdmin
+                        .abortTransaction(new AbortTransactionSpec(partition, 0, (short) 0, 0))
+                        .all()
+                        .get())
+                .hasCauseInstanceOf(PolicyViolationException.class);
+
+        promote("fence", false);
+        try (var producer = target.producer()) {
+            assertThat(producer.send(record).get().offset()).isEqualTo(1);
+        }
+        alter(AlterMirrorRequest.delete("fence"));
     }
 
     @Test

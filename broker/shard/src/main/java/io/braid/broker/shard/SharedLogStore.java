@@ -118,6 +118,8 @@ final class SharedLogStore implements ShardStore {
     public OptionalLong findBatch(
             int partitionRow, long producerId, short epoch, int firstSequence, int lastSequence, long newestOffset)
             throws IOException {
-        return log.view(partitionRow).findBatch(producerId, epoch, firstSequence, lastSequence, newestOffset);
+        long copiedEnd = log.partitions().copiedEnd(partitionRow);
+        return log.view(partitionRow)
+                .findBatch(producerId, epoch, firstSequence, lastSequence, copiedEnd, newestOffset);
     }
 }
