@@ -120,7 +120,9 @@ for i in $(seq "$times"); do
 done
 
 step "stopping the applications"
-kill_app 0 # may leave a transaction open, and leaves the following lines for the instance on Braid
+# This may leave a transaction open, and leaves the following lines for the instance on Braid. An error of Kafka's own during
+# its failover may already have stopped the instance, with the same effect.
+kill_app 0 2> /dev/null || true
 sleep 1
 touch "$work/stop"
 wait "$writer"
