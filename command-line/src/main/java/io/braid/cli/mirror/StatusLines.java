@@ -76,8 +76,10 @@ final class StatusLines {
     static List<String> lines(MirrorStatus link, long nowMs) {
         Driver driver = driver(link);
         List<String> lines = new ArrayList<>(List.of(text(summary(link)), "  " + text(details(link))));
-        lines.add("  topics synced " + ago(driver.topicsSyncedMs(), nowMs) + ", group offsets "
-                + ago(driver.offsetsSyncedMs(), nowMs));
+        if (link.state() != MirrorStatus.State.PROMOTED) {
+            lines.add("  topics synced " + ago(driver.topicsSyncedMs(), nowMs) + ", group offsets "
+                    + ago(driver.offsetsSyncedMs(), nowMs));
+        }
         link.activity().errors().forEach(error -> lines.add("  error: " + error));
         for (Promotion promotion : link.promotions()) {
             lines.add("  " + progress(link, promotion));
