@@ -82,7 +82,11 @@ final class MirrorPromoteCommand implements Callable<Integer> {
         }
         if (cancel) {
             return target.call(console, client -> {
-                TargetOptions.alter(console, client, AlterMirrorRequest.cancelPromotion(link, scope));
+                // The broker warns if it has found no promotion to cancel.
+                List<String> warnings = TargetOptions.alter(console, client, AlterMirrorRequest.cancelPromotion(link, scope)).warnings();
+                if (!warnings.isEmpty()) {
+                    return print("unchanged", "canceled nothing", List.of());
+                }
                 return print("canceled", "canceled the promotion of " + ScopeOptions.describe(scope), List.of());
             });
         }
