@@ -132,7 +132,7 @@ const Notes = ({ notes, omittedNotes }) =>
   section(
     h2('Not copied, or different here'),
     notes.map(({ kind, subject, message, command }) => {
-      const description = `${[kind, subject].filter(Boolean).join(' ')}: ${message}`;
+      const description = sentence(`${[kind, subject].filter(Boolean).join(' ')}: ${message}`);
       return command ? Command({ description, text: command }) : p(description);
     }),
     omittedNotes > 0 && p({ class: 'hint' }, `And ${plural(omittedNotes, 'more note')}. Run braid mirror plan to see all of them.`),
@@ -141,5 +141,8 @@ const Notes = ({ notes, omittedNotes }) =>
 export const Mirror = component((/** @type {{ name: string }} */ { name }) => {
   /** @type {Loaded<Api.MirrorDetails>} */
   const status = useList(['mirrors', name], {}, REFRESH_MS);
-  return [h1({ tabIndex: -1, class: 'name' }, name), loaded(status, (mirror) => [Summary(mirror), Promotions(mirror), Partitions(mirror), Notes(mirror)])];
+  return [
+    div({ class: 'title' }, h1({ tabIndex: -1, class: 'name' }, name)),
+    loaded(status, (mirror) => [Summary(mirror), Promotions(mirror), Partitions(mirror), Notes(mirror)]),
+  ];
 });

@@ -83,7 +83,9 @@ final class MirrorPromoteCommand implements Callable<Integer> {
         if (cancel) {
             return target.call(console, client -> {
                 // The broker warns if it has found no promotion to cancel.
-                List<String> warnings = TargetOptions.alter(console, client, AlterMirrorRequest.cancelPromotion(link, scope)).warnings();
+                List<String> warnings = TargetOptions.alter(
+                                console, client, AlterMirrorRequest.cancelPromotion(link, scope))
+                        .warnings();
                 if (!warnings.isEmpty()) {
                     return print("unchanged", "canceled nothing", List.of());
                 }
