@@ -241,3 +241,23 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors in use.'
           runbook: docs/guides/troubleshoot.md#braidfilesrunout
+
+  - name: braid-mirroring
+    rules:
+      - alert: BraidMirrorLags
+        expr: max by (link) (braid_mirror_lag_seconds) > 300 unless max by (link) (braid_mirror_paused) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Mirror link {{ $labels.link }} is {{ $value }} seconds behind its source.'
+          runbook: docs/guides/troubleshoot.md#braidmirrorlags
+
+      - alert: BraidMirrorStopped
+        expr: sum by (link) (braid_mirror_stopped_partitions) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Mirror link {{ $labels.link }} has stopped copying {{ $value }} partitions.'
+          runbook: docs/guides/troubleshoot.md#braidmirrorstopped

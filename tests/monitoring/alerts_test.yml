@@ -106,3 +106,26 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: braid, instance: a}
             exp_annotations: {summary: 'Unflushed changes on a use 70% of the state budget; writes wait at 75%.', runbook: docs/guides/troubleshoot.md#braidstateflushbehind}
+
+  - name: a lagging link and stopped partitions fire alerts, but a paused link does not
+    interval: 1m
+    input_series:
+      - {series: 'braid_mirror_lag_seconds{job="braid", instance="a", link="east"}', values: '0+60x20'}
+      - {series: 'braid_mirror_lag_seconds{job="braid", instance="a", link="idle"}', values: '0+60x20'}
+      - {series: 'braid_mirror_paused{job="braid", instance="a", link="east"}', values: '0x20'}
+      - {series: 'braid_mirror_paused{job="braid", instance="a", link="idle"}', values: '1x20'}
+      - {series: 'braid_mirror_stopped_partitions{job="braid", instance="a", link="east"}', values: '0x9 1x10'}
+      - {series: 'braid_mirror_stopped_partitions{job="braid", instance="b", link="east"}', values: '0x9 2x10'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: BraidMirrorLags, exp_alerts: []}
+      - {eval_time: 9m, alertname: BraidMirrorStopped, exp_alerts: []}
+      - eval_time: 15m
+        alertname: BraidMirrorLags
+        exp_alerts:
+          - exp_labels: {severity: warning, link: east}
+            exp_annotations: {summary: Mirror link east is 900 seconds behind its source., runbook: docs/guides/troubleshoot.md#braidmirrorlags}
+      - eval_time: 15m
+        alertname: BraidMirrorStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, link: east}
+            exp_annotations: {summary: Mirror link east has stopped copying 3 partitions., runbook: docs/guides/troubleshoot.md#braidmirrorstopped}

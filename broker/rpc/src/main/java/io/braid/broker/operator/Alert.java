@@ -27,6 +27,8 @@ public enum Alert {
     COORDINATOR_MEMORY_LOW("BraidCoordinatorMemoryLow", false),
     COORDINATOR_NOT_LOADED("BraidCoordinatorNotLoaded", true),
     OFFSETS_DISK_LOW("BraidOffsetsDiskLow", false),
+    MIRROR_LAGS("BraidMirrorLags", false),
+    MIRROR_STOPPED("BraidMirrorStopped", true),
     FILES_RUN_OUT("BraidFilesRunOut", false);
 
     private final String rule;
