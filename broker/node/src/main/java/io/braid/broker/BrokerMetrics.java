@@ -10,12 +10,17 @@ import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.quota.QuotaLevel;
 import io.braid.broker.shard.Shards;
 import io.braid.image.TopicImage;
+import io.braid.broker.metrics.MirrorMetrics;
+import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.image.MirrorLink;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Connects the broker's components to the node's metrics: binds the gauges and samples periodically. */
 final class BrokerMetrics {
     private static final long CENSUS_INTERVAL_MS = 10_000;
     private static final long TRAFFIC_INTERVAL_MS = 10_000;
+    private static final long MIRROR_INTERVAL_MS = 2_000;
 
     private final NodeMetrics metrics;
     private final MetadataSource metadata;
@@ -50,11 +55,22 @@ final class BrokerMetrics {
 
     void schedule(Scheduler scheduler) {
         scheduler.every(TRAFFIC_INTERVAL_MS, this::publishTraffic);
+        scheduler.every(MIRROR_INTERVAL_MS, this::publishMirrors);
         scheduler.every(RecentTraffic.STEP_MS, () -> metrics.history().sample(System.currentTimeMillis()));
         scheduler.every(HealthChecks.SAMPLE_INTERVAL_MS, handlers.health()::sample);
         scheduler.every(CENSUS_INTERVAL_MS, () -> {
             var unused = handlers.groups().stats().thenAccept(metrics.groups()::onCensus);
         });
+    }
+
+    private void publishMirrors() {
+        List<MirrorLink> links = metadata.image().mirrorLinks();
+        metrics.mirrors().retain(links.stream().map(MirrorLink::name).toList());
+        for (MirrorLink link : links) {
+            LinkProgress now = handlers.mirroring().progress(link);
+            MirrorMetrics.Values values = new MirrorMetrics.Values(now.activePartitions(), now.stoppedPartitions(), now.failingPartitions(), now.lagRecords(), now.lagMs(), now.copiedRecords(), now.copiedBytes(), !now.sourceError().isEmpty(), link.paused());
+            metrics.mirrors().report(link.name(), values);
+        }
     }
 
     /** Publishes the traffic since the previous call. */

@@ -20,6 +20,7 @@ import io.braid.broker.mirror.fetch.Fetchers;
 import io.braid.broker.mirror.operate.AlterMirrorHandler;
 import io.braid.broker.mirror.operate.DescribeMirrorsHandler;
 import io.braid.broker.mirror.operate.MirrorTopicsHandler;
+import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.mirror.standby.BraidCatalog;
 import io.braid.broker.mirror.standby.BraidChanges;
 import io.braid.broker.mirror.sync.LinkSyncs;
@@ -136,6 +137,11 @@ public final class Mirroring implements AutoCloseable {
     public void onImage(ClusterImage image) {
         fetchers.onImage(image);
         drivers.onImage(image);
+    }
+
+    /** Returns the state of this broker's fetcher for a link. */
+    public LinkProgress progress(MirrorLink link) {
+        return fetchers.progress(link);
     }
 
     /** Returns this broker's part of a link's status. */

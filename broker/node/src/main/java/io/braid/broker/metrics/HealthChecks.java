@@ -70,6 +70,7 @@ public final class HealthChecks {
             checks.logs();
             checks.state();
             checks.coordinators();
+            checks.mirrors();
             checks.process();
         });
         return checks.issues.values().stream().flatMap(List::stream).toList();
@@ -273,6 +274,34 @@ public final class HealthChecks {
                         broker,
                         "committed offsets use " + percent(offsets) + " of their disk limit",
                         "delete unused groups, or raise offsets.max.disk.bytes");
+            }
+        }
+
+        void mirrors() {
+            List<String> paused = meters.all(Metric.MIRROR_PAUSED).stream()
+                    .filter(meter -> MeterValues.value(meter) > 0)
+                    .map(meter -> meter.getId().getTag("link"))
+                    .toList();
+            for (Meter lag : meters.all(Metric.MIRROR_LAG_SECONDS)) {
+                String link = lag.getId().getTag("link");
+                if (MeterValues.value(lag) > 300 && !paused.contains(link)) {
+                    report(
+                            Alert.MIRROR_LAGS,
+                            "link " + link,
+                            "the copies on " + broker + " are " + count(MeterValues.value(lag) / 60)
+                                    + " minutes behind the source",
+                            "find the cause with braid mirror status " + link);
+                }
+            }
+            for (Meter stopped : meters.all(Metric.MIRROR_STOPPED)) {
+                String link = stopped.getId().getTag("link");
+                if (MeterValues.value(stopped) > 0) {
+                    report(
+                            Alert.MIRROR_STOPPED,
+                            "link " + link,
+                            "partitions that " + broker + " no longer copies: " + count(MeterValues.value(stopped)),
+                            "find the reason and the fix with braid mirror status " + link);
+                }
             }
         }
 

@@ -37,6 +37,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final CleanerMetrics cleaner;
     private final TrafficMetrics traffic;
     private final QuotaMetrics quotas;
+    private final MirrorMetrics mirrors = new MirrorMetrics(registry);
     private final TelemetryMetrics telemetry = new TelemetryMetrics(meters);
     private final RatisMetrics ratis;
     private final TrafficHistory history;
@@ -100,6 +101,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     public QuotaMetrics quotas() {
         return quotas;
+    }
+
+    public MirrorMetrics mirrors() {
+        return mirrors;
     }
 
     public TelemetryMetrics telemetry() {

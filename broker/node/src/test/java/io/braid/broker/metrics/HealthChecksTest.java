@@ -93,6 +93,8 @@ class HealthChecksTest {
             }
             case "BraidTransactionOpenTooLong" -> new TransactionMetrics(meters).oldest(12 * 60_000);
             case "BraidPrefixNearlyFull" -> use(Metric.QUOTA_USE, 91, Metric.QUOTA_LIMIT, "topic-prefix=a.", "topics");
+            case "BraidMirrorLags" -> meters.gauge(Metric.MIRROR_LAG_SECONDS, () -> 301, "east");
+            case "BraidMirrorStopped" -> meters.gauge(Metric.MIRROR_STOPPED, () -> 1, "east");
             case "BraidInternalErrors" ->
                 new RequestMetrics(meters).onError(ApiKeys.FETCH, Errors.UNKNOWN_SERVER_ERROR);
             case "BraidConnectionsRefused" -> new RequestMetrics(meters).connectionRejected("L");

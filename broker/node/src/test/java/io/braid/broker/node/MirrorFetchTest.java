@@ -2,6 +2,9 @@ package io.braid.broker.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.link.MirrorActivity;
+import io.braid.broker.mirror.fetch.FetchLimits;
+import java.util.stream.IntStream;
 import io.braid.broker.operator.AlterMirrorRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +69,41 @@ class MirrorFetchTest extends MirrorFixture {
         assertThat(offset(targetAdmin, partition, OffsetSpec.latest())).isZero();
         alter(AlterMirrorRequest.resume("pause"));
         awaitOffset(partition, OffsetSpec.latest(), 7);
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.SHARED,
+            of = "Mirrored partitions that a broker fetches at a time, for all links",
+            value = FetchLimits.ACTIVE_PARTITIONS,
+            unit = "partitions",
+            error = "The partitions take turns")
+    @Limit(
+            kind = Limit.Kind.SHARED,
+            of = "Responses from the sources of all links, up to 1/16 of the direct memory",
+            value = FetchLimits.MAX_MEMORY_BYTES,
+            unit = "bytes",
+            error = "Fetches wait")
+    void partitionsBeyondTheShareOfALinkTakeTurns() throws Exception {
+        int links = 10;
+        int partitions = FetchLimits.ACTIVE_PARTITIONS / links + 100;
+        createAtSource("many.a", partitions, Map.of());
+        String value = "v".repeat((int) (FetchLimits.MAX_MEMORY_BYTES / links / partitions) + 100);
+        try (KafkaProducer<String, String> producer = producer(Map.of("batch.size", 0))) {
+            for (int i = 0; i < partitions; i++) {
+                var unused = producer.send(new ProducerRecord<>("many.a", i, "key", value));
+            }
+        }
+        IntStream.range(1, links).forEach(i -> createLink("idle" + i));
+
+        createLink("many");
+
+        Waits.await("all partitions are copied").until(() -> {
+            MirrorActivity.Totals totals = status("many").activity().totals();
+            assertThat(totals.activePartitions()).isLessThanOrEqualTo(FetchLimits.ACTIVE_PARTITIONS / links);
+            return totals.copiedRecords() == partitions;
+        });
+        IntStream.range(1, links).forEach(i -> alter(AlterMirrorRequest.delete("idle" + i)));
     }
 
     private static KafkaProducer<String, String> producer(Map<String, Object> settings) {

@@ -49,6 +49,7 @@ final class LinkFetcher {
     private final CopyTotals totals;
     private final FetchBudget budget = new FetchBudget();
     private final ActiveSet active;
+    private final StoppedPartitions faults;
     private final Candidates candidates;
     private final SourceMetadata source;
     private final LocalCopies local;
@@ -72,6 +73,7 @@ final class LinkFetcher {
         this.image = image;
         this.link = link;
         this.active = new ActiveSet(node.brokerId(), node.settings());
+        this.faults = new StoppedPartitions(node.brokerId());
         this.candidates = new Candidates(this, connector, node.feeds());
         this.source = new SourceMetadata(this, connector, link.source().clusterId());
         this.local = new LocalCopies(this, node.shards(), node.metadata(), totals);
@@ -94,9 +96,10 @@ final class LinkFetcher {
             }
             source.closeUnused();
             poll();
+            faults.update(image, link, nowMs());
         });
         String error = candidates.error().isEmpty() && !active.all().isEmpty() ? source.error() : candidates.error();
-        return ProgressReport.of(active.all(), candidates, totals, error, nowMs());
+        return ProgressReport.of(active.all(), faults, candidates, totals, error, nowMs());
     }
 
     private void poll() {
@@ -131,6 +134,7 @@ final class LinkFetcher {
         if (changes.shardsChanged().stream().anyMatch(this::isGained)) {
             candidates.onShardGained();
         }
+        faults.onChanges(changes);
         image = latest;
         link = found.get();
         imageMs = nowMs;

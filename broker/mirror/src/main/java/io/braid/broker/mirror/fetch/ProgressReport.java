@@ -22,9 +22,9 @@ final class ProgressReport {
     private ProgressReport() {}
 
     static LinkProgress of(
-            Collection<ActivePartition> active, Candidates candidates, CopyTotals totals, String error, long nowMs) {
-        List<PartitionProgress> notable = new ArrayList<>();
-        int stopped = 0;
+            Collection<ActivePartition> active, StoppedPartitions faults, Candidates candidates, CopyTotals totals, String error, long nowMs) {
+        List<PartitionProgress> notable = new ArrayList<>(faults.listed());
+        int stopped = faults.count();
         int failing = 0;
         long lagRecords = 0;
         long unknownMs = nowMs - candidates.currentMs();

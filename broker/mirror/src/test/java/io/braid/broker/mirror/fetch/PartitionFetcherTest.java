@@ -1,0 +1,263 @@
+package io.braid.broker.mirror.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.mirror.fetch.PartitionFetcher.Step;
+import io.braid.broker.mirror.source.CopyFault;
+import io.braid.broker.shard.replica.CopyPosition;
+import io.braid.broker.shard.replica.CopyRejection;
+import io.braid.broker.shard.replica.FakeCopy;
+import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.log.table.CopyState;
+import io.braid.protocol.records.BatchHeader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.Record;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PartitionFetcherTest {
+
+    private static final long HOUR_MS = 3_600_000;
+    private static final Uuid SOURCE_ID = new Uuid(7, 7);
+    private static final CopyRules PLAIN = new CopyRules(1, false, HOUR_MS, true);
+    private static final CopyRules COMPACTED = new CopyRules(1, true, HOUR_MS, false);
+    private static final SourceLeader NEW = new SourceLeader(true, true);
+    private static final SourceLeader OLD = new SourceLeader(false, false);
+    private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
+
+    private long nowMs = 100 * HOUR_MS;
+    private PartitionFetcher fetcher;
+
+    @Test
+    void fetchContinuesWhileAppendsAreInFlightAndRestartsAfterAFailedOne() {
+        start(PLAIN, NEW, CopyPosition.EMPTY);
+        PartitionCopy first = fetch(batch(3, "a", 0, 1), 10).orElseThrow();
+        PartitionCopy second = fetch(batch(4, "a", 2, 3), 10).orElseThrow();
+        assertThat(fetcher.fetchOffset()).isEqualTo(4);
+        assertThat(fetcher.lastFetchedEpoch()).isEqualTo(4);
+
+        FakeCopy.reject(first, CopyRejection.TOO_MANY_TRANSACTIONS);
+        fetcher.onAppended(first, nowMs);
+        assertThat(fetcher.step()).isEqualTo(Step.APPEND);
+        FakeCopy.reject(second, CopyRejection.WRONG_OFFSET);
+        fetcher.onAppended(second, nowMs);
+
+        assertThat(fetcher.step()).isEqualTo(Step.POSITION);
+    }
+
+    @Test
+    void lagIsTheTimeSinceTheSourceHadNoMoreThanTheCopy() {
+        start(PLAIN, NEW, CopyPosition.EMPTY);
+        commit(fetch(batch(0, "a", 0, 1), 4));
+        nowMs += 7_000;
+        commit(fetch(batch(0, "a", 2, 3), 6));
+        nowMs += 1_000;
+        assertThat(fetcher.progress("t", nowMs).lagRecords()).isEqualTo(2);
+        assertThat(fetcher.lagMs(nowMs)).isEqualTo(8_000);
+
+        commit(fetch(batch(0, "a", 4, 5), 6));
+
+        assertThat(fetcher.lagMs(nowMs)).isZero();
+        assertThat(fetcher.lagMs(nowMs + 60_000)).as("with a silent source").isEqualTo(60_000);
+    }
+
+    @Test
+    void divergingEpochStopsThePartition() {
+        start(PLAIN, NEW, stored(0));
+        assertStops(
+                fetcher.onFetched(new Fetched(10, Errors.NONE, 20, 20, 0, true, NO_RECORDS), nowMs),
+                CopyFault.TRUNCATED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, a, 9, false", "6, a, 9, true", "5, b, 9, true", "5, a, 10, true"})
+    void oldSourceMustStillHaveTheLastBatch(int epoch, String value, long lastOffset, boolean stops) {
+        start(PLAIN, OLD, stored(0));
+        assertThat(fetcher.fetchOffset()).isEqualTo(9);
+
+        Optional<PartitionCopy> change = fetch(batch(epoch, value, 8, lastOffset), 20);
+
+        if (stops) {
+            assertStops(change, CopyFault.TRUNCATED);
+        } else {
+            assertThat(fetcher.fetchOffset()).isEqualTo(10);
+        }
+    }
+
+    @Test
+    void offsetBeyondTheSourceStopsOnlyIfItRepeats() {
+        start(PLAIN, NEW, stored(0));
+        for (int i = 0; i < 2; i++) {
+            assertThat(outOfRange(0)).isEmpty();
+            reconnect();
+        }
+        assertStops(outOfRange(0), CopyFault.TRUNCATED);
+    }
+
+    @Test
+    void retentionThatOvertakesTheCopyStopsIt() {
+        start(PLAIN, NEW, stored(0));
+        assertStops(outOfRange(50), CopyFault.OVERTAKEN);
+    }
+
+    @Test
+    void copyFollowsRecordsThatAnApplicationDeleted() {
+        start(new CopyRules(1, false, HOUR_MS, false), NEW, stored(0));
+        outOfRange(50);
+        assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
+
+        CopyPosition after =
+                commit(fetcher.onFetched(new Fetched(50, Errors.NONE, 51, 51, 50, false, batch(9, "a", 49, 50)), nowMs));
+
+        assertThat(after.logStartOffset()).isEqualTo(50);
+        assertThat(after.endOffset()).isEqualTo(51);
+    }
+
+    @Test
+    void emptyCopySkipsToTheLogStartOnlyIfNoBatchSpansIt() {
+        start(PLAIN, NEW, CopyPosition.EMPTY);
+        outOfRange(50);
+
+        assertThat(fetcher.onFetched(new Fetched(50, Errors.NONE, 60, 60, 50, false, NO_RECORDS), nowMs))
+                .isEmpty();
+        assertThat(commit(fetcher.onFetched(new Fetched(50, Errors.NONE, 50, 50, 50, false, NO_RECORDS), nowMs))
+                        .endOffset())
+                .isEqualTo(50);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 10, false", "0, 15, false", "2, 15, true"})
+    void gapStopsOnlyACopyThatLaggedLongerThanTombstonesLast(int hours, long nextOffset, boolean stops) {
+        start(COMPACTED, NEW, stored(0));
+        nowMs += hours * HOUR_MS;
+
+        CopyPosition after = commit(fetch(batch(5, "a", nextOffset), 20));
+
+        assertThat(CopyFault.of(after.copy().fault())).isEqualTo(stops ? CopyFault.COMPACTED : CopyFault.NONE);
+    }
+
+    @Test
+    void copyPassesAGapAtTheEndOfACompactedSource() {
+        start(COMPACTED, NEW, stored(0));
+        assertThat(fetch(NO_RECORDS, 14)).isEmpty();
+
+        assertThat(commit(fetcher.onQuiet(nowMs, true)).endOffset()).isEqualTo(14);
+    }
+
+    @Test
+    void transactionThatEndedWithoutAMarkerStopsThePartition() {
+        start(COMPACTED, NEW, stored(1));
+        assertThat(fetch(NO_RECORDS, 10)).isEmpty();
+
+        assertStops(fetcher.onQuiet(nowMs + PartitionFetcher.CONFIRM_MS, false), CopyFault.MARKER_MISSING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNKNOWN_TOPIC_OR_PARTITION, 0, DELETED", "NONE, 8, RECREATED"})
+    void missingTopicStopsOnlyIfItStaysMissing(Errors error, long id, CopyFault fault) {
+        fetcher = new PartitionFetcher(Uuid.ONE_UUID, 0, SOURCE_ID, PLAIN, nowMs);
+        fetcher.onPosition(stored(0));
+        assertThat(fetcher.onTopic(error, new Uuid(id, id), nowMs)).isEmpty();
+        fetcher.onLeader(NEW, nowMs);
+        assertThat(fetcher.step()).isEqualTo(Step.LEADER);
+
+        assertStops(fetcher.onTopic(error, new Uuid(id, id), nowMs + PartitionFetcher.CONFIRM_MS), fault);
+    }
+
+    @Test
+    void corruptBatchIsFetchedAgainBeforeItStopsThePartition() {
+        start(PLAIN, NEW, CopyPosition.EMPTY);
+        ByteBuffer corrupt = batch(0, "a", 0);
+        corrupt.put(corrupt.limit() - 2, (byte) 'x');
+        for (int i = 0; i < 2; i++) {
+            assertThat(fetch(corrupt, 1)).isEmpty();
+            reconnect();
+        }
+        assertStops(fetch(corrupt, 1), CopyFault.INVALID_BATCH);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, NONE", "0, GZIP", "1, NONE", "1, SNAPPY", "1, LZ4"})
+    void oldFormatsKeepTheirOffsetsAndCodec(byte magic, CompressionType codec) {
+        start(PLAIN, OLD, CopyPosition.EMPTY);
+
+        PartitionCopy copy = fetch(records(magic, codec, -1, "a", 3, 5), 6).orElseThrow();
+
+        MemoryRecords converted = MemoryRecords.readableRecords(copy.batches().bytes());
+        assertThat(converted.records()).extracting(Record::offset).containsExactly(3L, 5L);
+        assertThat(converted.records()).extracting(Record::timestamp).containsOnly(magic == 0 ? -1L : 1_000L);
+        assertThat(converted.batches()).allMatch(batch -> batch.magic() == 2 && batch.compressionType() == codec);
+    }
+
+    /** Returns a copy that ends with the offsets 8 and 9 of epoch 5, and that had no lag a moment ago. */
+    private CopyPosition stored(int openTransactions) {
+        CopyState state = new CopyState(10, 5, BatchHeader.crc(batch(5, "a", 8, 9), 0), 1_000, nowMs, (byte) 0);
+        return new CopyPosition(0, 10, openTransactions, openTransactions > 0 ? 8 : 10, state);
+    }
+
+    private void start(CopyRules rules, SourceLeader leader, CopyPosition position) {
+        fetcher = new PartitionFetcher(Uuid.ONE_UUID, 0, SOURCE_ID, rules, nowMs);
+        fetcher.onPosition(position);
+        fetcher.onLeader(leader, nowMs);
+    }
+
+    private void reconnect() {
+        nowMs = fetcher.retryAtMs();
+        fetcher.onLeader(NEW, nowMs);
+    }
+
+    private Optional<PartitionCopy> fetch(ByteBuffer records, long sourceEnd) {
+        return fetcher.onFetched(
+                new Fetched(fetcher.fetchOffset(), Errors.NONE, sourceEnd, sourceEnd, 0, false, records), nowMs);
+    }
+
+    private Optional<PartitionCopy> outOfRange(long logStart) {
+        fetcher.onFetched(Fetched.failed(fetcher.fetchOffset(), Errors.OFFSET_OUT_OF_RANGE), nowMs);
+        return fetcher.onLogStart(logStart, nowMs);
+    }
+
+    private CopyPosition commit(Optional<PartitionCopy> change) {
+        CopyPosition after = FakeCopy.commit(change.orElseThrow());
+        fetcher.onAppended(change.orElseThrow(), nowMs);
+        return after;
+    }
+
+    /** Checks that the change stores the fault, so that the next leader stops too. */
+    private void assertStops(Optional<PartitionCopy> change, CopyFault fault) {
+        CopyPosition after = commit(change);
+        assertThat(fetcher.step()).isEqualTo(Step.POSITION);
+        start(PLAIN, NEW, after);
+        assertThat(fetcher.step()).isEqualTo(Step.STOPPED);
+        assertThat(fetcher.fault()).isEqualTo(fault);
+    }
+
+    private static ByteBuffer batch(int epoch, String value, long... offsets) {
+        return records((byte) 2, CompressionType.NONE, epoch, value, offsets);
+    }
+
+    private static ByteBuffer records(byte magic, CompressionType codec, int epoch, String value, long... offsets) {
+        try (MemoryRecordsBuilder builder = MemoryRecords.builder(
+                ByteBuffer.allocate(512),
+                magic,
+                Compression.of(codec).build(),
+                TimestampType.CREATE_TIME,
+                offsets[0],
+                -1,
+                epoch)) {
+            for (long offset : offsets) {
+                builder.appendWithOffset(offset, 1_000, null, value.getBytes(StandardCharsets.UTF_8));
+            }
+            return builder.build().buffer();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.braid.broker.mirror.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SourceSettingsTest {
+
+    private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required ";
+
+    private final Map<String, String> settings = new HashMap<>(Map.of(
+            "security.protocol", "sasl_ssl",
+            "sasl.mechanism", "SCRAM-SHA-512",
+            "sasl.jaas.config", SCRAM + "username=\"mirror\" password=\"hidden\";"));
+
+    @Test
+    void keysWithoutEffectAreReportedAndDropped() {
+        settings.putAll(Map.of("linger.ms", "5", "config.providers", "file", "ssl.truststore.certificates", "pem"));
+
+        SourceSettings parsed = SourceSettings.of("127.0.0.1:1, [::1]:2", settings);
+
+        assertThat(parsed.ignored()).containsExactly("config.providers", "linger.ms");
+        assertThat(parsed.accepted())
+                .containsEntry("ssl.truststore.type", "PEM")
+                .doesNotContainKey("config.providers");
+        assertThat(parsed).hasToString("127.0.0.1:1,[::1]:2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ssl.truststore.location, hidden.jks",
+        "ssl.engine.factory.class, hidden.Factory",
+        "sasl.login.callback.handler.class, hidden.Handler",
+        "sasl.mechanism, GSSAPI",
+        "sasl.jaas.config, hidden.LoginModule required username=a password=b;",
+        "sasl.jaas.config, " + SCRAM + "username=a password=b hidden;",
+        "sasl.jaas.config, " + SCRAM + "username=a password=b hidden=c;",
+        "sasl.jaas.config, ''",
+        "request.timeout.ms, 5"
+    })
+    void invalidSettingIsRejectedByNameWithoutItsSecret(String key, String value) {
+        settings.put(key, value);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SourceSettings.of("127.0.0.1:1", settings))
+                .withMessageContaining(key)
+                .withMessageNotContaining("hidden");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "localhost", "localhost:0", "localhost:99999999999", ":1", "localhost:1,"})
+    void invalidAddressIsRejected(String address) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SourceSettings.of(address, Map.of()))
+                .withMessageContaining("HOST:PORT");
+    }
+}

@@ -1,0 +1,82 @@
+package io.braid.broker.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/** Publishes this broker's part of each mirror link. Updated by one thread. */
+public final class MirrorMetrics {
+
+    /** The state of a link on this broker. */
+    public record Values(
+            int activePartitions,
+            int stoppedPartitions,
+            int failingPartitions,
+            long lagRecords,
+            long lagMs,
+            long copiedRecords,
+            long copiedBytes,
+            boolean unreachable,
+            boolean paused) {}
+
+    /** The meters of one link. */
+    private final class Link {
+        private final String name;
+        private final List<Meter> meters;
+        private volatile Values values;
+
+        Link(String name, Values first) {
+            this.name = name;
+            this.values = first;
+            this.meters = List.of(
+                    register(Metric.MIRROR_LAG_RECORDS, Values::lagRecords),
+                    register(Metric.MIRROR_LAG_SECONDS, now -> now.lagMs() / 1000.0),
+                    register(Metric.MIRROR_ACTIVE, Values::activePartitions),
+                    register(Metric.MIRROR_STOPPED, Values::stoppedPartitions),
+                    register(Metric.MIRROR_FAILING, Values::failingPartitions),
+                    register(Metric.MIRROR_UNREACHABLE, now -> now.unreachable() ? 1 : 0),
+                    register(Metric.MIRROR_PAUSED, now -> now.paused() ? 1 : 0),
+                    register(Metric.MIRROR_RECORDS, Values::copiedRecords),
+                    register(Metric.MIRROR_BYTES, Values::copiedBytes));
+        }
+
+        private Meter register(Metric metric, ToDoubleFunction<Values> value) {
+            ToDoubleFunction<Link> current = link -> value.applyAsDouble(link.values);
+            return metric.kind() == Metric.Kind.COUNTER
+                    ? FunctionCounter.builder(metric.meter(), this, current)
+                            .description(metric.doc())
+                            .tag("link", name)
+                            .register(registry)
+                    : Gauge.builder(metric.meter(), this, current)
+                            .description(metric.doc())
+                            .tag("link", name)
+                            .register(registry);
+        }
+    }
+
+    private final MeterRegistry registry;
+    private final Map<String, Link> links = new HashMap<>();
+
+    MirrorMetrics(MeterRegistry registry) {
+        this.registry = registry;
+    }
+
+    public void report(String link, Values values) {
+        links.computeIfAbsent(link, name -> new Link(name, values)).values = values;
+    }
+
+    /** Removes the series of all other links. */
+    public void retain(Collection<String> names) {
+        for (Link link : List.copyOf(links.values())) {
+            if (!names.contains(link.name)) {
+                links.remove(link.name).meters.forEach(registry::remove);
+            }
+        }
+    }
+}
