@@ -5,14 +5,14 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.http.cluster.RecentTraffic;
 import io.braid.broker.metrics.HealthChecks;
+import io.braid.broker.metrics.MirrorMetrics;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.quota.QuotaLevel;
 import io.braid.broker.shard.Shards;
-import io.braid.image.TopicImage;
-import io.braid.broker.metrics.MirrorMetrics;
-import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.image.MirrorLink;
+import io.braid.image.TopicImage;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -68,7 +68,16 @@ final class BrokerMetrics {
         metrics.mirrors().retain(links.stream().map(MirrorLink::name).toList());
         for (MirrorLink link : links) {
             LinkProgress now = handlers.mirroring().progress(link);
-            MirrorMetrics.Values values = new MirrorMetrics.Values(now.activePartitions(), now.stoppedPartitions(), now.failingPartitions(), now.lagRecords(), now.lagMs(), now.copiedRecords(), now.copiedBytes(), !now.sourceError().isEmpty(), link.paused());
+            MirrorMetrics.Values values = new MirrorMetrics.Values(
+                    now.activePartitions(),
+                    now.stoppedPartitions(),
+                    now.failingPartitions(),
+                    now.lagRecords(),
+                    now.lagMs(),
+                    now.copiedRecords(),
+                    now.copiedBytes(),
+                    !now.sourceError().isEmpty(),
+                    link.paused());
             metrics.mirrors().report(link.name(), values);
         }
     }

@@ -22,7 +22,12 @@ final class ProgressReport {
     private ProgressReport() {}
 
     static LinkProgress of(
-            Collection<ActivePartition> active, StoppedPartitions faults, Candidates candidates, CopyTotals totals, String error, long nowMs) {
+            Collection<ActivePartition> active,
+            StoppedPartitions faults,
+            Candidates candidates,
+            CopyTotals totals,
+            String error,
+            long nowMs) {
         List<PartitionProgress> notable = new ArrayList<>(faults.listed());
         int stopped = faults.count();
         int failing = 0;

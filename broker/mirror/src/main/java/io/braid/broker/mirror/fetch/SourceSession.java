@@ -41,6 +41,7 @@ final class SourceSession {
     private final Set<Member> changed = new LinkedHashSet<>();
     private final Set<Key> forgotten = new LinkedHashSet<>();
     private FetchMetadata next = FetchMetadata.INITIAL;
+    private boolean refreshing;
 
     SourceSession(boolean byId) {
         this.byId = byId;
@@ -84,11 +85,12 @@ final class SourceSession {
         }
     }
 
-    /** Names a partition in the next request. Braid reports a new log start offset only then, or along with records. */
+    /** Names a partition in the next request. Braid reports a new log start offset only along with records, or for a named partition in a fetch that does not wait. */
     void refresh(ActivePartition partition) {
         Member member = members.get(key(partition));
         if (member != null) {
             changed.add(member);
+            refreshing = true;
         }
     }
 
@@ -101,9 +103,10 @@ final class SourceSession {
         FetchRequestData request = new FetchRequestData()
                 .setMinBytes(1)
                 .setMaxBytes(maxBytes)
-                .setMaxWaitMs(maxWaitMs)
+                .setMaxWaitMs(refreshing ? 0 : maxWaitMs)
                 .setSessionId(next.sessionId())
                 .setSessionEpoch(next.epoch());
+        refreshing = false;
         if (next.isFull()) {
             forgotten.clear();
         }

@@ -116,8 +116,8 @@ class PartitionFetcherTest {
         outOfRange(50);
         assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
 
-        CopyPosition after =
-                commit(fetcher.onFetched(new Fetched(50, Errors.NONE, 51, 51, 50, false, batch(9, "a", 49, 50)), nowMs));
+        CopyPosition after = commit(
+                fetcher.onFetched(new Fetched(50, Errors.NONE, 51, 51, 50, false, batch(9, "a", 49, 50)), nowMs));
 
         assertThat(after.logStartOffset()).isEqualTo(50);
         assertThat(after.endOffset()).isEqualTo(51);
