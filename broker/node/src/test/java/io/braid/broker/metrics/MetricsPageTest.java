@@ -35,6 +35,7 @@ class MetricsPageTest {
             1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
 
     private static void useEverything(NodeMetrics metrics) {
+        metrics.mirrors().report("east", new MirrorMetrics.Values(1, 0, 0, 5, 1_000, 10, 100, false, false));
         var produce = ApiCatalog.builder()
                 .kafka(ApiKeys.PRODUCE)
                 .build()

@@ -256,8 +256,9 @@ final class LinkFetcher {
         return budget.fetchBytes(source.brokerCount());
     }
 
+    /** Reads the latest image, so that nothing is copied after a pause has been acknowledged. */
     boolean paused() {
-        return link.paused();
+        return node.metadata().image().mirrorLink(link.id()).orElse(link).paused();
     }
 
     long nowMs() {
