@@ -216,10 +216,18 @@ final class MirrorDecisions {
 
     /** Rejects a client's change to the configs that a link copies, which are all except the replica throttles. */
     static Optional<Item> rejectIfOverwritten(TopicImage topic, Map<String, String> configs) {
-        return rejectIfMirrored(topic)
-                .filter(rejection -> Stream.concat(topic.configs().keySet().stream(), configs.keySet().stream())
+        return topic.mirror()
+                .filter(mirror -> topic.isMirrored())
+                .filter(mirror -> Stream.concat(topic.configs().keySet().stream(), configs.keySet().stream())
                         .anyMatch(key -> !key.endsWith(".throttled.replicas")
-                                && !Objects.equals(topic.configs().get(key), configs.get(key))));
+                                && !Objects.equals(topic.configs().get(key), configs.get(key))))
+                .map(mirror -> Item.failed(
+                        topic.name(),
+                        topic.id(),
+                        Errors.POLICY_VIOLATION,
+                        "the mirror link " + mirror.link() + " copies the settings of the topic " + topic.name()
+                                + "; change them at the source, or first run braid mirror promote " + mirror.link()
+                                + " --topic " + topic.name()));
     }
 
     /** Returns the records that keep links from reusing the ids of deleted topics. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -140,7 +141,10 @@ final class PromotionDecisions {
         List<String> bounded = report.stream()
                 .limit(Limits.MAX_REPORT_LINES)
                 .map(line -> line.substring(0, Math.min(line.length(), Limits.MAX_REPORT_LINE)))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (report.size() > bounded.size()) {
+            bounded.set(bounded.size() - 1, "further lines are omitted");
+        }
         List<Promotion> all = new ArrayList<>(link.promotions());
         all.set(all.indexOf(promotion), promotion.next(to, bounded));
         List<Promotion> earlier =

@@ -68,8 +68,21 @@ public final class KafkaCatalog implements SourceCatalog {
 
     @Override
     public boolean offsets(boolean all, boolean stable, OffsetSink sink) {
-        new KafkaOffsets(admin, stable, sink).readAll();
+        new KafkaOffsets(admin, stable, sink).readAll(stable ? copiedPartitions(sink) : List.of());
         return true;
+    }
+
+    /** Returns the first partitions that the sink wants and that the link may describe at the source. */
+    private List<TopicPartition> copiedPartitions(OffsetSink sink) {
+        List<TopicPartition> partitions = new ArrayList<>();
+        for (List<String> page : Pages.of(sink.copiedTopics(KafkaOffsets.PROBES_PER_REQUEST), PAGE)) {
+            descriptions(page).values().stream()
+                    .flatMap(topic ->
+                            topic.partitions().stream().map(one -> new TopicPartition(topic.name(), one.partition())))
+                    .limit(KafkaOffsets.PROBES_PER_REQUEST - partitions.size())
+                    .forEach(partitions::add);
+        }
+        return partitions;
     }
 
     /** Passes the offsets of some partitions, given by group, to the sink. */

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -29,6 +30,10 @@ import org.apache.kafka.common.internals.Topic;
 
 /** One pass over the offsets of all groups at a source. Owned by the calling thread; blocks. */
 final class KafkaOffsets {
+    /** The pairs of a group and a partition that are checked for a pending first commit, per request and in all. */
+    static final int PROBES_PER_REQUEST = 10_000;
+
+    private static final int MAX_PROBES = 2_000_000;
     private static final int GROUPS_PER_REQUEST = 50;
 
     /** With the pause, this waits about 10 s for a transaction; the caller then reports the group and tries again. */
@@ -40,14 +45,21 @@ final class KafkaOffsets {
     private final boolean stable;
     private final SourceCatalog.OffsetSink sink;
 
+    /** By group, the partitions that had an offset in an open transaction. */
+    private final Map<String, Set<TopicPartition>> pending = new HashMap<>();
+
     KafkaOffsets(Admin admin, boolean stable, SourceCatalog.OffsetSink sink) {
         this.admin = admin;
         this.stable = stable;
         this.sink = sink;
     }
 
-    /** Reads as many groups as possible, and then throws the first failure, if any. */
-    void readAll() {
+    /**
+     * Reads as many groups as possible, and then throws the first failure, if any.
+     *
+     * @param probed the partitions for which a stable read also waits if a group has no offset for them yet
+     */
+    void readAll(List<TopicPartition> probed) {
         checkListing();
         ListGroupsResult listing = admin.listGroups();
         List<String> groups = new ArrayList<>();
@@ -62,7 +74,28 @@ final class KafkaOffsets {
                 .findFirst()
                 .map(error -> SourceCalls.failure("list the groups of every broker", error));
         Collections.sort(groups);
+        findPending(groups, probed.subList(0, Math.min(probed.size(), MAX_PROBES / Math.max(1, groups.size()))));
         read(groups, Map.of(), failure);
+    }
+
+    /** Names the partitions, because a request for all offsets omits a partition whose first commit is pending. */
+    private void findPending(List<String> groups, List<TopicPartition> partitions) {
+        if (partitions.isEmpty()) {
+            return;
+        }
+        var spec = new ListConsumerGroupOffsetsSpec().topicPartitions(partitions);
+        for (List<String> page :
+                Pages.of(groups, Math.min(GROUPS_PER_REQUEST, PROBES_PER_REQUEST / partitions.size()))) {
+            ListConsumerGroupOffsetsResult result = admin.listConsumerGroupOffsets(
+                    page.stream().collect(Collectors.toMap(group -> group, group -> spec, (first, same) -> first)),
+                    new ListConsumerGroupOffsetsOptions().requireStable(true));
+            for (String group : page) {
+                await(group, result).ifPresent(settled -> partitions.stream()
+                        .filter(partition -> !settled.containsKey(partition))
+                        .forEach(partition -> pending.computeIfAbsent(group, id -> new HashSet<>())
+                                .add(partition)));
+            }
+        }
     }
 
     /** Like {@link #readAll}, for some partitions of some groups. */
@@ -164,6 +197,7 @@ final class KafkaOffsets {
             String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
         Map<TopicPartition, OffsetAndMetadata> found = new HashMap<>();
         Set<TopicPartition> open = new HashSet<>(offsets.keySet());
+        open.addAll(pending.getOrDefault(group, Set.of()));
         for (int attempt = 0; !open.isEmpty(); attempt++) {
             if (attempt == STABLE_ATTEMPTS || Thread.currentThread().isInterrupted()) {
                 throw new SyncException("group " + group + " has an offset for "

@@ -90,6 +90,17 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     }
 
     @Override
+    public List<String> copiedTopics(int limit) {
+        ClusterImage image = local.image();
+        MirrorLink link = local.in(image);
+        return image.topicNames("", "").stream()
+                .filter(name ->
+                        wants(name) && image.topic(name).filter(link::mirrors).isPresent())
+                .limit(limit)
+                .toList();
+    }
+
+    @Override
     public void onOffsets(String groupId, List<SourceOffset> offsets) {
         if (groupId.isEmpty() || Utils.utf8Length(groupId) > Short.MAX_VALUE) {
             return;

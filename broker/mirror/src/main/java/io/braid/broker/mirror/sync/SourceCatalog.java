@@ -34,6 +34,11 @@ public interface SourceCatalog extends AutoCloseable {
             return true;
         }
 
+        /** Returns the first wanted topics that have a copy here. */
+        default List<String> copiedTopics(int limit) {
+            return List.of();
+        }
+
         /** Receives some or all offsets of a group. Keep a call below about 10,000 offsets where possible. */
         void onOffsets(String groupId, List<SourceOffset> offsets);
 

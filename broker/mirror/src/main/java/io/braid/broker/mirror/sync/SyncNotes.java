@@ -9,8 +9,6 @@ import java.util.TreeMap;
 
 /** A bounded collection of notes, with at most one per kind and subject. Owned by one thread. */
 final class SyncNotes {
-    static final int MAX_PER_KIND = 50;
-
     /** The source chooses parts of a note, so their length needs a bound too. */
     private static final int MAX_CHARS = 1_000;
 
@@ -20,7 +18,7 @@ final class SyncNotes {
     void add(SyncNote note) {
         SortedMap<String, SyncNote> ofKind = notes.computeIfAbsent(note.kind(), kind -> new TreeMap<>());
         String subject = cut(note.subject());
-        if (ofKind.size() < MAX_PER_KIND || ofKind.containsKey(subject)) {
+        if (ofKind.size() < SyncStatus.MAX_NOTES_PER_KIND || ofKind.containsKey(subject)) {
             String command = note.command().length() > MAX_CHARS ? "" : note.command();
             ofKind.put(subject, new SyncNote(note.kind(), subject, cut(note.message()), command));
         } else {

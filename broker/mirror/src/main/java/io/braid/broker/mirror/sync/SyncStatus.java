@@ -13,6 +13,8 @@ import java.util.List;
  */
 public record SyncStatus(
         long topicsSyncedMs, long offsetsSyncedMs, String error, List<SyncNote> notes, long omittedNotes) {
+    public static final int MAX_NOTES_PER_KIND = 50;
+
     /** The status before the first round. */
     public static final SyncStatus STARTING = new SyncStatus(-1, -1, "", List.of(), 0);
 

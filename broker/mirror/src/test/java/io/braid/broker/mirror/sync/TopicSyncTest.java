@@ -184,11 +184,11 @@ class TopicSyncTest {
 
     @Test
     void notesAreBounded() {
-        for (int i = 0; i < SyncNotes.MAX_PER_KIND + 7; i++) {
+        for (int i = 0; i < SyncStatus.MAX_NOTES_PER_KIND + 7; i++) {
             cluster.put("a.wide" + i, 101);
         }
 
-        assertThat(cluster.syncTopics()).hasSize(SyncNotes.MAX_PER_KIND);
+        assertThat(cluster.syncTopics()).hasSize(SyncStatus.MAX_NOTES_PER_KIND);
         assertThat(cluster.topicSync.notes().omitted()).isEqualTo(7);
     }
 
