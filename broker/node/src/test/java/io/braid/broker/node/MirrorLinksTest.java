@@ -1,19 +1,29 @@
 package io.braid.broker.node;
 
+import static io.braid.broker.node.Limit.Kind.INPUT;
+import static io.braid.broker.node.Limit.Kind.RESPONSE;
+import static io.braid.broker.node.Limit.Kind.STATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.link.MirrorStatus;
+import io.braid.broker.mirror.sync.SyncStatus;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.AlterMirrorResponse;
+import io.braid.broker.operator.DescribeMirrorsRequest;
+import io.braid.broker.operator.DescribeMirrorsResponse;
 import io.braid.broker.operator.MirrorTopicsRequest;
 import io.braid.broker.operator.MirrorTopicsResponse;
+import io.braid.controller.Limits;
 import io.braid.image.TopicScope;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -110,5 +120,113 @@ class MirrorLinksTest extends MirrorFixture {
         assertThat(attempt(AlterMirrorRequest.create("bad", "no port", Map.of(), List.of(), 0))
                         .message())
                 .contains("HOST:PORT");
+    }
+
+    @Test
+    @Limit(kind = STATE, of = "Mirror links", value = Limits.MAX_MIRROR_LINKS, error = "`POLICY_VIOLATION`")
+    @Limit(
+            kind = INPUT,
+            of = "Prefixes of a mirror link",
+            value = Limits.MAX_MIRROR_PREFIXES,
+            error = "`INVALID_REQUEST`")
+    @Limit(
+            kind = INPUT,
+            of = "Addresses and client settings of a mirror link",
+            value = Limits.MAX_MIRROR_SOURCE_BYTES,
+            unit = "bytes",
+            error = "`INVALID_REQUEST`")
+    void linksAreBounded() {
+        List<String> prefixes = names("wide.", Limits.MAX_MIRROR_PREFIXES + 1);
+        Map<String, String> large = Map.of("ssl.truststore.certificates", "x".repeat(Limits.MAX_MIRROR_SOURCE_BYTES));
+        assertThat(attempt(AlterMirrorRequest.create("wide", source.bootstrap(), Map.of(), prefixes, 0))
+                        .message())
+                .contains("at most " + Limits.MAX_MIRROR_PREFIXES + " prefixes");
+        assertThat(attempt(AlterMirrorRequest.create("large", source.bootstrap(), large, List.of(), 0))
+                        .message())
+                .contains("exceed " + Limits.MAX_MIRROR_SOURCE_BYTES + " bytes");
+
+        int existing = call(new DescribeMirrorsRequest(), DescribeMirrorsResponse.class)
+                .links()
+                .size();
+        List<String> links = names("many", Limits.MAX_MIRROR_LINKS - existing);
+        links.forEach(link -> assertThat(create(link)).isEqualTo(Errors.NONE));
+        assertThat(create("extra")).isEqualTo(Errors.POLICY_VIOLATION);
+        links.forEach(link -> alter(AlterMirrorRequest.delete(link)));
+    }
+
+    @Test
+    @Limit(
+            kind = STATE,
+            of = "Promotions in progress per mirror link",
+            value = Limits.MAX_PROMOTIONS,
+            error = "`POLICY_VIOLATION`")
+    void promotionsAreBounded() throws Exception {
+        String topic = "busy." + "a".repeat(Limits.MAX_PROMOTIONS + 1);
+        createAtSource(topic, 1, Map.of());
+        try (var producer = source.producer("transactional.id", "busy")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(topic, new byte[1])).get();
+            createLink("busy");
+            awaitTopics("busy", 1);
+
+            // The open transaction blocks the first promotion, and each further one waits for those inside it.
+            for (int i = 0; i < Limits.MAX_PROMOTIONS; i++) {
+                alter(AlterMirrorRequest.promote(
+                        "busy", TopicScope.prefix(topic.substring(0, topic.length() - i)), false));
+            }
+
+            assertThat(attempt(AlterMirrorRequest.promote("busy", TopicScope.ALL, false))
+                            .message())
+                    .contains(Limits.MAX_PROMOTIONS + " promotions in progress");
+            alter(AlterMirrorRequest.cancelPromotion("busy", TopicScope.ALL));
+            alter(AlterMirrorRequest.pause("busy"));
+        }
+    }
+
+    @Test
+    @Limit(
+            kind = RESPONSE,
+            of = "Notes of one kind in a mirror link's status",
+            value = SyncStatus.MAX_NOTES_PER_KIND,
+            error = "Further notes are only counted")
+    @Limit(
+            kind = STATE,
+            of = "Report of a promotion",
+            value = Limits.MAX_REPORT_LINES,
+            unit = "lines",
+            error = "Further lines are omitted")
+    void notesAndReportsAreBounded() throws Exception {
+        List<NewTopic> conflicting = names("noted.local", SyncStatus.MAX_NOTES_PER_KIND + 1).stream()
+                .map(name -> new NewTopic(name, 1, (short) 1))
+                .toList();
+        targetAdmin.createTopics(conflicting).all().get();
+        sourceAdmin.createTopics(conflicting).all().get();
+        createAtSource("noted.copy", 1, Map.of());
+        var beyondTheEnd = Map.of(new TopicPartition("noted.copy", 0), new OffsetAndMetadata(1));
+        for (String group : names("noted", Limits.MAX_REPORT_LINES)) {
+            sourceAdmin.alterConsumerGroupOffsets(group, beyondTheEnd).all().get();
+        }
+        createLink("noted");
+
+        Waits.await("the status counts the omitted note").until(() -> status("noted")
+                .activity()
+                .driver()
+                .filter(driver -> driver.omittedNotes() == 1)
+                .isPresent());
+        assertThat(promote("noted", false)).hasSize(Limits.MAX_REPORT_LINES).endsWith("further lines are omitted");
+    }
+
+    /** Tries to create a link. The connections of earlier attempts count until they have closed. */
+    private static Errors create(String link) {
+        var request = AlterMirrorRequest.create(link, source.bootstrap(), Map.of(), List.of(link + "."), 0);
+        return Waits.await("the broker can connect to another source")
+                .until(() -> attempt(request), response -> !String.valueOf(response.message())
+                        .contains("already connecting"))
+                .error();
+    }
+
+    private static List<String> names(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
     }
 }
