@@ -21,9 +21,9 @@ record GroupFilter(Set<String> states, Set<String> types) {
         return new GroupFilter(lower(states), lower(types));
     }
 
-    /** Returns the matching groups, ordered by id. */
+    /** Returns the matching groups, ordered by id, including those whose only offsets are in an open transaction. */
     List<ListedGroup> of(GroupState state) {
-        return of(state, state.groupIds());
+        return of(state, state.keys());
     }
 
     /** Returns the matching groups among {@code groupIds}. */
