@@ -136,7 +136,9 @@ class MirrorLinksTest extends MirrorFixture {
             unit = "bytes",
             error = "`INVALID_REQUEST`")
     void linksAreBounded() {
-        List<String> prefixes = names("wide", Limits.MAX_MIRROR_PREFIXES + 1).stream().map(name -> name + ".").toList();
+        List<String> prefixes = names("wide", Limits.MAX_MIRROR_PREFIXES + 1).stream()
+                .map(name -> name + ".")
+                .toList();
         Map<String, String> large = Map.of("ssl.truststore.certificates", "x".repeat(Limits.MAX_MIRROR_SOURCE_BYTES));
         assertThat(attempt(AlterMirrorRequest.create("wide", source.bootstrap(), Map.of(), prefixes, 0))
                         .message())

@@ -152,7 +152,7 @@ class TopicSyncTest {
 
         SourceTopic original = cluster.topics.remove("a.t");
         assertThat(cluster.syncTopics()).singleElement().asString().contains("was deleted at the source");
-        assertThat(fault()).contains("deleted");
+        assertThat(fault()).contains("source_deleted");
 
         cluster.topics.put("a.t", original);
         assertThat(cluster.syncTopics()).isEmpty();
@@ -161,7 +161,7 @@ class TopicSyncTest {
         cluster.topics.remove("a.t");
         cluster.put("a.t", 4);
         assertThat(cluster.syncTopics()).singleElement().asString().contains("was recreated");
-        assertThat(fault()).contains("recreated");
+        assertThat(fault()).contains("source_recreated");
         assertThat(cluster.topic("a.t").partitionCount()).isEqualTo(1);
 
         cluster.deleteLocal("a.t");
