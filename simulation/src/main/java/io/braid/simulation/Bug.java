@@ -19,6 +19,8 @@ public enum Bug {
     STABLE_OFFSET_PAST_OPEN_TRANSACTION("read_committed consumers read up to the high watermark"),
     LATE_WRITE_ACCEPTED("a shard accepts transactional batches that the coordinator rejected"),
     DECISION_FORGOTTEN("a new coordinator loses the last decision, which some shards have already applied"),
+    COPIED_PRODUCERS_REMEMBERED("the producers of copied batches enter the producer table, where local ids collide"),
+    FOREIGN_LEADER_EPOCH("a copied group offset keeps the source's leader epoch"),
     /** Only a scripted scenario corrupts disks, so random runs cannot detect this bug. */
     LEAD_WITHOUT_LOST_ENTRIES("a replica becomes leader although its disk lost fsynced entries");
 

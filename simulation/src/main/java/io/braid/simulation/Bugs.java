@@ -10,6 +10,7 @@ import io.braid.controller.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
+import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,16 @@ final class Bugs {
                 || response.error() == Errors.INVALID_TXN_STATE
                 || response.error() == Errors.INVALID_PRODUCER_ID_MAPPING;
         return bug == Bug.LATE_WRITE_ACCEPTED && rejected ? new Joined(Errors.NONE, 0) : response;
+    }
+
+    /** Called after a replica has applied an entry to its tables. */
+    void applied(LogEntry entry, SimTables tables) {
+        if (bug == Bug.COPIED_PRODUCERS_REMEMBERED
+                && entry.isCopy()
+                && !BatchHeader.isTransactional(entry.payload(), 0)) {
+            int row = tables.partitions.find(entry.idMsb(), entry.idLsb(), entry.partition());
+            tables.producers.onBatch(row, entry.payload(), 0, 0);
+        }
     }
 
     /** Called when a controller applies an entry. */

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -35,6 +36,9 @@ final class CompactedConsumer {
     }
 
     private void fetch() {
+        if (topicDeleted()) {
+            return;
+        }
         if (!cluster.healed() && cluster.chance.percent(25)) {
             position = cluster.chance.between(0, position);
         }
@@ -69,6 +73,10 @@ final class CompactedConsumer {
                 retry);
     }
 
+    private boolean topicDeleted() {
+        return cluster.oracle.topic(partition.topicId()) != null && cluster.oracle.deleted(partition.topicId());
+    }
+
     /** Returns the values that the application receives, by offset. */
     private Map<Long, Integer> values(Fetched response) {
         Map<Long, Integer> values = new HashMap<>();
@@ -89,8 +97,8 @@ final class CompactedConsumer {
         Collection<LogEntry> batches = cluster.oracle.shardOf(partition).batches(partition, 0, Long.MAX_VALUE);
         Map<Byte, Long> newest = new HashMap<>();
         for (LogEntry batch : batches) {
-            for (int i = 0; isCommitted(batch) && batch.offset() + i <= batch.lastOffset(); i++) {
-                newest.put(SimBatches.key(batch.payload(), i), batch.offset() + i);
+            for (int i = 0; isCommitted(batch) && i < BatchHeader.count(batch.payload(), 0); i++) {
+                newest.put(SimBatches.key(batch.payload(), i), SimBatches.offset(batch.payload(), i));
             }
         }
         for (LogEntry batch : batches) {
@@ -103,7 +111,7 @@ final class CompactedConsumer {
                 }
                 if (value != null
                         && (!isCommitted(batch)
-                                || value != SimBatches.value(batch.payload(), (int) (offset - batch.offset())))) {
+                                || !SimBatches.valueAt(batch.payload(), offset).equals(OptionalInt.of(value)))) {
                     throw Oracle.violation(
                             INVARIANT,
                             "offset %d of %s was read, but is not committed or has another value",
@@ -122,6 +130,7 @@ final class CompactedConsumer {
     List<String> missing() {
         ShardOracle shard = cluster.oracle.shardOf(partition);
         boolean behind = !shard.lost()
+                && !topicDeleted()
                 && !cluster.oracle.transactions().mayHang(partition)
                 && position < shard.nextOffset(partition);
         return behind

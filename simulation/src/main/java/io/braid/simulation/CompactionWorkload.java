@@ -1,6 +1,8 @@
 package io.braid.simulation;
 
 import io.braid.controller.NewTopic;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import io.braid.log.compact.BatchSource;
 import io.braid.log.compact.LatestRecordSelector;
 import io.braid.log.compact.OffsetMap;
@@ -17,7 +19,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Lets all producers write to a compacted topic, and compacts it on every replica with the production
- * {@link LatestRecordSelector}. A {@link CompactedConsumer} reads and checks it.
+ * {@link LatestRecordSelector}. A {@link CompactedConsumer} reads and checks it. The mirrored compacted topic is compacted in the same way.
  */
 final class CompactionWorkload implements Workload {
     private static final long DELETE_RETENTION_MS = 500;
@@ -57,21 +59,24 @@ final class CompactionWorkload implements Workload {
     @Override
     public void tick(SimBroker broker) {
         if (cluster.chance.oneIn(10)) {
-            broker.session()
-                    .image()
-                    .topic(partition.topicId())
-                    .map(topic -> broker.shard(topic.shardOf(0)))
-                    .ifPresent(shard -> {
-                        try {
-                            compact(shard, broker.clock.wallMs());
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
+            ClusterImage image = broker.session().image();
+            image.topic(partition.topicId()).ifPresent(topic -> compact(broker, topic));
+            image.topic(SimSource.TABLE).ifPresent(topic -> compact(broker, topic));
         }
     }
 
-    private void compact(SimShard shard, long nowMs) throws IOException {
+    private void compact(SimBroker broker, TopicImage topic) {
+        SimShard shard = broker.shard(topic.shardOf(0));
+        try {
+            if (shard != null) {
+                compact(shard, new Partition(topic.id(), 0), broker.clock.wallMs());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void compact(SimShard shard, Partition partition, long nowMs) throws IOException {
         SimStore store = shard.store();
         CompactedBatches compacted = store.disk().compacted();
         int row = shard.replica().find(partition.topicId(), partition.index());

@@ -37,6 +37,8 @@ final class Convergence {
         }
         if (missing.isEmpty()) {
             image.shards().forEach(shard -> missing(shard, missing));
+        }
+        if (missing.isEmpty()) {
             clients(missing);
         }
         return missing;
@@ -78,17 +80,7 @@ final class Convergence {
                 }
             }
 
-            for (ModelConsumer consumer : client.consumers()) {
-                long end = cluster.oracle.shardOf(consumer.partition()).nextOffset(consumer.partition());
-                boolean guaranteed =
-                        !cluster.oracle.shardOf(consumer.partition()).lost()
-                                && !(consumer.isReadCommitted()
-                                        && cluster.oracle.transactions().mayHang(consumer.partition()));
-                if (guaranteed && consumer.position() < end) {
-                    missing.add(
-                            "a consumer of " + consumer.partition() + " at " + end + ", not " + consumer.position());
-                }
-            }
+            client.consumers().forEach(consumer -> consumer.missing().ifPresent(missing::add));
         }
     }
 }

@@ -153,7 +153,7 @@ final class Faults {
     }
 
     private void electPreferred() {
-        propose(new Command.ElectLeaders(Command.Election.PREFERRED, List.of()));
+        cluster.propose(new Command.ElectLeaders(Command.Election.PREFERRED, List.of()));
     }
 
     /** Starts a move, and sometimes a second one that supersedes it. */
@@ -181,7 +181,7 @@ final class Faults {
         while (target.size() < count) {
             target.add(ids.remove(chance.below(ids.size())));
         }
-        propose(new Command.MoveShards(List.of(new Command.ShardMove(shard, target))));
+        cluster.propose(new Command.MoveShards(List.of(new Command.ShardMove(shard, target))));
         cluster.tally.count("shard moves requested");
     }
 
@@ -206,7 +206,7 @@ final class Faults {
         cluster.network.lag(leaves, lagMs);
         cluster.timeline.after(
                 lagMs / 2 * 1000,
-                () -> propose(new Command.MoveShards(List.of(new Command.ShardMove(shard.id(), meanwhile)))));
+                () -> cluster.propose(new Command.MoveShards(List.of(new Command.ShardMove(shard.id(), meanwhile)))));
         backWhenMoved(new Command.ShardMove(shard.id(), before), leaves, 100);
     }
 
@@ -219,7 +219,7 @@ final class Faults {
             }
             if (!stopped && moved) {
                 cluster.tally.count("shards moved away and back");
-                propose(new Command.MoveShards(List.of(back)));
+                cluster.propose(new Command.MoveShards(List.of(back)));
             } else if (!stopped && tries > 0) {
                 backWhenMoved(back, leaves, tries - 1);
             }
@@ -230,21 +230,14 @@ final class Faults {
     private void alterPlacement() {
         int broker = cluster.settings.firstBroker() + chance.below(cluster.settings.brokers());
         if (chance.percent(70)) {
-            propose(new Command.CordonBroker(broker, true));
-            healAfter(downTimeMs(), () -> propose(new Command.CordonBroker(broker, false)));
+            cluster.propose(new Command.CordonBroker(broker, true));
+            healAfter(downTimeMs(), () -> cluster.propose(new Command.CordonBroker(broker, false)));
         } else {
             cluster.oracle.newestImage().pools().forEach(pool -> {
                 if (pool.replicationFactor() < 3) {
-                    propose(new Command.AlterPool(pool.id(), pool.replicationFactor() + 1, Optional.empty()));
+                    cluster.propose(new Command.AlterPool(pool.id(), pool.replicationFactor() + 1, Optional.empty()));
                 }
             });
-        }
-    }
-
-    private void propose(Command command) {
-        SimController controller = cluster.quorum.leader();
-        if (controller != null) {
-            controller.run(() -> controller.propose(command));
         }
     }
 

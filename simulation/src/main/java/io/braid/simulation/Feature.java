@@ -20,6 +20,7 @@ public enum Feature {
     GATEWAYS(GatewayWorkload::new),
     STREAMS(StreamsWorkload::new),
     TOKENS(TokenWorkload::new),
+    MIRRORING(MirrorWorkload::new),
     CLOCK_JUMPS(ClockJumps::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

@@ -16,6 +16,8 @@ import org.apache.kafka.common.Uuid;
  * @param counts whether a batch occupies one LSN per record, rather than a single LSN
  * @param offset the base offset of a batch, or the new log start offset of a log-start entry
  * @param payload the record batch or the packed log start offsets; null for other entry types
+ * @param isCopy whether a mirror link has copied the batch
+ * @param note the {@link io.braid.log.table.CopyNote} of a copied batch or of a note entry; otherwise 0
  */
 record LogEntry(
         long lsn,
@@ -26,7 +28,9 @@ record LogEntry(
         long idLsb,
         int partition,
         long offset,
-        ByteBuffer payload) {
+        ByteBuffer payload,
+        boolean isCopy,
+        long note) {
 
     /** Copies entry {@code i} of a batch that is being appended and already has its LSNs. */
     static LogEntry of(EntryBatch entries, int i, long idMsb, long idLsb, int partition) {
@@ -36,6 +40,7 @@ record LogEntry(
             payload = ByteBuffer.allocate(source.remaining());
             payload.put(0, source, source.position(), source.remaining());
         }
+        boolean hasNote = entries.isCopiedBatch(i) || entries.type(i) == EntryType.COPY_NOTE;
         return new LogEntry(
                 entries.lsn(i),
                 entries.counts(),
@@ -44,16 +49,18 @@ record LogEntry(
                 idMsb,
                 idLsb,
                 partition,
-                entries.offset(i),
-                payload);
+                entries.isCopiedBatch(i) ? BatchHeader.baseOffset(payload, 0) : entries.offset(i),
+                payload,
+                entries.isCopiedBatch(i),
+                hasNote ? entries.offset(i) : 0);
     }
 
     static LogEntry truncation(long toLsn) {
-        return new LogEntry(toLsn, false, EntryType.TRUNCATION, 0, 0, 0, 0, 0, null);
+        return new LogEntry(toLsn, false, EntryType.TRUNCATION, 0, 0, 0, 0, 0, null, false, 0);
     }
 
     LogEntry withPayload(ByteBuffer other) {
-        return new LogEntry(lsn, counts, type, leaderEpoch, idMsb, idLsb, partition, offset, other);
+        return new LogEntry(lsn, counts, type, leaderEpoch, idMsb, idLsb, partition, offset, other, isCopy, note);
     }
 
     boolean isBatch() {
@@ -79,8 +86,8 @@ record LogEntry(
         List<LogEntry> starts = new ArrayList<>();
         PackedLogStarts.forEach(
                 payload.duplicate(),
-                (msb, lsb, index, start) -> starts.add(
-                        new LogEntry(lsn, counts, EntryType.LOG_START, leaderEpoch, msb, lsb, index, start, null)));
+                (msb, lsb, index, start) -> starts.add(new LogEntry(
+                        lsn, counts, EntryType.LOG_START, leaderEpoch, msb, lsb, index, start, null, false, 0)));
         return starts;
     }
 
@@ -105,14 +112,17 @@ record LogEntry(
                         && idLsb == other.idLsb
                         && partition == other.partition
                         && offset == other.offset
+                        && isCopy == other.isCopy
+                        && note == other.note
                         && Objects.equals(payload, other.payload));
     }
 
     @Override
     public String toString() {
         String description = isBatch()
-                ? " " + topicPartition() + " offsets " + offset + "-" + lastOffset() + " producer "
-                        + BatchHeader.producerId(payload, 0) + " seq " + BatchHeader.baseSequence(payload, 0)
+                ? (isCopy ? " copy " : " ") + topicPartition() + " offsets " + offset + "-" + lastOffset()
+                        + " producer " + BatchHeader.producerId(payload, 0) + " seq "
+                        + BatchHeader.baseSequence(payload, 0)
                 : " type " + type;
         return lsn + "@" + leaderEpoch + description;
     }

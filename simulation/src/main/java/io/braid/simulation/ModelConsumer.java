@@ -4,6 +4,7 @@ import io.braid.protocol.records.BatchHeader;
 import io.braid.simulation.ClientMessages.Fetch;
 import io.braid.simulation.ClientMessages.Fetched;
 import io.braid.simulation.ClientMessages.Route;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -35,6 +36,24 @@ final class ModelConsumer {
         client.after(cluster.chance.between(1, IDLE_MS), this::fetch);
     }
 
+    void startAt(long offset) {
+        position = offset;
+        skipped = true;
+        start();
+    }
+
+    /** Returns the unmet condition, if the consumer must reach the end of its partition and has not. */
+    Optional<String> missing() {
+        ShardOracle shard = cluster.oracle.shardOf(partition);
+        long end = shard.nextOffset(partition);
+        boolean guaranteed = !shard.lost()
+                && !cluster.oracle.deleted(partition.topicId())
+                && !(committed && cluster.oracle.transactions().mayHang(partition));
+        return guaranteed && position < end
+                ? Optional.of("a consumer of " + partition + " at " + end + ", not " + position)
+                : Optional.empty();
+    }
+
     Partition partition() {
         return partition;
     }
@@ -50,6 +69,9 @@ final class ModelConsumer {
     }
 
     private void fetch() {
+        if (topicDeleted()) {
+            return;
+        }
         if (!cluster.healed() && cluster.chance.percent(SEEK_PERCENT)) {
             position = cluster.chance.between(Math.max(0, position - MAX_SEEK), position);
             skipped = true;
@@ -80,7 +102,14 @@ final class ModelConsumer {
         }
     }
 
+    private boolean topicDeleted() {
+        return cluster.oracle.topic(partition.topicId()) != null && cluster.oracle.deleted(partition.topicId());
+    }
+
     private void onFetched(Fetched response) {
+        if (topicDeleted()) {
+            return;
+        }
         client.learn(partition, response.hint());
         if (response.error() == Errors.OFFSET_OUT_OF_RANGE && response.logStart() > position) {
             position = response.logStart();
@@ -102,7 +131,13 @@ final class ModelConsumer {
             check(response);
         }
         for (LogEntry batch : response.batches()) {
-            boolean fits = batch.offset() == position || (batch.offset() < position && skipped);
+            boolean afterGap = batch.isCopy()
+                    && batch.offset() > position
+                    && cluster.oracle
+                            .shardOf(partition)
+                            .batches(partition, position, batch.offset())
+                            .isEmpty();
+            boolean fits = batch.offset() == position || afterGap || (batch.offset() < position && skipped);
             skipped = false;
             if (!fits && !cluster.oracle.shardOf(partition).lost()) {
                 throw Oracle.violation(

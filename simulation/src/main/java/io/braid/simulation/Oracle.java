@@ -70,6 +70,7 @@ final class Oracle {
                 }
             }
             images.add(image);
+            topics.replaceAll((id, known) -> image.topic(id).orElse(known));
             imageOfVersion.put(image.version(), image);
             for (MetadataRecord record : applied.records()) {
                 if (record instanceof MetadataRecord.ShardChanged changed) {
@@ -226,7 +227,7 @@ final class Oracle {
         return shard(topic(partition.topicId()).shardOf(partition.index()));
     }
 
-    /** Returns a topic as it was created, even if it was deleted since. */
+    /** Returns the latest state of a topic, even if it was deleted since. */
     TopicImage topic(Uuid id) {
         return topics.get(id);
     }

@@ -34,11 +34,15 @@ final class PipelinedProducer {
     private Consumer<ByteBuffer> sender;
 
     PipelinedProducer(SimCluster cluster, SimClient client, Partition partition, boolean viaGateway) {
+        this(cluster, client, partition, viaGateway, cluster.nextProducerId());
+    }
+
+    PipelinedProducer(SimCluster cluster, SimClient client, Partition partition, boolean viaGateway, long producerId) {
         this.cluster = cluster;
         this.client = client;
         this.partition = partition;
         this.viaGateway = viaGateway;
-        this.producerId = cluster.nextProducerId();
+        this.producerId = producerId;
         this.paceMs = cluster.chance.pick(List.of(2, 20, 200));
         this.batchesLeft = (int) cluster.chance.between(2, 4);
     }

@@ -98,7 +98,12 @@ final class RetentionWorkload implements Workload {
         if (entry.type() == EntryType.LOG_STARTS) {
             cluster.tally.count("packed log starts");
         }
-        entry.logStarts().forEach(start -> checkDeleted(shardId, start));
+        entry.logStarts().stream()
+                .filter(start -> cluster.oracle
+                        .topic(start.topicPartition().topicId())
+                        .mirror()
+                        .isEmpty())
+                .forEach(start -> checkDeleted(shardId, start));
     }
 
     private void checkDeleted(int shardId, LogEntry entry) {

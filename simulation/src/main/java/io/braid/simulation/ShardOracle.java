@@ -2,6 +2,8 @@ package io.braid.simulation;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.log.entry.EntryType;
+import io.braid.log.table.CopyNote;
 import io.braid.protocol.records.BatchHeader;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -187,11 +189,14 @@ final class ShardOracle {
             PartitionOracle of = of(start.topicPartition());
             of.logStart = Math.max(of.logStart, start.offset());
         }
+        if (entry.type() == EntryType.COPY_NOTE && (entry.note() & CopyNote.DROP_TRANSACTION) != 0) {
+            cluster.oracle.transactions().onDropped(entry.topicPartition());
+        }
         if (!entry.isBatch()) {
             return;
         }
         PartitionOracle of = of(entry.topicPartition());
-        if (entry.offset() != of.nextOffset) {
+        if (entry.isCopy() ? entry.offset() < of.nextOffset : entry.offset() != of.nextOffset) {
             throw Oracle.violation(
                     "no offset is assigned twice",
                     "shard %d: broker %d commits %s, but the next offset is %d",
@@ -205,7 +210,7 @@ final class ShardOracle {
         cluster.oracle.transactions().onReplicated(shardId, entry);
         ProducerEpoch producer = new ProducerEpoch(
                 BatchHeader.producerId(entry.payload(), 0), BatchHeader.producerEpoch(entry.payload(), 0));
-        if (producer.producerId() < 0 || BatchHeader.isControl(entry.payload(), 0)) {
+        if (entry.isCopy() || producer.producerId() < 0 || BatchHeader.isControl(entry.payload(), 0)) {
             return;
         }
         int sequence = BatchHeader.baseSequence(entry.payload(), 0);
@@ -257,6 +262,7 @@ final class ShardOracle {
         PartitionOracle of = partitions.get(partition);
         LogEntry entry = of == null ? null : of.byOffset.get(offset);
         if (entry == null
+                || entry.isCopy()
                 || BatchHeader.producerId(entry.payload(), 0) != producer
                 || BatchHeader.baseSequence(entry.payload(), 0) != sequence) {
             throw Oracle.violation(

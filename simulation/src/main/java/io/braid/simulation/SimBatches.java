@@ -2,11 +2,15 @@ package io.braid.simulation;
 
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
+import java.util.OptionalInt;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** Builds valid record batches. Every record has the same size, with a one-byte key and an int value. */
 final class SimBatches {
     private static final int KEYS = 5;
     private static final int RECORD_BYTES = 12;
+    private static final int DELTA_AT = 3;
     private static final int KEY_AT = 5;
     private static final int VALUE_AT = 7;
 
@@ -45,6 +49,34 @@ final class SimBatches {
 
     static byte key(ByteBuffer batch, int record) {
         return batch.get(BatchHeader.SIZE + record * RECORD_BYTES + KEY_AT);
+    }
+
+    /** Returns the offset of a record, which compaction may have moved to another index. */
+    static long offset(ByteBuffer batch, int record) {
+        return BatchHeader.baseOffset(batch, 0) + batch.get(BatchHeader.SIZE + record * RECORD_BYTES + DELTA_AT) / 2;
+    }
+
+    /** Returns the value at an offset, unless compaction has removed the record. */
+    static OptionalInt valueAt(ByteBuffer batch, long offset) {
+        return IntStream.range(0, BatchHeader.count(batch, 0))
+                .filter(record -> offset(batch, record) == offset)
+                .map(record -> value(batch, record))
+                .findFirst();
+    }
+
+    /** Returns a batch with the same range of offsets, and only the records at some indexes. */
+    static ByteBuffer keep(ByteBuffer batch, IntPredicate records) {
+        ByteBuffer left = ByteBuffer.allocate(batch.remaining()).put(batch.slice(0, BatchHeader.SIZE));
+        int count = 0;
+        for (int i = 0; i < BatchHeader.count(batch, 0); i++) {
+            if (records.test(i)) {
+                left.put(batch.slice(BatchHeader.SIZE + i * RECORD_BYTES, RECORD_BYTES));
+                count++;
+            }
+        }
+        int size = left.flip().limit();
+        left.putInt(Long.BYTES, size - BatchHeader.LENGTH_PREFIX_SIZE).putInt(BatchHeader.SIZE - Integer.BYTES, count);
+        return left.putInt(BatchHeader.CRC_COVERED_FROM - Integer.BYTES, BatchHeader.computeCrc(left, 0, size));
     }
 
     private static ByteBuffer build(

@@ -188,6 +188,11 @@ final class SimBroker extends SimProcess {
         Optional<SimShard> shard = shardOf(request.partition());
         if (session.image().topic(request.partition().topicId()).isEmpty()) {
             response.accept(new Produced(Errors.UNKNOWN_TOPIC_ID, -1, Route.UNKNOWN));
+        } else if (session.image()
+                .topic(request.partition().topicId())
+                .orElseThrow()
+                .isMirrored()) {
+            response.accept(new Produced(Errors.POLICY_VIOLATION, -1, Route.UNKNOWN));
         } else if (shard.isEmpty()) {
             response.accept(new Produced(Errors.NOT_LEADER_OR_FOLLOWER, -1, Route.UNKNOWN));
         } else {

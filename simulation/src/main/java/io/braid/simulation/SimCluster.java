@@ -299,6 +299,14 @@ final class SimCluster {
         controller.after(TOPIC_RETRY_MS, () -> createInitialTopics(controller));
     }
 
+    /** Proposes a command on the active controller, if there is one. */
+    void propose(Command command) {
+        SimController controller = quorum.leader();
+        if (controller != null) {
+            controller.run(() -> controller.propose(command));
+        }
+    }
+
     Command create(List<NewTopic> topics) {
         return new Command.CreateTopics(topics, new PoolPolicy(settings.shards(), 1), false);
     }

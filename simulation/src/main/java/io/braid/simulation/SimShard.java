@@ -1,6 +1,7 @@
 package io.braid.simulation;
 
 import io.braid.broker.shard.AppendTask;
+import io.braid.broker.shard.CopiedPartitions;
 import io.braid.broker.shard.InSyncWithdrawal;
 import io.braid.broker.shard.SimulatedDeletions;
 import io.braid.broker.shard.TransactionParticipant;
@@ -63,6 +64,7 @@ final class SimShard implements TransactionParticipant.Host {
     private final InSyncWithdrawal withdrawal;
     private final TransactionParticipant participation;
     private final SimulatedDeletions deletions;
+    private final CopiedPartitions copies;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Poll> polls = new ArrayList<>();
     /** The last commit LSN sent to each follower. */
@@ -92,6 +94,7 @@ final class SimShard implements TransactionParticipant.Host {
                 leaderEpoch ->
                         cluster.workload(RetentionWorkload.class).orElseThrow().scan(List.copyOf(store.entries())),
                 broker::inBackground);
+        this.copies = new CopiedPartitions(this, store, replica);
         this.seenCommit = replica.commitLsn();
     }
 
@@ -120,6 +123,10 @@ final class SimShard implements TransactionParticipant.Host {
 
     SimulatedDeletions deletions() {
         return deletions;
+    }
+
+    CopiedPartitions copies() {
+        return copies;
     }
 
     void assign(ClusterImage image, ShardImage shard) {

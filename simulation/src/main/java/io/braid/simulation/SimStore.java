@@ -190,6 +190,7 @@ final class SimStore implements ShardStore {
     private void write(LogEntry entry) {
         disk.write(entry);
         tables.apply(entry);
+        bugs.applied(entry, tables);
     }
 
     @Override
@@ -222,6 +223,7 @@ final class SimStore implements ShardStore {
         for (int i = entries().size() - 1; i >= 0; i--) {
             LogEntry entry = entries().get(i);
             if (entry.isBatch()
+                    && !entry.isCopy()
                     && tables.partitions.find(entry.idMsb(), entry.idLsb(), entry.partition()) == partitionRow
                     && BatchHeader.producerId(entry.payload(), 0) == producerId
                     && BatchHeader.producerEpoch(entry.payload(), 0) == epoch

@@ -31,18 +31,22 @@ final class SimTables {
 
     void apply(LogEntry entry) {
         all.onEpoch(entry.leaderEpoch(), entry.lsn());
-        if (entry.isBatch()) {
-            all.onBatch(
-                    partitions.findOrAdd(entry.idMsb(), entry.idLsb(), entry.partition()),
-                    entry.payload(),
-                    0,
-                    entry.lsn());
+        if (entry.isCopy()) {
+            all.onCopiedBatch(row(entry), entry.payload(), 0, entry.note(), entry.lsn());
+        } else if (entry.type() == EntryType.COPY_NOTE) {
+            all.onCopyNote(row(entry), entry.note(), entry.lsn());
+        } else if (entry.isBatch()) {
+            all.onBatch(row(entry), entry.payload(), 0, entry.lsn());
         } else if (entry.type() == EntryType.TOPIC_DELETED) {
             all.onTopicDeleted(entry.idMsb(), entry.idLsb());
         }
         for (LogEntry start : entry.logStarts()) {
             all.onLogStart(start.idMsb(), start.idLsb(), start.partition(), start.offset(), start.lsn());
         }
+    }
+
+    private int row(LogEntry entry) {
+        return partitions.findOrAdd(entry.idMsb(), entry.idLsb(), entry.partition());
     }
 
     /** Flushes the changes to a run, and evicts every row that {@code release} gives up. */
@@ -94,6 +98,9 @@ final class SimTables {
             int to = copy.partitions.findOrAdd(state.idMsb(), state.idLsb(), state.partition());
             copy.partitions.setLogStartOffset(to, state.logStartOffset());
             copy.partitions.setNextOffset(to, state.nextOffset());
+            if (!state.copy().isNone()) {
+                copy.partitions.setCopy(to, state.copy());
+            }
             transactions.save(row).ifPresent(any -> copy.transactions.restore(to, any));
             forEachProducer(
                     row,

@@ -5,6 +5,8 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -69,7 +71,7 @@ final class TransactionOracle {
     }
 
     private boolean guaranteed(LogEntry batch) {
-        return guaranteed(SimBatches.firstValue(batch.payload()));
+        return batch.isCopy() || guaranteed(SimBatches.firstValue(batch.payload()));
     }
 
     /** Registers a new transaction and returns its number. */
@@ -115,7 +117,7 @@ final class TransactionOracle {
 
     /** Called when replication commits an entry. */
     void onReplicated(int shardId, LogEntry entry) {
-        if (!BatchHeader.isTransactional(entry.payload(), 0)) {
+        if (!BatchHeader.isTransactional(entry.payload(), 0) || BatchHeader.count(entry.payload(), 0) == 0) {
             return;
         }
         long producer = BatchHeader.producerId(entry.payload(), 0);
@@ -127,13 +129,17 @@ final class TransactionOracle {
                     Optional.ofNullable(partition.open.remove(producer)).orElse(List.of());
             for (LogEntry batch : ended) {
                 partition.ended.put(batch.offset(), committed);
-                decided(SimBatches.firstValue(batch.payload()), committed, entry.topicPartition());
-                all.get(SimBatches.firstValue(batch.payload())).endedIn.add(shardId);
+                if (!batch.isCopy()) {
+                    decided(SimBatches.firstValue(batch.payload()), committed, entry.topicPartition());
+                    all.get(SimBatches.firstValue(batch.payload())).endedIn.add(shardId);
+                } else if (committed && !entry.isCopy()) {
+                    throw Oracle.violation(ATOMIC, "the local marker %s commits %s", entry, batch);
+                }
             }
             return;
         }
         int number = SimBatches.firstValue(entry.payload());
-        if (all.get(number).endedIn.contains(shardId) && guaranteed(number)) {
+        if (!entry.isCopy() && all.get(number).endedIn.contains(shardId) && guaranteed(number)) {
             throw Oracle.violation(
                     "an ended transaction gets no more records",
                     "shard %d: %s belongs to transaction %d",
@@ -142,6 +148,21 @@ final class TransactionOracle {
                     number);
         }
         partition.open.computeIfAbsent(producer, p -> new ArrayList<>()).add(entry);
+    }
+
+    /** Called when a copy drops its oldest open transaction, whose records the source has deleted. */
+    void onDropped(Partition partition) {
+        PartitionTransactions of = partitions.get(partition);
+        List<LogEntry> oldest = Collections.min(
+                of.open.values(), Comparator.comparing(batches -> batches.get(0).offset()));
+        of.open.values().remove(oldest);
+        oldest.forEach(batch -> of.ended.put(batch.offset(), false));
+    }
+
+    boolean hasOpenCopies(Partition partition) {
+        PartitionTransactions of = partitions.get(partition);
+        return of != null
+                && of.open.values().stream().anyMatch(batches -> batches.get(0).isCopy());
     }
 
     /**
@@ -195,6 +216,7 @@ final class TransactionOracle {
         partitions.forEach((partition, of) -> of.open.forEach((producer, batches) -> {
             if (!cluster.oracle.shardOf(partition).lost()
                     && !cluster.oracle.deleted(partition.topicId())
+                    && !batches.get(0).isCopy()
                     && guaranteed(batches.get(0))) {
                 open.add("the end of producer " + producer + "'s transaction in " + partition + ": " + batches);
             }
@@ -202,9 +224,10 @@ final class TransactionOracle {
         return open;
     }
 
-    /** Whether read_committed consumers may block permanently, because a coordinator lost an open transaction. */
+    /** Whether read_committed consumers may block permanently, because a coordinator lost an open transaction, or a copy has one. */
     boolean mayHang(Partition partition) {
         PartitionTransactions of = partitions.get(partition);
-        return of != null && of.open.values().stream().anyMatch(batches -> !guaranteed(batches.get(0)));
+        return hasOpenCopies(partition)
+                || (of != null && of.open.values().stream().anyMatch(batches -> !guaranteed(batches.get(0))));
     }
 }

@@ -98,7 +98,8 @@ final class ViewOracle {
                 .map(header -> new String(header.value(), StandardCharsets.UTF_8))
                 .toList();
         if (!headers.equals(source)
-                || returned.value().getInt() != SimBatches.value(batch.payload(), (int) (offset - batch.offset()))) {
+                || returned.value().getInt()
+                        != SimBatches.valueAt(batch.payload(), offset).orElseThrow()) {
             throw Oracle.violation(
                     COMPLETE, "offset %d of %s has another value or the headers %s", offset, batch, headers);
         }
@@ -106,7 +107,9 @@ final class ViewOracle {
 
     private Expected expected(LogEntry batch, long offset) {
         Partition partition = batch.topicPartition();
-        if (BatchHeader.isControl(batch.payload(), 0) || !name(batch).startsWith(SimCluster.TOPIC)) {
+        if (BatchHeader.isControl(batch.payload(), 0)
+                || !name(batch).startsWith(SimCluster.TOPIC)
+                || SimBatches.valueAt(batch.payload(), offset).isEmpty()) {
             return Expected.SKIP;
         }
         boolean deleted = cluster.oracle.deleted(partition.topicId())
@@ -131,7 +134,9 @@ final class ViewOracle {
             return Optional.empty();
         }
         for (LogEntry batch : Lsns.batches(shard.committed(), Lsns.offsets(shard.committed()), from, Long.MAX_VALUE)) {
-            Expected expected = expected(batch, batch.lastOffset());
+            int records = BatchHeader.count(batch.payload(), 0);
+            Expected expected =
+                    records == 0 ? Expected.SKIP : expected(batch, SimBatches.offset(batch.payload(), records - 1));
             if (expected == Expected.STOP
                     || (committed && cluster.oracle.transactions().mayHang(batch.topicPartition()))) {
                 break;

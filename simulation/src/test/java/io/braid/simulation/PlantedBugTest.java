@@ -18,6 +18,7 @@ class PlantedBugTest {
             Bug.STABLE_OFFSET_PAST_OPEN_TRANSACTION,
             Bug.LATE_WRITE_ACCEPTED,
             Bug.DECISION_FORGOTTEN);
+    private static final Set<Bug> ABOUT_MIRRORING = Set.of(Bug.COPIED_PRODUCERS_REMEMBERED, Bug.FOREIGN_LEADER_EPOCH);
 
     /**
      * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
@@ -53,7 +54,9 @@ class PlantedBugTest {
 
     private static Simulation.Outcome run(long seed, Bug bug) {
         // Without the load of the other features, the same number of events holds more faults.
-        Set<Feature> features = ABOUT_TRANSACTIONS.contains(bug) ? Set.of(Feature.TRANSACTIONS) : Set.of();
+        Set<Feature> features = ABOUT_TRANSACTIONS.contains(bug)
+                ? Set.of(Feature.TRANSACTIONS)
+                : ABOUT_MIRRORING.contains(bug) ? Set.of(Feature.MIRRORING) : Set.of();
         return new Simulation(seed, STEPS, features, bug, null).run();
     }
 }

@@ -37,9 +37,12 @@ public final class SimulatedDeletions {
         return ClosedTopics.ends(store.partitions(), topic) != ClosedTopics.NOT_EMPTY;
     }
 
-    /** Closes an empty topic to writes. Returns the leader epoch in which it was closed, or -1. */
+    /**
+     * Closes an empty topic to writes. Returns the leader epoch in which it was closed, or -1. As in {@code EmptyTopics},
+     * the topic must be in the broker's metadata.
+     */
     public int close(Uuid topic, DeletionOwner decider, Supplier<ClusterImage> image, long nowMs) {
-        return closed.close(topic, decider, ends -> true, image, nowMs);
+        return closed.close(topic, decider, ends -> image.get().topic(topic).isPresent(), image, nowMs);
     }
 
     public void open(Uuid topic, DeletionOwner decider, long nowMs) {
