@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.fetch.FetchLimits;
 import io.braid.broker.operator.AlterMirrorRequest;
+import io.braid.controller.MetadataVersion;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,15 +15,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a link's fetcher copies records from a live source. */
 class MirrorFetchTest extends MirrorFixture {
@@ -52,6 +62,57 @@ class MirrorFetchTest extends MirrorFixture {
                 .isEqualTo(read(source, partition, "read_uncommitted"));
         deleteAtSource(partition, 13);
         awaitOffset(partition, OffsetSpec.earliest(), 13);
+    }
+
+    @Test
+    void recordsThatLostTheirCommitMarkersAtLevel10StayCommitted(@TempDir Path data) throws Exception {
+        TopicPartition compacted = new TopicPartition("old.compacted", 0);
+        TopicPartition formerly = new TopicPartition("old.formerly", 0);
+        List<TopicPartition> both = List.of(compacted, formerly);
+        Map<String, String> eager =
+                Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0.01");
+        ReleasedData.unpack("metadata-version-10-node.zip", data);
+        try (TestNode old = TestNode.start(data, "log.cleaner.backoff.ms", "50");
+                Admin admin = old.admin();
+                KafkaProducer<byte[], byte[]> retired = old.producer("transactional.id", "retired");
+                KafkaProducer<byte[], byte[]> active = old.producer("transactional.id", "active")) {
+            admin.createTopics(both.stream()
+                            .map(one -> new NewTopic(one.topic(), 1, (short) 1).configs(eager))
+                            .toList())
+                    .all()
+                    .get();
+            retired.initTransactions();
+            active.initTransactions();
+            transact(retired, both, "a", true);
+            transact(active, both, "b", true);
+            transact(active, both, "c", false);
+            for (TopicPartition one : both) {
+                Waits.await("the aborted record is compacted")
+                        .until(() -> read(old, one, "read_uncommitted").size() == 2);
+            }
+            AlterConfigOp delete =
+                    new AlterConfigOp(new ConfigEntry("cleanup.policy", "delete"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, formerly.topic()), List.of(delete)))
+                    .all()
+                    .get();
+            FeatureUpdate upgrade = new FeatureUpdate(MetadataVersion.MIRRORING, FeatureUpdate.UpgradeType.UPGRADE);
+            admin.updateFeatures(Map.of(MetadataVersion.FEATURE, upgrade), new UpdateFeaturesOptions())
+                    .all()
+                    .get();
+
+            alter(AlterMirrorRequest.create("old", old.bootstrap(), Map.of(), List.of("old."), 0));
+            awaitTopics("old", 2);
+            transact(active, both, "d", false);
+            transact(active, both, "e", true);
+
+            for (TopicPartition one : both) {
+                awaitOffset(one, OffsetSpec.latest(), 10);
+                assertThat(read(target, one, "read_committed")).hasSize(3).isEqualTo(read(old, one, "read_committed"));
+            }
+            promote("old", false);
+            alter(AlterMirrorRequest.delete("old"));
+        }
     }
 
     @Test
@@ -117,6 +178,21 @@ class MirrorFetchTest extends MirrorFixture {
             var unused = producer.send(new ProducerRecord<>(to.topic(), to.partition(), "key" + i, "value" + i));
         }
         producer.flush();
+    }
+
+    private static void transact(
+            KafkaProducer<byte[], byte[]> producer, List<TopicPartition> partitions, String key, boolean commit) {
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        producer.beginTransaction();
+        for (TopicPartition to : partitions) {
+            var unused = producer.send(new ProducerRecord<>(to.topic(), to.partition(), bytes, bytes));
+        }
+        producer.flush();
+        if (commit) {
+            producer.commitTransaction();
+        } else {
+            producer.abortTransaction();
+        }
     }
 
     private static void deleteAtSource(TopicPartition partition, long before) throws Exception {

@@ -213,8 +213,9 @@ final class PartitionComparison {
         if (original.timestamp() != copied.timestamp()) {
             return Optional.of("timestamps");
         }
+        // A link clears the transactional flag of committed batches from a compacted Braid topic.
         if (originalBatch.producerId() != copiedBatch.producerId()
-                || originalBatch.isTransactional() != copiedBatch.isTransactional()
+                || (copiedBatch.isTransactional() && !originalBatch.isTransactional())
                 || originalBatch.isControlBatch() != copiedBatch.isControlBatch()) {
             return Optional.of("producers");
         }

@@ -168,6 +168,20 @@ class PartitionComparisonTest {
         assertThat(totals.records()).isEqualTo(3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"COMMITTED, equal", "ABORTED, DIFFERENT 0"})
+    void onlyCommittedBatchesMayLoseTheirTransactionalFlag(Outcome outcome, String expected) {
+        SimpleRecord record = new SimpleRecord(5, bytes("a"), bytes("1"));
+        MemoryRecords original = MemoryRecords.withTransactionalRecords(Compression.NONE, 7, (short) 0, 0, record);
+        MemoryRecords copied = MemoryRecords.withIdempotentRecords(Compression.NONE, 7, (short) 0, 0, record);
+        Log source = new Log("", 1, true);
+        Log copy = new Log("", 1, true);
+        source.batches.add(new Batch(original.batches().iterator().next(), outcome));
+        copy.batches.add(new Batch(copied.batches().iterator().next(), Outcome.COMMITTED));
+
+        assertThat(compare(source, copy)).isEqualTo(expected);
+    }
+
     @Test
     void recordAfterTheComparedRangeExplainsCompaction() {
         Log source = new Log("1:b=1 2:a=2", 2, true);

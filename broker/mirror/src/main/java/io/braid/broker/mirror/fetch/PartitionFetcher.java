@@ -76,6 +76,11 @@ public final class PartitionFetcher {
     /** Whether the current leader has responded. */
     private boolean heard;
 
+    /** The mode of the current leader's connection. */
+    private FetchMode mode = FetchMode.KAFKA;
+    /** Whether a Braid source has returned a gap, as it does for a topic that was compacted in the past. */
+    private boolean sawGap;
+
     /** The source's log start offset if it is beyond the copy, which then continues there; otherwise 0. */
     private long skipOffset;
     /** Whether the next fetch starts at the last batch, to compare it. */
@@ -121,6 +126,14 @@ public final class PartitionFetcher {
     /** Returns the epoch with which the source checks for truncation, or -1. */
     public int lastFetchedEpoch() {
         return skipOffset > 0 ? -1 : last.epoch();
+    }
+
+    /** Returns the mode that the partition's leader must be connected in. */
+    FetchMode mode(boolean sourceIsBraid) {
+        if (!sourceIsBraid) {
+            return FetchMode.KAFKA;
+        }
+        return rules.compacted() || sawGap ? FetchMode.BRAID_COMMITTED : FetchMode.BRAID;
     }
 
     boolean hasSourceId() {
@@ -179,6 +192,7 @@ public final class PartitionFetcher {
         if (step == Step.LEADER && nowMs >= retryAtMs) {
             boolean checked = leader.checksEpochs() && leader.checksIds() && last.epoch() >= 0;
             comparing = !checked && last.known() && skipOffset == 0 && startOffset < endOffset;
+            mode = leader.mode();
             heard = false;
             step = Step.FETCH;
         }
@@ -229,7 +243,32 @@ public final class PartitionFetcher {
         }
         comparing &= !compares;
         onOffsets(fetched, batches.count() > 0 ? batches.endOffset() : -1);
-        return batches.count() > 0 ? copy(batches, nowMs) : onQuiet(nowMs, false);
+        if (batches.count() == 0) {
+            return onQuiet(nowMs, false);
+        }
+        if (mode == FetchMode.BRAID_COMMITTED) {
+            CommittedBatches.clearTransactionalFlags(records, batches.endOffset(), fetched.aborted());
+        }
+        BatchSummary summary = BatchSummary.of(batches, fetchOffset());
+        return mode == FetchMode.BRAID && (rules.compacted() || summary.gap())
+                ? switchToCommitted(summary.gap())
+                : copy(batches, summary, nowMs);
+    }
+
+    /**
+     * Discards a response whose batches may have lost their commit markers, to fetch them again with read_committed.
+     * That cannot reveal the outcome of a transaction that is already open in the copy, if the gap held its marker.
+     */
+    private Optional<PartitionCopy> switchToCommitted(boolean gap) {
+        if (clock.appendsInFlight() > 0) {
+            return Optional.empty(); // the position is not final, and the next fetch returns the same batches
+        }
+        if (gap && skipOffset == 0 && position.openTransactions() > 0) {
+            return stop(CopyFault.MARKER_MISSING);
+        }
+        sawGap |= gap;
+        step = Step.LEADER;
+        return Optional.empty();
     }
 
     /** Like {@link #onFetched} for a paused link, which only measures its lag. */
@@ -259,7 +298,8 @@ public final class PartitionFetcher {
 
     private boolean contradicts(ByteBuffer records, boolean legacy) {
         boolean recompressed = legacy && BatchHeader.compression(records, 0) != 0;
-        return last.contradictedBy(records, endOffset, rules.compacted() || recompressed);
+        boolean flagCleared = mode != FetchMode.KAFKA && BatchHeader.isTransactional(records, 0);
+        return last.contradictedBy(records, endOffset, rules.compacted() || recompressed || flagCleared);
     }
 
     /** Kafka reads the offsets of a response at different times, so the records may exceed the high watermark. */
@@ -270,8 +310,7 @@ public final class PartitionFetcher {
         heard = true;
     }
 
-    private Optional<PartitionCopy> copy(CopiedBatches batches, long nowMs) {
-        BatchSummary summary = BatchSummary.of(batches, fetchOffset());
+    private Optional<PartitionCopy> copy(CopiedBatches batches, BatchSummary summary, long nowMs) {
         long safeMs = firstCopy ? Math.max(rules.deleteRetentionMs(), MIN_FIRST_COPY_MS) : rules.deleteRetentionMs();
         if (!lagEstimated) {
             lagSinceMs = Math.min(lagSinceMs, Math.max(clock.fetchedMs(), summary.firstTimestampMs()));

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -43,6 +44,7 @@ final class SourceBroker {
     private final LinkFetcher link;
     private final String address;
     private final boolean hasIds;
+    private final FetchMode mode;
     private final Set<ActivePartition> partitions = new LinkedHashSet<>();
 
     private SourceConnection connection;
@@ -54,10 +56,11 @@ final class SourceBroker {
     private long refreshedMs;
 
     /** @param hasIds whether the source's metadata has topic ids */
-    SourceBroker(LinkFetcher link, String address, boolean hasIds) {
+    SourceBroker(LinkFetcher link, String address, boolean hasIds, FetchMode mode) {
         this.link = link;
         this.address = address;
         this.hasIds = hasIds;
+        this.mode = mode;
     }
 
     void connect(SourceConnector connector, String host, int port) {
@@ -70,7 +73,7 @@ final class SourceBroker {
                 fail(address + " does not serve fetches; use the address of a broker of Kafka 2.4 or later");
             } else {
                 version = (short) Math.min(opened.version(ApiKeys.FETCH.id), hasIds ? Short.MAX_VALUE : EPOCH_VERSION);
-                session = new SourceSession(version >= ID_VERSION);
+                session = new SourceSession(version >= ID_VERSION, mode);
                 List.copyOf(partitions).forEach(this::join);
                 fetch();
             }
@@ -90,7 +93,7 @@ final class SourceBroker {
     private void join(ActivePartition partition) {
         boolean checksIds = version >= ID_VERSION && partition.core.hasSourceId();
         partition.waiting = false;
-        partition.core.onLeader(new SourceLeader(version >= EPOCH_VERSION, checksIds), link.nowMs());
+        partition.core.onLeader(new SourceLeader(version >= EPOCH_VERSION, checksIds, mode), link.nowMs());
         resume(partition);
     }
 
@@ -192,7 +195,8 @@ final class SourceBroker {
                         data.lastStableOffset(),
                         data.logStartOffset(),
                         data.divergingEpoch().epoch() >= 0,
-                        records);
+                        records,
+                        Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
                 partition.usedMs = records.hasRemaining() ? nowMs : partition.usedMs;
                 if (paused) {
                     partition.core.onFetchedWhilePaused(fetched, nowMs);

@@ -32,11 +32,13 @@ final class SourceMetadata {
     static final int MAX_TOPICS = 2_000;
     private static final int MAX_KNOWN_BROKERS = 8;
 
+    private record Route(String address, FetchMode mode) {}
+
     private final LinkFetcher link;
     private final SourceConnector connector;
     private final String clusterId;
-    /** By address, in the order in which they get to fetch. */
-    private final Map<String, SourceBroker> brokers = new LinkedHashMap<>();
+    /** The connections, in the order in which they get to fetch. */
+    private final Map<Route, SourceBroker> brokers = new LinkedHashMap<>();
 
     private List<InetSocketAddress> addresses;
     private int nextAddress;
@@ -149,7 +151,8 @@ final class SourceMetadata {
             if (leader != null && hasAddress(leader)) {
                 partition.leaderEpoch = found.leaderEpoch();
                 partition.fetchId = topic.topicId();
-                broker(leader, topic.topicId()).add(partition);
+                broker(leader, topic.topicId(), core.mode(connection.hasVendorApis()))
+                        .add(partition);
                 return;
             }
             core.onFailed("the partition has no leader at the source", nowMs);
@@ -157,15 +160,16 @@ final class SourceMetadata {
         link.advance(partition);
     }
 
-    private SourceBroker broker(MetadataResponseBroker leader, Uuid topicId) {
+    private SourceBroker broker(MetadataResponseBroker leader, Uuid topicId, FetchMode mode) {
         String address = SourceSettings.format(addressOf(leader));
-        SourceBroker broker = brokers.get(address);
+        Route route = new Route(address, mode);
+        SourceBroker broker = brokers.get(route);
         if (broker == null || !broker.accepts(topicId)) {
             if (broker != null) {
                 broker.fail("the source has topics without ids");
             }
-            broker = new SourceBroker(link, address, !topicId.equals(Uuid.ZERO_UUID));
-            brokers.put(address, broker);
+            broker = new SourceBroker(link, address, !topicId.equals(Uuid.ZERO_UUID), mode);
+            brokers.put(route, broker);
             broker.connect(connector, leader.host(), leader.port());
         }
         return broker;

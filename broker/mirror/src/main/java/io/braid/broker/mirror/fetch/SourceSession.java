@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -35,6 +36,7 @@ final class SourceSession {
     }
 
     private final boolean byId;
+    private final IsolationLevel isolation;
     /** In request order. A partition that returns records moves to the end, so that all get a turn. */
     private final Map<Key, Member> members = new LinkedHashMap<>();
 
@@ -43,8 +45,10 @@ final class SourceSession {
     private FetchMetadata next = FetchMetadata.INITIAL;
     private boolean refreshing;
 
-    SourceSession(boolean byId) {
+    SourceSession(boolean byId, FetchMode mode) {
         this.byId = byId;
+        this.isolation =
+                mode == FetchMode.BRAID_COMMITTED ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     }
 
     private Key key(String topic, Uuid id, int partition) {
@@ -101,6 +105,7 @@ final class SourceSession {
     /** Builds the next request. It does not wait at the source if it adds partitions, whose offsets are unknown. */
     FetchRequestData request(int maxBytes, int maxWaitMs) {
         FetchRequestData request = new FetchRequestData()
+                .setIsolationLevel(isolation.id())
                 .setMinBytes(1)
                 .setMaxBytes(maxBytes)
                 .setMaxWaitMs(refreshing ? 0 : maxWaitMs)

@@ -12,15 +12,21 @@ import io.braid.log.table.CopyState;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +39,7 @@ class PartitionFetcherTest {
     private static final CopyRules COMPACTED = new CopyRules(1, true, HOUR_MS, false);
     private static final SourceLeader NEW = new SourceLeader(true, true);
     private static final SourceLeader OLD = new SourceLeader(false, false);
+    private static final SourceLeader BRAID = new SourceLeader(true, true, FetchMode.BRAID);
     private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
 
     private long nowMs = 100 * HOUR_MS;
@@ -197,6 +204,81 @@ class PartitionFetcherTest {
         assertThat(converted.records()).extracting(Record::offset).containsExactly(3L, 5L);
         assertThat(converted.records()).extracting(Record::timestamp).containsOnly(magic == 0 ? -1L : 1_000L);
         assertThat(converted.batches()).allMatch(batch -> batch.magic() == 2 && batch.compressionType() == codec);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KAFKA, true", "BRAID_COMMITTED, false"})
+    void committedBatchesFromBraidDoNotDependOnMarkers(FetchMode mode, boolean flag) {
+        start(COMPACTED, new SourceLeader(true, true, mode), stored(0));
+        // Producer 1 has lost the commit markers at 11 and 16. The response starts below the end of the copy.
+        ByteBuffer log =
+                join(abort(1, 9), data(1, 10), data(1, 12), data(2, 13), abort(1, 14), data(1, 15), data(2, 17));
+        List<AbortedTransaction> aborted = List.of(aborted(2, 17), aborted(1, 12), aborted(1, 8));
+
+        PartitionCopy copy = fetcher.onFetched(new Fetched(10, Errors.NONE, 20, 20, 0, false, log, aborted), nowMs)
+                .orElseThrow();
+
+        assertThat(MemoryRecords.readableRecords(copy.batches().bytes()).batches())
+                .allMatch(RecordBatch::isValid)
+                .extracting(RecordBatch::isTransactional)
+                .containsExactly(flag, true, flag, true, flag, true);
+    }
+
+    @Test
+    void gapFromBraidIsFetchedAgainWithReadCommitted() {
+        start(PLAIN, BRAID, stored(0));
+        Optional<PartitionCopy> inFlight = fetch(batch(5, "a", 10), 20);
+        assertThat(fetch(join(data(1, 11), data(1, 13)), 20)).isEmpty();
+        assertThat(fetcher.mode(true)).isEqualTo(FetchMode.BRAID);
+        commit(inFlight);
+
+        assertThat(fetch(join(data(1, 11), data(1, 13)), 20)).isEmpty();
+
+        assertThat(fetcher.step()).isEqualTo(Step.LEADER);
+        assertThat(fetcher.mode(true)).isEqualTo(FetchMode.BRAID_COMMITTED);
+        assertThat(fetcher.fetchOffset()).isEqualTo(11);
+    }
+
+    @Test
+    void topicThatBecomesCompactedSwitchesToReadCommitted() {
+        start(PLAIN, BRAID, stored(1));
+        fetcher.onRules(COMPACTED);
+
+        assertThat(fetch(data(1, 10), 20)).isEmpty();
+
+        assertThat(fetcher.step()).isEqualTo(Step.LEADER);
+        assertThat(fetcher.mode(true)).isEqualTo(FetchMode.BRAID_COMMITTED);
+        assertThat(fetcher.mode(false)).isEqualTo(FetchMode.KAFKA);
+    }
+
+    @Test
+    void gapFromBraidAfterAnUndecidedTransactionStopsThePartition() {
+        start(PLAIN, BRAID, stored(1));
+        assertStops(fetch(abort(1, 12), 20), CopyFault.MARKER_MISSING);
+    }
+
+    private static ByteBuffer data(long producerId, long offset) {
+        return MemoryRecords.withTransactionalRecords(
+                        offset, Compression.NONE, producerId, (short) 0, 0, 5, new SimpleRecord(new byte[1]))
+                .buffer();
+    }
+
+    private static ByteBuffer abort(long producerId, long offset) {
+        EndTransactionMarker marker = new EndTransactionMarker(ControlRecordType.ABORT, 0);
+        return MemoryRecords.withEndTransactionMarker(offset, 1_000, 5, producerId, (short) 0, marker)
+                .buffer();
+    }
+
+    private static AbortedTransaction aborted(long producerId, long firstOffset) {
+        return new AbortedTransaction().setProducerId(producerId).setFirstOffset(firstOffset);
+    }
+
+    private static ByteBuffer join(ByteBuffer... batches) {
+        ByteBuffer all = ByteBuffer.allocate(1024);
+        for (ByteBuffer batch : batches) {
+            all.put(batch);
+        }
+        return all.flip();
     }
 
     /** Returns a copy that ends with the offsets 8 and 9 of epoch 5, and that had no lag a moment ago. */

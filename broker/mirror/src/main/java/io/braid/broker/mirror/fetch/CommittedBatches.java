@@ -1,0 +1,48 @@
+package io.braid.broker.mirror.fetch;
+
+import io.braid.protocol.records.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+
+/**
+ * Makes the committed batches of a read_committed response independent of their markers. Below metadata.version 11,
+ * Braid's compaction removes commit markers while their records remain. With their transactional flag, these records
+ * would form an open transaction in the copy, and the producer's next abort marker would hide them.
+ */
+final class CommittedBatches {
+
+    private CommittedBatches() {}
+
+    /**
+     * Clears the transactional flag of every committed data batch, in place. Aborted batches and markers keep theirs.
+     *
+     * @param records all batches of the response from index 0, because a marker below the copy's end can end a listed
+     *     transaction
+     * @param endOffset the offset after the last validated batch
+     */
+    static void clearTransactionalFlags(ByteBuffer records, long endOffset, List<AbortedTransaction> aborted) {
+        PriorityQueue<AbortedTransaction> later =
+                new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
+        later.addAll(aborted);
+        Set<Long> aborting = new HashSet<>();
+        long lastOffset = -1;
+        for (int at = 0; lastOffset + 1 < endOffset; at += BatchHeader.sizeInBytes(records, at)) {
+            lastOffset = BatchHeader.lastOffset(records, at);
+            while (!later.isEmpty() && later.peek().firstOffset() <= lastOffset) {
+                aborting.add(later.remove().producerId());
+            }
+            long producerId = BatchHeader.producerId(records, at);
+            if (BatchHeader.isControl(records, at)) {
+                aborting.remove(producerId);
+            } else if (BatchHeader.isTransactional(records, at) && !aborting.contains(producerId)) {
+                int attributes = BatchHeader.attributes(records, at) & ~BatchHeader.TRANSACTIONAL_FLAG;
+                BatchHeader.set(records, at, (short) attributes, BatchHeader.maxTimestamp(records, at));
+            }
+        }
+    }
+}
