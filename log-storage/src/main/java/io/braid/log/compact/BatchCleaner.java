@@ -160,7 +160,6 @@ final class BatchCleaner {
                 if (marker || record.offset() > mappedTo || (newest && !(tombstone && removesTombstones))) {
                     survivors.add(i, record.timestamp(), marker || tombstone);
                 }
-                record.skip(record.remaining());
             }
         } catch (IOException | RuntimeException e) {
             throw unreadable(e);
@@ -194,6 +193,8 @@ final class BatchCleaner {
             BatchHeader.setRecords(
                     left, 0, flags, baseTimestamp, survivors.maxTimestamp, survivors.indexes.cardinality());
             return left;
+        } catch (IOException | RuntimeException e) {
+            throw unreadable(e);
         } catch (OutOfMemoryError e) { // direct memory is exhausted; the next round repeats the pass
             throw new IOException("not enough memory to compact a batch of " + batch.remaining() + " bytes", e);
         }
