@@ -219,12 +219,8 @@ class MirrorLinksTest extends MirrorFixture {
         assertThat(promote("noted", false)).hasSize(Limits.MAX_REPORT_LINES).endsWith("further lines are omitted");
     }
 
-    /** Tries to create a link. The connections of earlier attempts count until they have closed. */
     private static Errors create(String link) {
-        var request = AlterMirrorRequest.create(link, source.bootstrap(), Map.of(), List.of(link + "."), 0);
-        return Waits.await("the broker can connect to another source")
-                .until(() -> attempt(request), response -> !String.valueOf(response.message())
-                        .contains("already connecting"))
+        return attempt(AlterMirrorRequest.create(link, source.bootstrap(), Map.of(), List.of(link + "."), 0))
                 .error();
     }
 

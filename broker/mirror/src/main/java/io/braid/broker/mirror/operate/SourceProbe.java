@@ -40,7 +40,6 @@ final class SourceProbe {
         }
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("braid-mirror-probe", true), NioIoHandler.newFactory());
-        group.terminationFuture().addListener(terminated -> running.release());
         CompletableFuture<SourceConnector> connector = CompletableFuture.supplyAsync(
                 () -> new SourceConnector(link, settings, group.next(), new LargeFrames(LARGE_RESPONSE_BYTES)),
                 group.next());
@@ -50,7 +49,11 @@ final class SourceProbe {
                 .handle((id, failure) -> {
                     var unused = connector.thenAcceptAsync(SourceConnector::close, group.next());
                     var unusedShutdown = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-                    if (failure != null) {
+                    if (failure == null) {
+                        running.release();
+                    } else {
+                        // The thread may still be resolving a name.
+                        group.terminationFuture().addListener(terminated -> running.release());
                         String reason = failure instanceof TimeoutException
                                 ? "no response within " + AlterMirrorRequest.SOURCE_TIMEOUT.toSeconds() + " s"
                                 : SourceConnector.describe(failure);
