@@ -56,7 +56,10 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +67,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the feeds of a cluster of three nodes with the code that a standby uses. */
 @Timeout(120)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ChangeFeedTest {
     private static final int PARTITIONS = 12;
 
@@ -79,7 +83,14 @@ class ChangeFeedTest {
         List<String> settings = new ArrayList<>(List.of(GatewayTest.GATEWAYS));
         settings.addAll(List.of("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"));
         settings.addAll(List.of(
-                "allow.everyone.if.no.acl.found", "true", "shards.per.pool", "3", "offsets.topic.num.partitions", "3"));
+                "auto.leader.rebalance.enable",
+                "false",
+                "allow.everyone.if.no.acl.found",
+                "true",
+                "shards.per.pool",
+                "3",
+                "offsets.topic.num.partitions",
+                "3"));
         cluster = TestCluster.inThisJvm(data, 3, settings.toArray(String[]::new));
         loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         producer = new KafkaProducer<>(GatewayTest.client(cluster.bootstrap()));
@@ -156,6 +167,7 @@ class ChangeFeedTest {
     }
 
     @Test
+    @Order(Order.DEFAULT + 1) // the restart changes leaders, which resets the feeds of other tests
     void feedMissesNoWriteBeforeOrAfterALeaderChange() throws Exception {
         createTopics("failover");
         SourceChanges feed = open(cluster.bootstrap(), "failover").orElseThrow();
@@ -178,6 +190,7 @@ class ChangeFeedTest {
         createTopics("catalog.a", "catalog.b.1");
         commit("catalog.a", 1);
         commit("catalog.b.1", 1);
+        cluster.awaitLatestMetadata();
         MirrorSource source = new MirrorSource(cluster.gateway(1), SecretSettings.NONE, "source");
         MirrorLink link = MirrorLink.of(Uuid.randomUuid(), "test", source, List.of("catalog."), 0);
         try (BraidCatalog catalog =
@@ -200,12 +213,14 @@ class ChangeFeedTest {
                             Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "catalog.b.*"), List.of(retention)))
                     .all()
                     .get();
+            cluster.awaitLatestMetadata();
             assertThat(catalog.rules(false)).contains(Map.of("catalog.b.", Map.of("retention.ms", "5000")));
             assertThat(topics(catalog)).singleElement().satisfies(topic -> assertThat(
                             topic.settings().orElseThrow().inherited())
                     .containsEntry("retention.ms", "5000"));
 
             cluster.admin().deleteTopics(List.of("catalog.a")).all().get();
+            cluster.awaitLatestMetadata();
             assertThat(topics(catalog)).containsExactly(SourceTopic.missing("catalog.a"));
         }
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import io.braid.broker.NodeInternals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -192,6 +194,17 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
                         p.inSyncReplicaIds.stream().map(node).toList()))
                 .sorted(Comparator.comparingInt(TopicPartitionInfo::partition))
                 .toList());
+    }
+
+    /** Waits until every running node in this JVM has applied the changes that any of them has applied. */
+    void awaitLatestMetadata() {
+        long latest = imageVersions().max().orElseThrow();
+        Waits.await("all nodes have image " + latest)
+                .until(() -> imageVersions().allMatch(one -> one >= latest));
+    }
+
+    private LongStream imageVersions() {
+        return nodes.values().stream().mapToLong(node -> NodeInternals.imageVersion(((TestNode) node).node()));
     }
 
     public List<TopicPartitionInfo> awaitInSync(String topic, int replicas) {
