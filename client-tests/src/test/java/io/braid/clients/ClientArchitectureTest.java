@@ -88,12 +88,15 @@ class ClientArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage(SERVER);
 
+    /** A mirror link is a client of its source, and logs in with the TLS and SASL code of client-core. */
     @ArchTest
     static final ArchRule serverDoesNotDependOnTheClients = noClasses()
             .that()
             .resideInAnyPackage(SERVER)
             .or()
             .resideInAPackage("io.braid.protocol..")
+            .and()
+            .doNotHaveFullyQualifiedName("io.braid.broker.mirror.source.SourceConnector")
             .should()
             .dependOnClassesThat()
             .resideInAPackage(CLIENT);
