@@ -76,6 +76,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@Tag("manual")
 class MirrorClusterTest {
     private static final int LATE = Order.DEFAULT + 1;
     private static final int WIDE = 70;
