@@ -102,6 +102,7 @@
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mirror</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-queue</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-http</artifactId><version>${project.version}</version></dependency>

@@ -18,6 +18,7 @@
     <module>security</module>
     <module>coordinator</module>
     <module>api</module>
+    <module>queue</module>
     <module>gateway</module>
     <module>mirror</module>
     <module>schema</module>

@@ -13,5 +13,6 @@
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-coordinator</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-api</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker-queue</artifactId></dependency>
   </dependencies>
 </project>

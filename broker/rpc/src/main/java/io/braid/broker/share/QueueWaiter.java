@@ -1,0 +1,14 @@
+package io.braid.broker.share;
+
+/** One share session's interest in one queue. Compared by identity. */
+public interface QueueWaiter {
+    QueueId queue();
+
+    /**
+     * Reports that a fetch may now return records or an error, and ends the registration. Called on a shard thread,
+     * possibly before the fetch that registered the waiter has completed; must not block, but may call {@link QueueDelivery}.
+     *
+     * @return whether a fetch is waiting and will try this queue now; otherwise the queue also wakes its next waiter
+     */
+    boolean wake();
+}
