@@ -49,6 +49,9 @@ public final class ClusterImage {
     /** Kafka's id for client metrics subscriptions in {@code ConfigResource.Type}. */
     public static final byte CLIENT_METRICS_RESOURCE = 16;
 
+    /** Kafka's id for groups in {@code ConfigResource.Type}. */
+    public static final byte GROUP_RESOURCE = 32;
+
     /** The Braid-specific resource type for limits on topics that share a prefix. The name is the prefix. */
     public static final byte TOPIC_PREFIX_RESOURCE = 101;
     /** The Braid-specific resource type for prefix rules. The name is the prefix. */

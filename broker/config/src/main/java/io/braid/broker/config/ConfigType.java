@@ -85,6 +85,14 @@ public final class ConfigType<T> {
         });
     }
 
+    /** Any integer. Values below {@code least} are raised. */
+    public static ConfigType<Integer> atLeast(int least) {
+        return of(
+                Wire.INT,
+                "an integer (raised to at least " + least + ")",
+                text -> Math.max(least, Integer.parseInt(text)));
+    }
+
     /** An integer of at least {@code min}. Values above {@code most} are capped. */
     public static ConfigType<Integer> atMost(int most, int min) {
         return of(

@@ -490,7 +490,7 @@ public final class NodeKeys {
                     TransactionKeys.TOPIC_PARTITIONS,
                     TransactionKeys.TOPIC_REPLICATION_FACTOR)
             .section("Streams groups", "", StreamsGroupKeys.all())
-            .section("Share groups", "", UnsupportedGroupKeys.all())
+            .section("Share groups", "", ShareGroupKeys.all())
             .section(
                     "Replication",
                     "",

@@ -184,6 +184,13 @@ public final class TopicKeys {
             "The record format of a view. With `with-source`, each record has headers that identify its"
                     + " source. With `as-stored`, batches are returned as they were sent.");
 
+    public static final ConfigKey<Boolean> DEAD_LETTER_GROUP_ENABLE = key(
+            "errors.deadletterqueue.group.enable",
+            bool(),
+            "false",
+            "",
+            "Whether share groups may write undeliverable records to the topic.");
+
     /** The keys that apply only to views. DescribeConfigs omits them for other topics. */
     static final Set<ConfigKey<?>> VIEW_KEYS = Set.of(VIEW_OF, VIEW_RECORDS);
 
@@ -194,7 +201,7 @@ public final class TopicKeys {
             MAX_DECOMPRESSED_MESSAGE_BYTES.name(),
             "remote.copy.lag.ms",
             "remote.copy.lag.bytes",
-            "errors.deadletterqueue.group.enable");
+            DEAD_LETTER_GROUP_ENABLE.name());
 
     public static final ConfigTable TABLE = ConfigTable.builder("topic")
             .section(
@@ -220,6 +227,7 @@ public final class TopicKeys {
             .section("Segments", "", SEGMENT_MS, SEGMENT_BYTES)
             .section("Replication", "", FOLLOWER_THROTTLED_REPLICAS)
             .section("Views", "A [view](../concepts/views.md) presents several topics as one.", VIEW_OF, VIEW_RECORDS)
+            .section("Dead letters", "", DEAD_LETTER_GROUP_ENABLE)
             .section("Keys with a fixed value", "", REMOTE_STORAGE_ENABLE)
             .section(
                     "Keys that have no effect",
@@ -277,13 +285,6 @@ public final class TopicKeys {
                                     "bytes",
                                     "The amount of data after which a segment is copied to remote storage.")
                             .ignored(TopicDefaultKeys.NO_TIERS),
-                    key(
-                                    "errors.deadletterqueue.group.enable",
-                                    bool(),
-                                    "false",
-                                    "",
-                                    "Whether share groups may write undeliverable records to the topic.")
-                            .ignored("Share groups are not supported."),
                     key(
                                     "leader.replication.throttled.replicas",
                                     THROTTLED_REPLICAS,

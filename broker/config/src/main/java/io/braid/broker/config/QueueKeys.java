@@ -1,0 +1,178 @@
+package io.braid.broker.config;
+
+import static io.braid.broker.config.ConfigKey.key;
+import static io.braid.broker.config.ConfigType.bool;
+import static io.braid.broker.config.ConfigType.decimal;
+import static io.braid.broker.config.ConfigType.integer;
+import static io.braid.broker.config.ConfigType.longInteger;
+import static io.braid.broker.config.ConfigType.oneOf;
+
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import org.apache.kafka.common.internals.Topic;
+
+/** The keys that a share group can set. They are part of {@link GroupKeys#TABLE}. */
+public final class QueueKeys {
+    private static final long MAX_BACKOFF_MS = Duration.ofDays(30).toMillis();
+    private static final String BY_DURATION = "by_duration:";
+
+    /** Reaches back before any timestamp, without overflowing when it is converted to milliseconds. */
+    private static final Duration MAX_START_AGE = Duration.ofDays(365_000);
+
+    public static final ConfigKey<Integer> SESSION_TIMEOUT_MS = key(
+                    "share.session.timeout.ms",
+                    integer(1, Integer.MAX_VALUE),
+                    "45000",
+                    "ms",
+                    "The time without a heartbeat after which a member is removed from the group. The value must be within the broker's limits.")
+            .defaultFrom(ShareGroupKeys.SESSION_TIMEOUT_MS);
+    public static final ConfigKey<Integer> HEARTBEAT_INTERVAL_MS = key(
+                    "share.heartbeat.interval.ms",
+                    integer(1, Integer.MAX_VALUE),
+                    "5000",
+                    "ms",
+                    "The heartbeat interval of the group's members, capped at half the session timeout. The value must be within the broker's limits.")
+            .defaultFrom(ShareGroupKeys.HEARTBEAT_INTERVAL_MS);
+    public static final ConfigKey<Integer> ASSIGNMENT_INTERVAL_MS = key(
+                    "share.assignment.interval.ms",
+                    integer(0, Integer.MAX_VALUE),
+                    "1000",
+                    "ms",
+                    "The minimum time between two assignments. The value must be within the broker's limits.")
+            .defaultFrom(ShareGroupKeys.ASSIGNMENT_INTERVAL_MS);
+    public static final ConfigKey<Integer> RECORD_LOCK_DURATION_MS = key(
+                    "share.record.lock.duration.ms",
+                    integer(1000, Integer.MAX_VALUE),
+                    "30000",
+                    "ms",
+                    "The time for which a member holds the lock on an acquired record. The value must be within the broker's limits.")
+            .defaultFrom(ShareGroupKeys.RECORD_LOCK_DURATION_MS);
+    public static final ConfigKey<Integer> DELIVERY_COUNT_LIMIT = key(
+                    "share.delivery.count.limit",
+                    integer(2, 100),
+                    "5",
+                    "deliveries",
+                    "The maximum number of delivery attempts for a record. The value must be within the broker's limits.")
+            .defaultFrom(ShareGroupKeys.DELIVERY_COUNT_LIMIT);
+    public static final ConfigKey<Integer> PARTITION_MAX_RECORD_LOCKS = key(
+                    "share.partition.max.record.locks",
+                    integer(100, 10_000),
+                    "2000",
+                    "records",
+                    "The maximum number of records per partition that members can lock at the same time. The value must be within the broker's limits.")
+            .defaultFrom(ShareGroupKeys.PARTITION_MAX_RECORD_LOCKS);
+    public static final ConfigKey<Integer> TENANT_MAX_RECORD_LOCKS = key(
+            "share.tenant.max.record.locks",
+            integer(0, 10_000),
+            "0",
+            "records",
+            "The maximum number of records of one tenant that members can lock in each partition of a view. The value 0 means half of share.partition.max.record.locks.");
+    public static final ConfigKey<Boolean> RENEW_ACKNOWLEDGE_ENABLE = key(
+            "share.renew.acknowledge.enable", bool(), "true", "", "Whether members can renew the lock on a record.");
+    public static final ConfigKey<Long> AUTO_OFFSET_RESET = key(
+            "share.auto.offset.reset",
+            ConfigType.of(
+                    ConfigType.Wire.STRING,
+                    "latest, earliest, or by_duration: followed by an ISO 8601 duration such as PT1H",
+                    QueueKeys::startAgeMs),
+            "latest",
+            "",
+            "The position from which a new share group starts to consume.");
+    public static final ConfigKey<String> ISOLATION_LEVEL = key(
+            "share.isolation.level",
+            oneOf("read_uncommitted", "read_committed"),
+            "read_uncommitted",
+            "",
+            "Controls whether records of open and aborted transactions are delivered.");
+    public static final ConfigKey<QueueOrdering> ORDERING = key(
+            "share.ordering",
+            oneOf(QueueOrdering.class),
+            "auto",
+            "",
+            "The records that are delivered one at a time, in offset order: records with the same key, or all records of a source partition. The value auto means partition for a view, and none for other topics.");
+    public static final ConfigKey<Boolean> DELAY_ENABLE =
+            key("share.delay.enable", bool(), "false", "", "Whether a record's headers can delay its delivery.");
+    public static final ConfigKey<Long> RETRY_BACKOFF_MS = key(
+            "share.retry.backoff.ms",
+            longInteger(0, MAX_BACKOFF_MS),
+            "0",
+            "ms",
+            "The wait before the second delivery of a record that was released or whose lock expired. The value 0 disables the backoff.");
+    public static final ConfigKey<Long> RETRY_BACKOFF_MAX_MS = key(
+            "share.retry.backoff.max.ms",
+            longInteger(0, MAX_BACKOFF_MS),
+            "900000",
+            "ms",
+            "The longest wait between two deliveries, before jitter. If share.retry.backoff.ms is larger, that value applies.");
+    public static final ConfigKey<Double> RETRY_BACKOFF_MULTIPLIER = key(
+            "share.retry.backoff.multiplier",
+            decimal(1, 100),
+            "2",
+            "",
+            "The factor by which the wait grows with each delivery.");
+    public static final ConfigKey<Double> RETRY_BACKOFF_JITTER = key(
+            "share.retry.backoff.jitter",
+            decimal(0, 1),
+            "0.2",
+            "",
+            "The largest fraction that is added to a wait at random.");
+    public static final ConfigKey<String> DEAD_LETTER_TOPIC = key(
+            "errors.deadletterqueue.topic.name",
+            ConfigType.of(
+                    ConfigType.Wire.STRING,
+                    "a valid topic name that does not start with __, or empty",
+                    QueueKeys::deadLetterTopic),
+            "",
+            "",
+            "The topic for records that are rejected or out of attempts. Without a topic, they are discarded. Its name must start with the broker's errors.deadletterqueue.topic.name.prefix, and it must have errors.deadletterqueue.group.enable=true.");
+    public static final ConfigKey<Boolean> DEAD_LETTER_COPY_RECORD = key(
+            "errors.deadletterqueue.copy.record.enable",
+            bool(),
+            "false",
+            "",
+            "Whether a dead letter has the key, value and headers of its record. Otherwise it only identifies the record.");
+
+    private QueueKeys() {}
+
+    static ConfigKey<?>[] all() {
+        return new ConfigKey<?>[] {
+            SESSION_TIMEOUT_MS,
+            HEARTBEAT_INTERVAL_MS,
+            ASSIGNMENT_INTERVAL_MS,
+            RECORD_LOCK_DURATION_MS,
+            DELIVERY_COUNT_LIMIT,
+            PARTITION_MAX_RECORD_LOCKS,
+            TENANT_MAX_RECORD_LOCKS,
+            RENEW_ACKNOWLEDGE_ENABLE,
+            AUTO_OFFSET_RESET,
+            ISOLATION_LEVEL,
+            ORDERING,
+            DELAY_ENABLE,
+            RETRY_BACKOFF_MS,
+            RETRY_BACKOFF_MAX_MS,
+            RETRY_BACKOFF_MULTIPLIER,
+            RETRY_BACKOFF_JITTER,
+            DEAD_LETTER_TOPIC,
+            DEAD_LETTER_COPY_RECORD
+        };
+    }
+
+    private static long startAgeMs(String text) {
+        if (!text.startsWith(BY_DURATION)) {
+            ConfigType.require(text.equals("latest") || text.equals("earliest"));
+            return text.equals("latest") ? QueueSettings.LATEST : QueueSettings.EARLIEST;
+        }
+        try {
+            Duration age = Duration.parse(text.substring(BY_DURATION.length()));
+            ConfigType.require(!age.isNegative());
+            return age.compareTo(MAX_START_AGE) > 0 ? QueueSettings.EARLIEST : age.toMillis();
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    private static String deadLetterTopic(String name) {
+        ConfigType.require(name.isEmpty() || (Topic.isValid(name) && !name.startsWith("__")));
+        return name;
+    }
+}

@@ -1,0 +1,65 @@
+package io.braid.broker.config;
+
+import io.braid.image.ClusterImage;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Caches the effective settings of share groups. Groups with the same overrides share one entry. Thread-safe. */
+public final class QueueSettingsCache {
+    private static final int MAX_ENTRIES = 1_000;
+
+    private final ConfigValues node;
+    private final Map<Map<String, String>, QueueSettings> byOverrides = new ConcurrentHashMap<>();
+
+    /** @param node the broker's static values; none of the defaults of {@link QueueSettings} is dynamic */
+    public QueueSettingsCache(ConfigValues node) {
+        this.node = node;
+    }
+
+    /** Returns a group's settings, whether or not the group exists. */
+    public QueueSettings of(ClusterImage image, String group) {
+        Map<String, String> overrides = image.config(ClusterImage.GROUP_RESOURCE, group);
+        QueueSettings known = byOverrides.get(overrides);
+        if (known == null) {
+            known = resolve(overrides);
+            if (byOverrides.size() >= MAX_ENTRIES) {
+                byOverrides.clear();
+            }
+            byOverrides.put(overrides, known);
+        }
+        return known;
+    }
+
+    QueueSettings resolve(Map<String, String> overrides) {
+        int locks = get(QueueKeys.PARTITION_MAX_RECORD_LOCKS, overrides);
+        int tenantLocks = get(QueueKeys.TENANT_MAX_RECORD_LOCKS, overrides);
+        long backoffMs = get(QueueKeys.RETRY_BACKOFF_MS, overrides);
+        return new QueueSettings(
+                get(QueueKeys.RECORD_LOCK_DURATION_MS, overrides),
+                get(QueueKeys.DELIVERY_COUNT_LIMIT, overrides),
+                locks,
+                tenantLocks == 0 ? locks / 2 : Math.min(locks, tenantLocks),
+                get(QueueKeys.RENEW_ACKNOWLEDGE_ENABLE, overrides),
+                get(QueueKeys.AUTO_OFFSET_RESET, overrides),
+                get(QueueKeys.ISOLATION_LEVEL, overrides).equals("read_committed"),
+                get(QueueKeys.ORDERING, overrides),
+                get(QueueKeys.DELAY_ENABLE, overrides),
+                new QueueSettings.Backoff(
+                        backoffMs,
+                        Math.max(backoffMs, get(QueueKeys.RETRY_BACKOFF_MAX_MS, overrides)),
+                        get(QueueKeys.RETRY_BACKOFF_MULTIPLIER, overrides),
+                        get(QueueKeys.RETRY_BACKOFF_JITTER, overrides)),
+                new QueueSettings.DeadLetters(
+                        get(QueueKeys.DEAD_LETTER_TOPIC, overrides),
+                        get(QueueKeys.DEAD_LETTER_COPY_RECORD, overrides)));
+    }
+
+    /** Falls back to the default if the override is invalid, because a newer broker may have accepted it. */
+    private <T> T get(ConfigKey<T> key, Map<String, String> overrides) {
+        String text = overrides.get(key.name());
+        if (text == null || key.check(text).isPresent()) {
+            text = key.brokerKey().flatMap(NodeKeys.TABLE::find).map(node::text).orElse(key.defaultText());
+        }
+        return key.type().parse(text);
+    }
+}
