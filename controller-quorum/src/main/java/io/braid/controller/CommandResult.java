@@ -25,7 +25,7 @@ public record CommandResult(Errors error, String message, long version, long val
         return new CommandResult(error, message, 0, 0, List.of());
     }
 
-    static CommandResult done(long value) {
+    public static CommandResult done(long value) {
         return new CommandResult(Errors.NONE, "", 0, value, List.of());
     }
 

@@ -10,7 +10,7 @@ final class Decisions {
     private Decisions() {}
 
     static Decision decide(Command command, ClusterImage image, long index) {
-        return ViewShards.follow(decideAlone(command, image, index), image);
+        return QueueStateShards.follow(ViewShards.follow(decideAlone(command, image, index), image), image);
     }
 
     static Decision decideAlone(Command command, ClusterImage image, long index) {

@@ -23,8 +23,6 @@ public final class MetadataBudget {
      */
     private static final double TENANT_SHARE = 0.9;
 
-    private static final byte GROUP_RESOURCE = 32;
-
     private final LongSupplier maxBytes;
     private final AtomicLong proposedBytes = new AtomicLong();
 
@@ -64,7 +62,7 @@ public final class MetadataBudget {
                         .map(ConfigChange::resourceType)
                         .anyMatch(type -> type == ClusterImage.TOPIC_RESOURCE
                                 || type == ClusterImage.PREFIX_RULE_RESOURCE
-                                || type == GROUP_RESOURCE)
+                                || type == ClusterImage.GROUP_RESOURCE)
                 : !(command instanceof Command.AlterAcls);
     }
 

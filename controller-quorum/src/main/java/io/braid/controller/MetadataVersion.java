@@ -57,8 +57,11 @@ public final class MetadataVersion {
     /** From this level on, the metadata stores mirror links, and logs store copied batches. */
     public static final short MIRRORING = 11;
 
+    /** From this level on, coordinators store share groups, and every shard stores the state of its queues. */
+    public static final short SHARE_GROUPS = 12;
+
     /** The latest level that this release supports. */
-    public static final short LATEST = MIRRORING;
+    public static final short LATEST = SHARE_GROUPS;
 
     private MetadataVersion() {}
 

@@ -112,6 +112,9 @@ final class TopicCreation {
     }
 
     private Item create(NewTopic requested) {
+        if (QueueStateShards.isStateTopic(requested.name(), image)) {
+            return createQueueState(requested);
+        }
         if (requested.configs().containsKey(TopicImage.VIEW_OF)) {
             return createView(requested);
         }
@@ -165,6 +168,28 @@ final class TopicCreation {
         return new Item(Errors.NONE, "", topic.name(), topic.id(), topic.partitionCount(), pool.replicationFactor());
     }
 
+    /** Creates the queue state topic in all shards, whatever counts are requested. Its first partitions are in pool 0, if that exists. */
+    private Item createQueueState(NewTopic requested) {
+        Optional<Item> rejected = checkName(requested);
+        if (rejected.isPresent()) {
+            return rejected.get();
+        }
+        if (requested.configs().containsKey(TopicImage.VIEW_OF)) {
+            return failed(requested, Errors.INVALID_CONFIG, "an internal topic cannot be a view");
+        }
+        if (allPools().isEmpty()) {
+            rejected = checkCounts(requested.withPartitions(1)).or(() -> checkReplication(requested));
+            if (rejected.isPresent()) {
+                return rejected.get();
+            }
+            withWantedReplicas(createPool(PoolClass.ORDINARY, wantedReplication(requested)), requested);
+        }
+        List<PoolImage> pools = allPools();
+        ViewShards.Cover cover = ViewShards.Cover.NONE.with(pools);
+        return created(
+                requested.withPartitions(cover.partitionCount()), Placements.of(cover.placements()), pools.get(0));
+    }
+
     /** Creates a view. A view has no dedicated pool; it covers existing ones. */
     private Item createView(NewTopic requested) {
         NewTopic one = requested.withPartitions(1);
@@ -200,7 +225,10 @@ final class TopicCreation {
         List<PoolImage> pools = ordinaryPools().stream()
                 .filter(pool -> pool.id() == defaultPool
                         || image.firstTopicWithShape(
-                                        prefix, topic -> !topic.isView() && ViewShards.poolOf(topic) == pool.id())
+                                        prefix,
+                                        topic -> !topic.isView()
+                                                && !topic.internal()
+                                                && ViewShards.poolOf(topic) == pool.id())
                                 .isPresent())
                 .toList();
         return pools.isEmpty() ? findPool(PoolClass.ORDINARY, view).stream().toList() : pools;
@@ -224,10 +252,14 @@ final class TopicCreation {
     }
 
     private List<PoolImage> ordinaryPools() {
+        return allPools().stream().filter(ViewShards::mayHold).toList();
+    }
+
+    private List<PoolImage> allPools() {
         Map<Integer, PoolImage> all = new TreeMap<>();
         image.pools().forEach(pool -> all.put(pool.id(), pool));
         all.putAll(changedPools);
-        return all.values().stream().filter(ViewShards::mayHold).toList();
+        return List.copyOf(all.values());
     }
 
     /** Rejects a compacted topic under a view's prefix, because the view would silently omit it. */

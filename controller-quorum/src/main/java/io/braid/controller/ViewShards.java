@@ -36,7 +36,7 @@ final class ViewShards {
             int count = partitionCount;
             for (PoolImage pool : pools) {
                 int covered = shardsOf(pool.id());
-                if (mayHold(pool) && covered < pool.shardCount()) {
+                if (covered < pool.shardCount()) {
                     all.add(new Placement(count, pool.id(), covered, 1, pool.shardCount()));
                     count += pool.shardCount() - covered;
                 }
@@ -79,7 +79,7 @@ final class ViewShards {
                 TopicImage topic = created.topic();
                 if (topic.isView()) {
                     views.add(topic);
-                } else if (areSelective(image)) {
+                } else if (areSelective(image) && !topic.internal()) {
                     createdByPool
                             .computeIfAbsent(poolOf(topic), id -> new ArrayList<>())
                             .add(topic);
@@ -94,6 +94,7 @@ final class ViewShards {
         for (TopicImage view : then.views()) {
             Cover all = Cover.of(view)
                     .with(then.pools().stream()
+                            .filter(ViewShards::mayHold)
                             .filter(pool -> !areSelective(image)
                                     || covers(view, pool.id())
                                     || showsAny(view, createdByPool.getOrDefault(pool.id(), List.of())))
@@ -105,7 +106,7 @@ final class ViewShards {
         return new Decision(records, decision.result());
     }
 
-    /** Returns the pool of a topic that is not a view; all of its partitions are in that pool. */
+    /** Returns the pool of a topic that is neither a view nor the queue state topic; all of its partitions are in that pool. */
     static int poolOf(TopicImage topic) {
         return topic.placements().last().poolId();
     }
@@ -123,7 +124,7 @@ final class ViewShards {
         return topics.stream().anyMatch(topic -> view.covers(topic.name()));
     }
 
-    private static boolean addsShard(MetadataRecord record, ClusterImage image) {
+    static boolean addsShard(MetadataRecord record, ClusterImage image) {
         return record instanceof ShardChanged changed
                 && image.shard(changed.shard().id()).isEmpty();
     }

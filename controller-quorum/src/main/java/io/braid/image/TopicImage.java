@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * A topic. Immutable. An image stores its topics packed and usually creates this object on each lookup, so compare topics
@@ -122,6 +123,11 @@ public final class TopicImage {
     /** Returns whether this is a view, which stores nothing but exposes the topics with the prefix {@link #viewOf}. */
     public boolean isView() {
         return configs.containsKey(VIEW_OF);
+    }
+
+    /** Returns whether this is {@code __share_group_state}, which has one partition in every shard. */
+    public boolean isQueueState() {
+        return internal && name.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
     }
 
     /** Returns the prefix of the topics that a view covers. */

@@ -96,8 +96,8 @@ final class TopicRetention implements RetentionPolicy {
 
     private Retention of(TopicImage topic) {
         TopicSettings found = settings.of(image, topic);
-        // The log start offsets of a mirrored topic follow its source.
-        return found.delete() && !topic.isMirrored()
+        // The log start offsets of a mirrored topic follow its source, and queues bound their own logs.
+        return found.delete() && !topic.isMirrored() && !topic.isQueueState()
                 ? new Retention(found.retentionMs(), found.retentionBytes(), found.segmentMs(), found.segmentBytes())
                 : Retention.UNLIMITED;
     }

@@ -6,6 +6,7 @@ import io.braid.broker.handler.MetadataFeature;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.TransactionVersion;
+import io.braid.broker.share.ShareVersion;
 import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -119,19 +120,9 @@ public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRe
                         .setName(metadataName)
                         .setMinVersion(MetadataVersion.MIN)
                         .setMaxVersion(MetadataVersion.LATEST));
-        response.supportedFeatures()
-                .add(new SupportedFeatureKey()
-                        .setName(TransactionVersion.FEATURE)
-                        .setMinVersion((short) 0)
-                        .setMaxVersion(TransactionVersion.LATEST));
-        short transactions = TransactionVersion.of(image);
-        if (transactions > 0) {
-            response.finalizedFeatures()
-                    .add(new FinalizedFeatureKey()
-                            .setName(TransactionVersion.FEATURE)
-                            .setMinVersionLevel(transactions)
-                            .setMaxVersionLevel(transactions));
-        }
+        addOptionalFeature(
+                response, TransactionVersion.FEATURE, TransactionVersion.LATEST, TransactionVersion.of(image));
+        addOptionalFeature(response, ShareVersion.FEATURE, ShareVersion.LATEST, ShareVersion.of(image));
         if (image.metadataVersion() > 0) {
             response.setFinalizedFeaturesEpoch(image.version());
             response.finalizedFeatures()
@@ -139,6 +130,22 @@ public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRe
                             .setName(metadataName)
                             .setMinVersionLevel(image.metadataVersion())
                             .setMaxVersionLevel(image.metadataVersion()));
+        }
+    }
+
+    /** Adds a feature that is disabled at level 0. */
+    private static void addOptionalFeature(ApiVersionsResponseData response, String name, short latest, short level) {
+        response.supportedFeatures()
+                .add(new SupportedFeatureKey()
+                        .setName(name)
+                        .setMinVersion((short) 0)
+                        .setMaxVersion(latest));
+        if (level > 0) {
+            response.finalizedFeatures()
+                    .add(new FinalizedFeatureKey()
+                            .setName(name)
+                            .setMinVersionLevel(level)
+                            .setMaxVersionLevel(level));
         }
     }
 }

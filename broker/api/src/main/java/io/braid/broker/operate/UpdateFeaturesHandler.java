@@ -7,6 +7,7 @@ import io.braid.broker.handler.MetadataFeature;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.TransactionVersion;
+import io.braid.broker.share.ShareVersion;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataVersion;
@@ -22,8 +23,9 @@ import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatu
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Handles UpdateFeatures (KIP-584, KIP-1022) for the two features: {@code metadata.version}, which can only increase,
- * and {@code transaction.version}. All updates in a request are validated before any is applied. An error fails the
+ * Handles UpdateFeatures (KIP-584, KIP-1022) for three features: {@code metadata.version}, which can only increase,
+ * {@code transaction.version}, and {@code share.version}, which follows the first.
+ * All updates in a request are validated before any is applied. An error fails the
  * entire request, so per-feature results are returned only on success. See {@link MetadataFeature} for the names of the
  * first feature.
  */
@@ -50,15 +52,15 @@ public final class UpdateFeaturesHandler
             return CompletableFuture.completedFuture(response(version, request, Errors.NONE, ""));
         }
         for (FeatureUpdateKey update : request.featureUpdates()) {
-            String problem = problem(update);
+            String problem =
+                    update.feature().equals(ShareVersion.FEATURE) ? shareProblem(update, request) : problem(update);
             if (!problem.isEmpty()) {
                 return CompletableFuture.completedFuture(
                         response(version, request, Errors.INVALID_UPDATE_VERSION, problem));
             }
         }
-        List<Command> commands = commands(request);
-        CompletableFuture<CommandResult> done = metadata.submit(commands.get(0));
-        for (Command next : commands.subList(1, commands.size())) {
+        CompletableFuture<CommandResult> done = CompletableFuture.completedFuture(CommandResult.done(0));
+        for (Command next : commands(request)) {
             done = done.thenCompose(
                     before -> before.ok() ? metadata.submit(next) : CompletableFuture.completedFuture(before));
         }
@@ -72,7 +74,7 @@ public final class UpdateFeaturesHandler
         for (FeatureUpdateKey update : request.featureUpdates()) {
             if (MetadataFeature.hasName(update.feature())) {
                 commands.add(0, new Command.RaiseMetadataVersion(metadataLevel(update), request.validateOnly()));
-            } else {
+            } else if (update.feature().equals(TransactionVersion.FEATURE)) {
                 commands.add(TransactionVersion.set(update.maxVersionLevel(), request.validateOnly()));
             }
         }
@@ -88,7 +90,7 @@ public final class UpdateFeaturesHandler
         boolean ofTransactions = update.feature().equals(TransactionVersion.FEATURE);
         if (!ofTransactions && !MetadataFeature.hasName(update.feature())) {
             return "unknown feature " + update.feature() + "; the supported features are " + MetadataFeature.BRAID_NAME
-                    + " and " + TransactionVersion.FEATURE
+                    + ", " + ShareVersion.FEATURE + " and " + TransactionVersion.FEATURE
                     + "; to enable everything that this release supports, run braid features upgrade";
         }
         FeatureUpdate.UpgradeType type = FeatureUpdate.UpgradeType.fromCode(update.upgradeType());
@@ -102,6 +104,25 @@ public final class UpdateFeaturesHandler
                         && metadataLevel(update) > metadata.image().metadataVersion()
                 ? "a downgrade cannot increase " + MetadataVersion.FEATURE
                 : "";
+    }
+
+    /** Accepts an upgrade to any level that the cluster has after the request, so that scripts for Kafka work. */
+    private String shareProblem(FeatureUpdateKey update, UpdateFeaturesRequestData request) {
+        short level = update.maxVersionLevel();
+        if (level < 0 || level > ShareVersion.LATEST) {
+            return ShareVersion.FEATURE + " must be from 0 to " + ShareVersion.LATEST;
+        }
+        boolean enabled = ShareVersion.isEnabled(metadata.image())
+                || request.featureUpdates().stream()
+                        .anyMatch(other -> MetadataFeature.hasName(other.feature())
+                                && metadataLevel(other) >= MetadataVersion.SHARE_GROUPS);
+        if (!enabled) {
+            return level == 0 ? "" : ShareVersion.NOT_ENABLED;
+        }
+        boolean upgrade = level > 0 && update.upgradeType() == FeatureUpdate.UpgradeType.UPGRADE.code();
+        return upgrade || level == ShareVersion.LATEST
+                ? ""
+                : ShareVersion.FEATURE + " follows " + MetadataVersion.FEATURE + " and cannot be lowered";
     }
 
     private String transactionProblem(short level, FeatureUpdate.UpgradeType type) {

@@ -98,7 +98,8 @@ class ClusterHandlersTest {
             assertThat(older.finalizedFeatures())
                     .allMatch(f -> f.minVersionLevel() >= 1)
                     .extracting(f -> f.name())
-                    .containsExactlyInAnyOrder("braid.metadata.version", "metadata.version", "transaction.version");
+                    .containsExactlyInAnyOrder(
+                            "braid.metadata.version", "metadata.version", "transaction.version", "share.version");
         }
 
         @Test

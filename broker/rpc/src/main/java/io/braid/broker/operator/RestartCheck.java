@@ -64,6 +64,9 @@ public final class RestartCheck {
     private Map<Integer, Integer> minInSyncOfPools(ToIntFunction<TopicImage> minInSync) {
         Map<Integer, Integer> greatest = new HashMap<>();
         image.forEachTopic(topic -> {
+            if (topic.isQueueState()) {
+                return; // It spans all pools, but has state only for their other topics.
+            }
             int min = minInSync.applyAsInt(topic);
             topic.placements().forEach(placement -> greatest.merge(placement.poolId(), min, Math::max));
         });

@@ -45,6 +45,10 @@ final class FoundNames {
         return true;
     }
 
+    boolean hasName(int i, byte[] name) {
+        return lengths[i] == name.length && startsWith(i, name);
+    }
+
     /** Sets the source headers to the topic and partition of a batch. */
     void setSource(int i, SourceHeaders headers, int partition) {
         headers.set(bytes[i], froms[i], lengths[i], partition);

@@ -1,5 +1,6 @@
 package io.braid.broker.view;
 
+import io.braid.broker.share.QueueStateTopic;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.ExpectedBatches;
@@ -9,6 +10,9 @@ import org.apache.kafka.common.Uuid;
 
 /** Selects the topics of a shard that belong to a view, for one response. Owned by one reader. */
 final class ViewTopics implements LogOrderReader.Topics {
+    /** The only internal topic in the shards that views cover. */
+    private static final byte[] QUEUE_STATE = QueueStateTopic.NAME.getBytes(StandardCharsets.US_ASCII);
+
     private final ClusterImage image;
     private final TopicNames.OfShard names;
     private final byte[] prefix;
@@ -55,7 +59,7 @@ final class ViewTopics implements LogOrderReader.Topics {
             lookUp(idMsb, idLsb);
             lastMsb = idMsb;
             lastLsb = idLsb;
-            lastShown = lastIn.startsWith(lastAt, prefix);
+            lastShown = lastIn.startsWith(lastAt, prefix) && !lastIn.hasName(lastAt, QUEUE_STATE);
         }
         return lastShown;
     }

@@ -5,9 +5,6 @@ import io.braid.image.ClusterImage;
 /** The effective values of the settings that a group may override. Immutable. */
 public record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
 
-    /** Kafka's id for groups in {@code ConfigResource.Type}. */
-    private static final byte GROUP_RESOURCE = 32;
-
     static GroupSettings of(ClusterImage image, String groupId, ConsumerGroupConfig config) {
 
         return new GroupSettings(
@@ -22,7 +19,7 @@ public record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int a
 
     /** Returns a group's override, which was validated when it was set, but stored with any surrounding whitespace. */
     public static int number(ClusterImage image, String groupId, String key, int otherwise) {
-        String value = image.config(GROUP_RESOURCE, groupId).get(key);
+        String value = image.config(ClusterImage.GROUP_RESOURCE, groupId).get(key);
         return value == null ? otherwise : Integer.parseInt(value.trim());
     }
 }

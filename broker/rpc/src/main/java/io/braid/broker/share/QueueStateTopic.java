@@ -1,0 +1,64 @@
+package io.braid.broker.share;
+
+import io.braid.broker.config.TopicKeys;
+import io.braid.broker.handler.InternalTopicCreator;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.NewTopic;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.Placement;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The internal topic that stores the state of queues. It has one partition in every shard. Thread-safe. */
+public final class QueueStateTopic {
+    public static final String NAME = Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+
+    private final MetadataSource metadata;
+    private final InternalTopicCreator creator;
+
+    public QueueStateTopic(MetadataSource metadata, PoolPolicy policy) {
+        this.metadata = metadata;
+        // The controller derives both counts from the pools.
+        this.creator = new InternalTopicCreator(NAME, NewTopic.DEFAULT_COUNT, NewTopic.DEFAULT_COUNT, policy, metadata);
+    }
+
+    /** Completes with NONE once this broker's image has the topic, or with UNSUPPORTED_VERSION if share groups are not enabled. */
+    public CompletableFuture<Errors> ensure() {
+        return ShareVersion.isEnabled(metadata.image())
+                ? creator.ensure()
+                : CompletableFuture.completedFuture(Errors.UNSUPPORTED_VERSION);
+    }
+
+    /** Returns the state partition in a shard, or -1 if the shard is newer than the topic's image. */
+    public static int partitionOf(TopicImage stateTopic, int shardId) {
+        int index = ShardImage.index(shardId);
+        for (int i = 0; i < stateTopic.placements().size(); i++) {
+            // Each placement reaches from its first shard to the end of the pool as it was at the time.
+            Placement placement = stateTopic.placements().get(i);
+            if (placement.poolId() == ShardImage.poolId(shardId)
+                    && index >= placement.first()
+                    && index < placement.modulus()) {
+                return placement.fromPartition() + index - placement.first();
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Returns how many in-sync replicas a write to a state partition requires. With three or more replicas it requires at least
+     * two, as in Kafka, unless the topic itself has the setting. It never requires more replicas than the shard has.
+     *
+     * @param configured the topic's effective {@code min.insync.replicas}
+     */
+    public static int minInSyncReplicas(ClusterImage image, TopicImage stateTopic, int shardId, int configured) {
+        int replicas = image.shard(shardId)
+                .map(shard -> shard.settledReplicas().size())
+                .orElse(configured);
+        boolean overridden = stateTopic.configs().containsKey(TopicKeys.MIN_INSYNC_REPLICAS.name());
+        return Math.min(replicas, overridden || replicas <= 2 ? configured : Math.max(configured, 2));
+    }
+}
