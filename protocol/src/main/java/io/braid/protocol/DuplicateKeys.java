@@ -53,6 +53,7 @@ public final class DuplicateKeys {
             Map.entry(ApiKeys.ELECT_LEADERS, Map.of("topic_partitions", 1)),
             Map.entry(ApiKeys.INCREMENTAL_ALTER_CONFIGS, Map.of("resources", 2, "configs", 1)),
             Map.entry(ApiKeys.OFFSET_DELETE, Map.of("topics", 1, "partitions", 1)),
+            Map.entry(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, Map.of("topics", 1)),
             Map.entry(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, Map.of("topics", 1)),
             Map.entry(ApiKeys.UPDATE_FEATURES, Map.of("feature_updates", 1)),
             Map.entry(ApiKeys.DESCRIBE_PRODUCERS, Map.of("topics", 1))));

@@ -25,6 +25,8 @@ import io.braid.broker.group.api.FindCoordinatorHandler;
 import io.braid.broker.group.api.GroupHandlers;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
 import io.braid.broker.group.consumer.ServerAssignedProtocol;
+import io.braid.broker.group.share.ShareGroupConfig;
+import io.braid.broker.group.share.ShareProtocol;
 import io.braid.broker.group.streams.StreamsGroupConfig;
 import io.braid.broker.group.streams.StreamsProtocol;
 import io.braid.broker.handler.GatewayView;
@@ -61,6 +63,7 @@ import io.braid.broker.shard.ShardChanges;
 import io.braid.broker.shard.ShardTransactions;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
+import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.broker.telemetry.PushedMetrics;
 import io.braid.broker.topic.LogDirs;
@@ -210,7 +213,9 @@ final class NodeHandlers implements AutoCloseable {
                         coordinatorMemory,
                         offsets,
                         metrics.groups()),
-                groupProtocols);
+                new ShareProtocol(
+                        groupProtocols,
+                        ShareGroupConfig.of(config.values(), config.node().nodeId())));
         ShardTransactions held = new ShardTransactions(shards, topic -> metadata.image()
                 .topic(topic)
                 .map(minInSyncReplicas::applyAsInt)
@@ -258,6 +263,7 @@ final class NodeHandlers implements AutoCloseable {
                 .kafka(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(lookup, topicSettings::of));
         GroupHandlers groupHandlers = new GroupHandlers(groups, metadata, authorizer, background);
         groupHandlers.addTo(builder);
+        groupHandlers.addSharesTo(builder, new QueueStateTopic(metadata, pools));
         MeteredTopicCreation creation = new MeteredTopicCreation(builder.responding(ApiKeys.CREATE_TOPICS), quotas);
         groupHandlers.addStreamsTo(builder, groupProtocols, (caller, request) -> creation.create(caller, request)
                 .thenApply(response -> {

@@ -10,9 +10,11 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -34,6 +36,10 @@ final class ErrorMessages {
         } else if (failure instanceof ConsumerGroupDescribeResponseData groups) {
             set(groups.groups().stream(), (row, text) -> row.setErrorMessage(text), message);
         } else if (failure instanceof StreamsGroupDescribeResponseData groups) {
+            set(groups.groups().stream(), (row, text) -> row.setErrorMessage(text), message);
+        } else if (failure instanceof ShareGroupDescribeResponseData groups) {
+            set(groups.groups().stream(), (row, text) -> row.setErrorMessage(text), message);
+        } else if (failure instanceof DescribeShareGroupOffsetsResponseData groups) {
             set(groups.groups().stream(), (row, text) -> row.setErrorMessage(text), message);
         } else if (failure instanceof StreamsGroupHeartbeatResponseData heartbeat) {
             heartbeat.setErrorMessage(message);

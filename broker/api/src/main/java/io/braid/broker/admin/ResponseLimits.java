@@ -38,6 +38,8 @@ public final class ResponseLimits {
             ApiKeys.CONSUMER_GROUP_DESCRIBE.id,
             ApiKeys.STREAMS_GROUP_HEARTBEAT.id,
             ApiKeys.STREAMS_GROUP_DESCRIBE.id,
+            ApiKeys.SHARE_GROUP_DESCRIBE.id,
+            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS.id,
             ApiKeys.LIST_GROUPS.id,
             ApiKeys.LIST_TRANSACTIONS.id,
             ApiKeys.DESCRIBE_TRANSACTIONS.id,

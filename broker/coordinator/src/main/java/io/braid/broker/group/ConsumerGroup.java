@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group whose assignment the broker computes: a consumer group (KIP-848) or a streams group (KIP-1071). Requests of
+ * A group whose assignment the broker computes: a consumer, streams or share group. Requests of
  * the classic protocol go to the {@code classic} methods, because a consumer group may contain classic members during
  * an online upgrade.
  */

@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteWriter;
 import org.apache.kafka.common.GroupType;
 
 /**
- * A record of a consumer group (KIP-848) or a streams group (KIP-1071). A record supersedes earlier ones with
+ * A record of a consumer, streams or share group. A record supersedes earlier ones with
  * the same type and key.
  */
 public non-sealed interface ConsumerGroupRecord extends GroupRecord {

@@ -44,7 +44,7 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
     /** Copies as many offsets as possible, and returns the most urgent outcome. */
     private Result copy(DecisionContext context, OffsetLookup lookup) {
         if (context.group(groupId())
-                .filter(group -> !group.isEmpty() || group.hasPendingMembers())
+                .filter(group -> !group.isEmpty() || group.hasPendingMembers() || group.usesQueues())
                 .isPresent()) {
             return new Result(Outcome.HAS_MEMBERS, "");
         }

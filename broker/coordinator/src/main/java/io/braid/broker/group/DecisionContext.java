@@ -64,6 +64,11 @@ public final class DecisionContext {
         return state.group(groupId).isPresent() || state.offsets(groupId) != null;
     }
 
+    /** Returns whether an open transaction has committed offsets for the group. */
+    public boolean hasPendingOffsets(String groupId) {
+        return state.pending().has(groupId);
+    }
+
     GroupState state() {
         return state;
     }

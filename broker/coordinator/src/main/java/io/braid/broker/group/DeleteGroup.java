@@ -17,7 +17,8 @@ final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
         GroupOffsets offsets = context.state().offsets(groupId());
         if (group.isEmpty() && offsets == null) {
             respond(context, Errors.GROUP_ID_NOT_FOUND);
-        } else if (group.isPresent() && !group.get().isEmpty()) {
+        } else if (group.isPresent() && (!group.get().isEmpty() || group.get().usesQueues())) {
+            // The caller removes an empty share group separately, after it has deleted the queues.
             respond(context, Errors.NON_EMPTY_GROUP);
         } else if (offsets == null || offsets.stored().isEmpty()) {
             finish(context);

@@ -29,7 +29,7 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
             context.respond(reply(), response.setErrorCode(Errors.INVALID_GROUP_ID.code()));
             return;
         }
-        if (group.isEmpty() && context.state().offsets(groupId()) == null) {
+        if (!context.exists(groupId()) || group.filter(Group::usesQueues).isPresent()) {
             context.respond(reply(), response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
             return;
         }

@@ -47,6 +47,14 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
     /** Returns whether the group has no members, in which case it may be deleted and any client may commit offsets. */
     boolean isEmpty();
 
+    /**
+     * Returns whether the group keeps its positions in queues instead of committed offsets. The coordinator cannot see
+     * queues, so such a group never expires or changes its type.
+     */
+    default boolean usesQueues() {
+        return type() == GroupType.SHARE;
+    }
+
     /** Returns whether a member is about to join, in which case the group must be kept even if it is empty. */
     boolean hasPendingMembers();
 

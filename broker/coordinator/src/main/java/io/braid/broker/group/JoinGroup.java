@@ -41,7 +41,9 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
             fail(context, Errors.INVALID_SESSION_TIMEOUT);
         } else if (known.isEmpty() && !request().memberId().isEmpty()) {
             fail(context, Errors.UNKNOWN_MEMBER_ID);
-        } else if (known.isPresent() && known.get() instanceof ConsumerGroup other && !other.isEmpty()) {
+        } else if (known.isPresent()
+                && known.get() instanceof ConsumerGroup other
+                && (!other.isEmpty() || other.usesQueues())) {
             other.classicJoin(context, request(), from, reply());
         } else {
             known.filter(ConsumerGroup.class::isInstance).ifPresent(group -> group.remove(context));

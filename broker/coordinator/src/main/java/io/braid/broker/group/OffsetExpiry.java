@@ -90,7 +90,7 @@ final class OffsetExpiry implements PageScans.Visitor {
         if (context.state().offsets(groupId) == null
                 && !context.state().pending().has(groupId)) {
             context.group(groupId)
-                    .filter(group -> group.isEmpty() && !group.hasPendingMembers())
+                    .filter(group -> group.isEmpty() && !group.hasPendingMembers() && !group.usesQueues())
                     .ifPresent(group -> group.remove(context));
         }
     }

@@ -24,8 +24,12 @@ import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -47,6 +51,8 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
@@ -86,6 +92,7 @@ final class Routes {
             ApiKeys.LIST_PARTITION_REASSIGNMENTS,
             ApiKeys.ELECT_LEADERS,
             ApiKeys.DESCRIBE_QUORUM,
+            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, // its handler queries the leaders
             ApiKeys.ADD_RAFT_VOTER,
             ApiKeys.REMOVE_RAFT_VOTER,
             ApiKeys.UPDATE_FEATURES,
@@ -192,6 +199,16 @@ final class Routes {
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 group(StreamsGroupHeartbeatRequestData::groupId, StreamsGroupHeartbeatResponseData::errorCode));
         put(ApiKeys.STREAMS_GROUP_DESCRIBE, new StreamsGroupDescribeRouting());
+        put(
+                ApiKeys.SHARE_GROUP_HEARTBEAT,
+                group(ShareGroupHeartbeatRequestData::groupId, ShareGroupHeartbeatResponseData::errorCode));
+        put(ApiKeys.SHARE_GROUP_DESCRIBE, new ShareGroupDescribeRouting());
+        put(
+                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                offsets(AlterShareGroupOffsetsRequestData::groupId, AlterShareGroupOffsetsResponseData::errorCode));
+        put(
+                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                offsets(DeleteShareGroupOffsetsRequestData::groupId, DeleteShareGroupOffsetsResponseData::errorCode));
         put(ApiKeys.OFFSET_DELETE, offsets(OffsetDeleteRequestData::groupId, OffsetDeleteResponseData::errorCode));
         put(ApiKeys.OFFSET_COMMIT, offsets(OffsetCommitRequestData::groupId, Routes::errorOfCommit));
         put(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsRouting());

@@ -160,6 +160,12 @@ public final class HandlerTable implements RequestHandler {
             return (RespondingHandler<Q, R>) handlers.get(key.id).apply(catalog.build());
         }
 
+        /** Replaces the handler of a Kafka API that was added before, for example with one that wraps it. */
+        public Builder replace(ApiKeys key, ApiHandler handler) {
+            Objects.requireNonNull(handlers.replace(key.id, apis -> handler), key.name);
+            return this;
+        }
+
         public HandlerTable build() {
             ApiCatalog apis = catalog.build();
             Map<Short, ApiHandler> built = new LinkedHashMap<>();

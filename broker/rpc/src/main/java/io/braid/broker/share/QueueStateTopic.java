@@ -12,6 +12,7 @@ import io.braid.image.TopicImage;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /** The internal topic that stores the state of queues. It has one partition in every shard. Thread-safe. */
 public final class QueueStateTopic {
@@ -31,6 +32,16 @@ public final class QueueStateTopic {
         return ShareVersion.isEnabled(metadata.image())
                 ? creator.ensure()
                 : CompletableFuture.completedFuture(Errors.UNSUPPORTED_VERSION);
+    }
+
+    /** Like {@link #ensure}, with the errors that clients expect from a group coordinator. */
+    public CompletableFuture<ApiError> ensureForGroup() {
+        return ensure().thenApply(error -> switch (error) {
+            case NONE -> ApiError.NONE;
+            case UNSUPPORTED_VERSION -> new ApiError(error, ShareVersion.NOT_ENABLED);
+            default ->
+                new ApiError(Errors.COORDINATOR_NOT_AVAILABLE, "Creating " + NAME + " failed: " + error.message());
+        });
     }
 
     /** Returns the state partition in a shard, or -1 if the shard is newer than the topic's image. */

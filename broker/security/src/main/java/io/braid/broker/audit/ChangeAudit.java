@@ -21,6 +21,8 @@ public final class ChangeAudit implements RequestHandler {
             ApiKeys.DELETE_RECORDS.id,
             ApiKeys.DELETE_GROUPS.id,
             ApiKeys.OFFSET_DELETE.id,
+            ApiKeys.ALTER_SHARE_GROUP_OFFSETS.id,
+            ApiKeys.DELETE_SHARE_GROUP_OFFSETS.id,
             ApiKeys.CREATE_ACLS.id,
             ApiKeys.DELETE_ACLS.id,
             ApiKeys.ALTER_CONFIGS.id,

@@ -25,6 +25,8 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -41,6 +43,8 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -96,6 +100,12 @@ final class ChangeSummary {
         }
         if (request instanceof OffsetDeleteRequestData delete) {
             return delete.groupId() + ": " + list(delete.topics(), topic -> topic.name());
+        }
+        if (request instanceof AlterShareGroupOffsetsRequestData alter) {
+            return alter.groupId() + ": " + list(alter.topics(), topic -> topic.topicName());
+        }
+        if (request instanceof DeleteShareGroupOffsetsRequestData delete) {
+            return delete.groupId() + ": " + list(delete.topics(), topic -> topic.topicName());
         }
         if (request instanceof CreateAclsRequestData create) {
             return list(
@@ -239,6 +249,12 @@ final class ChangeSummary {
             return count(deleted.results(), result -> result.errorCode());
         }
         if (response instanceof OffsetDeleteResponseData deleted) {
+            return count(List.of(deleted), result -> result.errorCode());
+        }
+        if (response instanceof AlterShareGroupOffsetsResponseData altered) {
+            return count(List.of(altered), result -> result.errorCode());
+        }
+        if (response instanceof DeleteShareGroupOffsetsResponseData deleted) {
             return count(List.of(deleted), result -> result.errorCode());
         }
         if (response instanceof CreateAclsResponseData created) {

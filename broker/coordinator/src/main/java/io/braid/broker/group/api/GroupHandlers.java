@@ -6,6 +6,7 @@ import io.braid.broker.group.GroupService;
 import io.braid.broker.group.streams.StreamsProtocol;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.share.QueueStateTopic;
 import io.braid.protocol.page.PageApis;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -54,5 +55,13 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
                         0,
                         STREAMS_VERSION,
                         new StreamsGroupDescribeHandler(coordinator, protocol, authorizer));
+    }
+
+    /** Registers the membership APIs of share groups. */
+    public void addSharesTo(HandlerTable.Builder table, QueueStateTopic stateTopic) {
+        table.kafka(
+                        ApiKeys.SHARE_GROUP_HEARTBEAT,
+                        new ShareGroupHeartbeatHandler(groups.coordinator(), stateTopic, authorizer))
+                .kafka(ApiKeys.SHARE_GROUP_DESCRIBE, new ShareGroupDescribeHandler(groups.coordinator(), authorizer));
     }
 }

@@ -1,10 +1,12 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.ConsumerGroup;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.MemberAssignment;
+import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
@@ -21,15 +23,23 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The state that consumer groups (KIP-848) and streams groups (KIP-1071) share: members, target assignment and three
+ * The state that consumer groups (KIP-848), streams groups (KIP-1071) and share groups (KIP-932) have in common:
+ * members, target assignment and three
  * epochs. The group epoch increases with every change to members, subscriptions or topics. The assignment epoch is the
  * group epoch for which the target assignment was computed. A member's epoch is the assignment epoch that it has
  * reached. Only {@link #apply} changes persistent state; a {@link Rebalancer} makes the decisions. Owned by the core's
@@ -245,6 +255,11 @@ public abstract class AssignedGroup implements ConsumerGroup {
 
     Subscriptions subscriptions() {
         return subscriptions;
+    }
+
+    /** Returns the topics that at least one member subscribes to by name. */
+    protected Set<String> subscribedNames() {
+        return subscriptions.names();
     }
 
     MemberDeadlines deadlines() {
@@ -505,5 +520,34 @@ public abstract class AssignedGroup implements ConsumerGroup {
     @Override
     public void failWaiting(DecisionContext context, Errors error) {
         // Requests of this protocol never wait in the group.
+    }
+
+    // ---- classic members, which only a consumer group can have
+
+    @Override
+    public void classicJoin(
+            DecisionContext context,
+            JoinGroupRequestData request,
+            RequestInfo from,
+            Reply<JoinGroupResponseData> reply) {
+        context.fail(reply, Errors.INCONSISTENT_GROUP_PROTOCOL);
+    }
+
+    @Override
+    public void classicSync(
+            DecisionContext context,
+            SyncGroupRequestData request,
+            RequestInfo from,
+            Reply<SyncGroupResponseData> reply) {
+        context.fail(reply, Errors.UNKNOWN_MEMBER_ID);
+    }
+
+    @Override
+    public void classicHeartbeat(
+            DecisionContext context,
+            HeartbeatRequestData request,
+            RequestInfo from,
+            Reply<HeartbeatResponseData> reply) {
+        context.fail(reply, Errors.UNKNOWN_MEMBER_ID);
     }
 }

@@ -12,7 +12,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 
 /** Computes the target assignment for one group epoch from a snapshot of the group. Runs on any thread. */
@@ -44,16 +46,33 @@ public final class AssignmentRun implements Computation<GroupRequest> {
     }
 
     static AssignmentRun of(ServerAssignedGroup group, ClusterImage image) {
+        AssignmentInput input = inputOf(group, image, group.regexSubscribers()::principalOf, group::regexTopics);
+        String assignor = group.assignor();
+        return new AssignmentRun(group, costOf(input), () -> Assignor.named(assignor)
+                .orElseThrow()
+                .assign(input));
+    }
+
+    /** Captures the input for a group whose members subscribe only by name. */
+    public static AssignmentInput inputOf(AssignedGroup group, ClusterImage image) {
+        return inputOf(group, image, memberId -> "", (regex, principal) -> List.of());
+    }
+
+    private static AssignmentInput inputOf(
+            AssignedGroup group,
+            ClusterImage image,
+            UnaryOperator<String> principals,
+            BiFunction<String, String, List<String>> regexTopics) {
         Map<Uuid, Integer> counts = new HashMap<>();
         Map<List<Object>, Set<Uuid>> known = new HashMap<>();
         List<Candidate> candidates = new ArrayList<>(group.memberCount());
         for (Member member : group.members()) {
             MemberSubscription s = member.subscription();
-            String reader = group.regexSubscribers().principalOf(member.memberId());
+            String reader = principals.apply(member.memberId());
             Set<Uuid> topics = known.computeIfAbsent(List.of(s.topics(), s.regex(), reader), k -> {
                 Set<Uuid> ids = new HashSet<>();
                 s.topics().forEach(name -> add(image, name, ids, counts));
-                List<String> matched = group.regexTopics(s.regex(), reader);
+                List<String> matched = regexTopics.apply(s.regex(), reader);
                 if (matched != null) {
                     matched.forEach(name -> add(image, name, ids, counts));
                 }
@@ -61,11 +80,7 @@ public final class AssignmentRun implements Computation<GroupRequest> {
             });
             candidates.add(new Candidate(member.memberId(), s.instanceId(), topics, group.target(member.memberId())));
         }
-        AssignmentInput input = new AssignmentInput(candidates, counts);
-        String assignor = group.assignor();
-        return new AssignmentRun(group, costOf(input), () -> Assignor.named(assignor)
-                .orElseThrow()
-                .assign(input));
+        return new AssignmentInput(candidates, counts);
     }
 
     private static void add(ClusterImage image, String name, Set<Uuid> ids, Map<Uuid, Integer> counts) {
@@ -90,7 +105,7 @@ public final class AssignmentRun implements Computation<GroupRequest> {
     }
 
     /** Estimates the cost as the number of members, subscribed topics and ranges. */
-    private static long costOf(AssignmentInput input) {
+    public static long costOf(AssignmentInput input) {
         long cost = input.partitionCounts().size();
         for (Candidate candidate : input.members()) {
             cost += 1 + candidate.topics().size() + candidate.current().rangeCount();

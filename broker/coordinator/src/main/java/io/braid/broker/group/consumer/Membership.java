@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * The heartbeat steps that consumer and streams groups share: joining, static membership (KIP-345), fencing, leaving
+ * The heartbeat steps that every {@link AssignedGroup} has: joining, static membership (KIP-345), fencing, leaving
  * and timeouts. Used for one heartbeat, on the core's thread.
  */
 public final class Membership {

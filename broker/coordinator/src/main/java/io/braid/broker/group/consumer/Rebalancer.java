@@ -12,15 +12,15 @@ import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.Map;
 
-/** The state transitions that consumer and streams groups share. Used within one decision, on the core's thread. */
-public abstract class Rebalancer {
+/** The state transitions that every {@link AssignedGroup} has. Used within one decision, on the core's thread. */
+public class Rebalancer {
     /** The wait before an assignment that did not fit in memory is computed again. */
     private static final long RETRY_ASSIGNMENT_MS = 5000;
 
     private final AssignedGroup group;
     private final DecisionContext context;
 
-    protected Rebalancer(AssignedGroup group, DecisionContext context) {
+    public Rebalancer(AssignedGroup group, DecisionContext context) {
         this.group = group;
         this.context = context;
     }

@@ -52,7 +52,8 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
         String groupId = request.groupId();
         Group group = context.group(groupId).orElse(null);
         if (!(group instanceof ServerAssignedGroup)) {
-            if (request.memberEpoch() != 0 || (group instanceof AssignedGroup && !group.isEmpty())) {
+            if (request.memberEpoch() != 0
+                    || (group instanceof AssignedGroup && (!group.isEmpty() || group.usesQueues()))) {
                 return ConsumerHeartbeat.errorResponse(Errors.GROUP_ID_NOT_FOUND, notFound(groupId, group != null));
             }
             // Converting a classic group can triple the memory of its members.

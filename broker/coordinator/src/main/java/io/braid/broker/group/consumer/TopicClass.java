@@ -18,10 +18,10 @@ import org.apache.kafka.common.Uuid;
  * @param topics ordered by id
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record TopicClass(int[] members, List<Uuid> topics) {
+public record TopicClass(int[] members, List<Uuid> topics) {
 
     /** Returns the classes of all existing topics with a subscriber, ordered by their first topic. */
-    static List<TopicClass> of(AssignmentInput input) {
+    public static List<TopicClass> of(AssignmentInput input) {
         Map<Set<Uuid>, List<Integer>> bySubscription = new LinkedHashMap<>();
         List<Candidate> members = input.members();
         for (int i = 0; i < members.size(); i++) {

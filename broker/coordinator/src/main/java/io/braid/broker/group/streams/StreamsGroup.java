@@ -1,6 +1,5 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRecord;
@@ -28,13 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.message.JoinGroupRequestData;
-import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
-import org.apache.kafka.common.message.SyncGroupRequestData;
-import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -274,35 +267,6 @@ final class StreamsGroup extends AssignedGroup {
     public void remove(DecisionContext context) {
         context.write(new TopologyChanged(groupId(), Optional.empty()));
         super.remove(context);
-    }
-
-    // ---- classic members, which cannot be part of a streams group
-
-    @Override
-    public void classicJoin(
-            DecisionContext context,
-            JoinGroupRequestData request,
-            RequestInfo from,
-            Reply<JoinGroupResponseData> reply) {
-        context.fail(reply, Errors.INCONSISTENT_GROUP_PROTOCOL);
-    }
-
-    @Override
-    public void classicSync(
-            DecisionContext context,
-            SyncGroupRequestData request,
-            RequestInfo from,
-            Reply<SyncGroupResponseData> reply) {
-        context.fail(reply, Errors.UNKNOWN_MEMBER_ID);
-    }
-
-    @Override
-    public void classicHeartbeat(
-            DecisionContext context,
-            HeartbeatRequestData request,
-            RequestInfo from,
-            Reply<HeartbeatResponseData> reply) {
-        context.fail(reply, Errors.UNKNOWN_MEMBER_ID);
     }
 
     /** Lets an administrator remove a static member by its instance id. */

@@ -95,6 +95,9 @@ public final class StreamsProtocol implements ConsumerProtocol {
             // Unlike GROUP_ID_NOT_FOUND, this error makes the member join again.
             return new ApiError(Errors.UNKNOWN_MEMBER_ID, notFound(request.groupId(), present != null));
         }
+        if (present != null && present.usesQueues()) {
+            return new ApiError(Errors.GROUP_ID_NOT_FOUND, notFound(request.groupId(), true));
+        }
         return present == null || present.isEmpty()
                 ? ApiError.NONE
                 : new ApiError(

@@ -65,7 +65,14 @@ final class KafkaOffsets {
         List<String> groups = new ArrayList<>();
         for (GroupListing group : SourceCalls.await("list the groups", listing.valid())) {
             if (group.type().orElse(GroupType.CLASSIC) == GroupType.SHARE) {
-                note(group.groupId(), "the link does not copy the state of share groups");
+                sink.onNote(new SyncNote(
+                        SyncNote.Kind.GROUP,
+                        group.groupId(),
+                        "the link does not copy the positions of share groups; set them before its workers start here",
+                        ShellWords.braid(
+                                "queues reset",
+                                group.groupId(),
+                                List.of("--topic", "TOPIC:PARTITION", "--to", "OFFSET"))));
             } else {
                 groups.add(group.groupId());
             }

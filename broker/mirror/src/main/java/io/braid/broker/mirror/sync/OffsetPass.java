@@ -215,7 +215,11 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     private void report(String groupId, Result result) {
         switch (result.outcome()) {
             case HAS_MEMBERS ->
-                notes.add(Kind.GROUP, groupId, "its offsets are not copied while it has members on this cluster", "");
+                notes.add(
+                        Kind.GROUP,
+                        groupId,
+                        "its offsets are not copied while it has members or is a share group on this cluster",
+                        "");
             case COMMITTED_HERE ->
                 notes.add(
                         Kind.GROUP,

@@ -1,0 +1,66 @@
+package io.braid.broker.group.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.RequestInfo;
+import io.braid.broker.group.share.ShareHeartbeat;
+import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.share.QueueStateTopic;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** Handles ShareGroupHeartbeat (KIP-932). Creates the queue state topic before a member receives partitions. */
+public final class ShareGroupHeartbeatHandler
+        implements RespondingHandler<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> {
+    private final GroupCoordinator groups;
+    private final QueueStateTopic stateTopic;
+    private final Authorizer authorizer;
+
+    ShareGroupHeartbeatHandler(GroupCoordinator groups, QueueStateTopic stateTopic, Authorizer authorizer) {
+        this.groups = groups;
+        this.stateTopic = stateTopic;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<ShareGroupHeartbeatResponseData> respond(
+            Caller caller, short version, ShareGroupHeartbeatRequestData request) {
+        ApiError error = check(caller, request);
+        if (error.isFailure()) {
+            return rejected(error);
+        }
+        RequestInfo from = GroupAccess.info(caller, version);
+        return stateTopic
+                .ensureForGroup()
+                .thenCompose(missing -> missing.isFailure()
+                        ? rejected(missing)
+                        : groups.decide(
+                                request.groupId(), context -> new ShareHeartbeat(context, request, from).decide()));
+    }
+
+    private ApiError check(Caller caller, ShareGroupHeartbeatRequestData request) {
+        if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
+            return new ApiError(Errors.GROUP_AUTHORIZATION_FAILED);
+        }
+        List<String> topics = request.subscribedTopicNames();
+        return topics == null || topics.stream().allMatch(GroupAccess.topics(authorizer, caller, AclOperation.DESCRIBE))
+                ? ShareHeartbeat.check(request)
+                : new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED);
+    }
+
+    private static CompletableFuture<ShareGroupHeartbeatResponseData> rejected(ApiError error) {
+        return CompletableFuture.completedFuture(ShareHeartbeat.errorResponse(error));
+    }
+
+    @Override
+    public ShareGroupHeartbeatResponseData failure(
+            short version, ShareGroupHeartbeatRequestData request, Errors error) {
+        return ShareHeartbeat.errorResponse(new ApiError(error));
+    }
+}

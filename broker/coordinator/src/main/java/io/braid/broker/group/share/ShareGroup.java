@@ -1,0 +1,147 @@
+package io.braid.broker.group.share;
+
+import io.braid.broker.group.ConsumerGroupRecord;
+import io.braid.broker.group.DecisionContext;
+import io.braid.broker.group.RequestInfo;
+import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.broker.group.consumer.AssignedGroup;
+import io.braid.broker.group.consumer.AssignmentInput;
+import io.braid.broker.group.consumer.AssignmentRun;
+import io.braid.broker.group.consumer.ConsumerGroupConfig;
+import io.braid.broker.group.consumer.ConsumerRecord;
+import io.braid.broker.group.consumer.GroupSettings;
+import io.braid.broker.group.consumer.Member;
+import io.braid.broker.group.consumer.Rebalancer;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import java.util.function.Function;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
+import org.apache.kafka.common.protocol.Errors;
+
+/** A share group. Its members never revoke partitions, because several may consume the same one. Owned by the core's thread. */
+final class ShareGroup extends AssignedGroup {
+    /** Admits members again if the end of a change is lost, for example because the shard thread was overloaded. */
+    private static final long MAX_CHANGE_MS = 60_000;
+
+    private final ShareGroupConfig config;
+
+    /** The running resets and deletions of queues, during which no member may join. Not persisted. */
+    private int changes;
+
+    private long changesEndMs;
+
+    ShareGroup(String groupId, ShareGroupConfig config) {
+        super(groupId, new Limits(config.maxSize(), ConsumerGroupConfig.DEFAULT.inlineCost()));
+        this.config = config;
+    }
+
+    boolean isChanging(long nowMs) {
+        return changes > 0 && nowMs < changesEndMs;
+    }
+
+    void onChangeStarted(long nowMs) {
+        changes = isChanging(nowMs) ? changes + 1 : 1;
+        changesEndMs = nowMs + MAX_CHANGE_MS;
+    }
+
+    void onChangeEnded() {
+        changes = Math.max(0, changes - 1); // the group may have been reloaded since the change started
+    }
+
+    @Override
+    public GroupType type() {
+        return GroupType.SHARE;
+    }
+
+    @Override
+    public String protocolType() {
+        return "share";
+    }
+
+    @Override
+    public String stateName() {
+        return isEmpty() ? "Empty" : "Stable";
+    }
+
+    @Override
+    public String assignor() {
+        return ShareAssignor.NAME;
+    }
+
+    @Override
+    public boolean isSubscribedTo(Uuid topicId, String topicName) {
+        return subscribedNames().contains(topicName);
+    }
+
+    @Override
+    protected Rebalancer updater(DecisionContext context) {
+        return new Rebalancer(this, context);
+    }
+
+    @Override
+    protected GroupSettings settings(ClusterImage image) {
+        return config.settingsOf(image, groupId());
+    }
+
+    @Override
+    protected long hashOf(ClusterImage image) {
+        return subscribedNames().stream()
+                .flatMap(name -> image.topic(name).stream())
+                .mapToLong(ShareGroup::hashOfTopic)
+                .sum();
+    }
+
+    @Override
+    protected AssignmentRun newRun(ClusterImage image) {
+        AssignmentInput input = AssignmentRun.inputOf(this, image);
+        ShareAssignor assignor =
+                new ShareAssignor(input, (topic, partition) -> preferredLeader(image, topic, partition));
+        return new AssignmentRun(this, AssignmentRun.costOf(input) + assignor.sortedPartitions(), assignor::assign);
+    }
+
+    /** Uses the preferred leader instead of the current one, so that an assignment stays good after a restart of a broker. */
+    private static int preferredLeader(ClusterImage image, Uuid topicId, int partition) {
+        return image.topic(topicId)
+                .flatMap(topic -> image.shard(topic.shardOf(partition)))
+                .map(shard -> shard.target().get(0))
+                .orElse(ShardImage.NO_LEADER);
+    }
+
+    @Override
+    protected Function<ClusterImage, PartitionSet> partitionsOf(PartitionSet assigned) {
+        return image -> assigned;
+    }
+
+    @Override
+    protected Uuid assignmentKey(TopicImage topic) {
+        return topic.id();
+    }
+
+    @Override
+    protected void onMemberChanged(Member before, Member now) {
+        // The group has no further state per member.
+    }
+
+    @Override
+    protected ConsumerGroupRecord stored(ConsumerRecord record) {
+        return new ShareRecord(record);
+    }
+
+    @Override
+    public void apply(ConsumerGroupRecord record) {
+        super.apply(((ShareRecord) record).change());
+    }
+
+    @Override
+    public Errors checkCommit(String memberId, String instanceId, int memberEpoch, short version, long nowMs) {
+        return Errors.GROUP_ID_NOT_FOUND;
+    }
+
+    @Override
+    public Errors classicLeave(DecisionContext context, MemberIdentity identity, RequestInfo from) {
+        return Errors.UNKNOWN_MEMBER_ID;
+    }
+}

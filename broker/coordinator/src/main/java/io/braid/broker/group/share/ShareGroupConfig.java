@@ -1,0 +1,43 @@
+package io.braid.broker.group.share;
+
+import io.braid.broker.config.BrokerConfigs;
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.config.QueueKeys;
+import io.braid.broker.config.ShareGroupKeys;
+import io.braid.broker.group.consumer.GroupSettings;
+import io.braid.image.ClusterImage;
+import java.util.function.ToIntFunction;
+
+/**
+ * The membership settings of share groups. A group may override all but the maximum size.
+ *
+ * @param assignmentIntervalMs read from the image because it is dynamic
+ */
+public record ShareGroupConfig(
+        int sessionTimeoutMs, int heartbeatIntervalMs, ToIntFunction<ClusterImage> assignmentIntervalMs, int maxSize) {
+    public static ShareGroupConfig of(ConfigValues values, int nodeId) {
+        BrokerConfigs brokerConfigs = new BrokerConfigs(values);
+        return new ShareGroupConfig(
+                values.get(ShareGroupKeys.SESSION_TIMEOUT_MS),
+                values.get(ShareGroupKeys.HEARTBEAT_INTERVAL_MS),
+                image -> brokerConfigs.effective(
+                        ShareGroupKeys.ASSIGNMENT_INTERVAL_MS, DynamicConfigs.of(image, nodeId)),
+                values.get(ShareGroupKeys.MAX_SIZE));
+    }
+
+    GroupSettings settingsOf(ClusterImage image, String groupId) {
+        int sessionMs = GroupSettings.number(image, groupId, QueueKeys.SESSION_TIMEOUT_MS.name(), sessionTimeoutMs);
+        int heartbeatMs =
+                GroupSettings.number(image, groupId, QueueKeys.HEARTBEAT_INTERVAL_MS.name(), heartbeatIntervalMs);
+        // A node cannot reject a longer interval at startup, because earlier releases accepted it.
+        return new GroupSettings(
+                sessionMs,
+                Math.max(1, Math.min(heartbeatMs, sessionMs / 2)),
+                GroupSettings.number(
+                        image,
+                        groupId,
+                        QueueKeys.ASSIGNMENT_INTERVAL_MS.name(),
+                        assignmentIntervalMs.applyAsInt(image)));
+    }
+}
