@@ -15,8 +15,10 @@ import java.util.zip.CRC32C;
 
 /** Reads unsorted segments sequentially for a {@link LogOrderReader}. */
 final class AppendedOrder {
-    /** The size of each read. */
+    /** The size of each read, unless the pass needs less. */
     private static final int CHUNK_BYTES = 256 << 10;
+
+    private static final int MIN_CHUNK_BYTES = 16 << 10;
 
     private final RunWalk walk = new RunWalk();
     private final CRC32C crc = new CRC32C();
@@ -49,15 +51,16 @@ final class AppendedOrder {
             seek(view, extent.segment(), fromLsn);
         }
         try {
-            return read(view, extent, pass);
+            return readOn(view, extent, fromLsn, pass);
         } finally {
             buffer = null;
         }
     }
 
-    private long read(EntryView view, EntryView.Extent extent, OrderedPass pass) throws IOException {
+    private long readOn(EntryView view, EntryView.Extent extent, long fromLsn, OrderedPass pass) throws IOException {
         long endLsn = Math.min(extent.endLsn(), pass.endLsn());
-        long wanted = CHUNK_BYTES;
+        long chunkBytes = Math.max(MIN_CHUNK_BYTES, Math.min(CHUNK_BYTES, pass.bytesLeft()));
+        long wanted = chunkBytes;
         while (lsn < endLsn && pass.canContinue()) {
             long left = extent.endPosition() - position;
             long length = Math.min(wanted, left);
@@ -67,8 +70,9 @@ final class AppendedOrder {
             if (position == from && length == left && lsn < endLsn && pass.canContinue()) {
                 throw corruption("no entry with LSN " + lsn + " at position " + position);
             }
-            wanted = Math.max(needed, position == from ? 2 * wanted : CHUNK_BYTES);
-            pass.onRead(lsn == fromEntry ? 0 : position - from);
+            wanted = Math.max(needed, position == from ? 2 * wanted : chunkBytes);
+            // Entries before the first requested one are free, so that even a small pass makes progress.
+            pass.onRead(lsn <= Math.max(fromEntry, fromLsn) ? 0 : position - from);
         }
         return lsn;
     }

@@ -35,6 +35,10 @@ final class OrderedPass {
         return endLsn;
     }
 
+    long bytesLeft() {
+        return bytesLeft;
+    }
+
     boolean canContinue() {
         return bytesLeft > 0 && !rejected;
     }

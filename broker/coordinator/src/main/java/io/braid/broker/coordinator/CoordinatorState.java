@@ -26,6 +26,11 @@ public interface CoordinatorState<R> {
         return false;
     }
 
+    /** Returns true, once, when the log needs a snapshot although it has few records, because they are large. */
+    default boolean takeSnapshotRequest() {
+        return false;
+    }
+
     /** Returns the approximate number of records in a full snapshot. */
     long size();
 }

@@ -212,7 +212,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         if (closed) {
             return;
         }
-        if (account.takeShrunk(SHRUNK_BYTES)) {
+        if (account.takeShrunk(SHRUNK_BYTES) || core.state().takeSnapshotRequest()) {
             snapshotter.requestSnapshot();
         }
         // A slice always includes entire groups, so writing one can double the partition's memory use.

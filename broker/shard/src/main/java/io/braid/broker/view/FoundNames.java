@@ -26,6 +26,10 @@ final class FoundNames {
         lengths[i] = name.length();
     }
 
+    String name(int i) {
+        return new String(bytes[i], froms[i], lengths[i], StandardCharsets.US_ASCII);
+    }
+
     boolean exists(int i) {
         return lengths[i] > 0;
     }

@@ -19,6 +19,7 @@ final class ViewPass implements LogOrderReader.Sink {
     private final LogStarts.Reader starts;
     private final ViewTransactions transactions;
     private final boolean asStored;
+    private final OffsetSelection selection;
     private final BufferSupplier buffers = BufferSupplier.create();
     private final SourceHeaders headers = new SourceHeaders();
 
@@ -52,13 +53,15 @@ final class ViewPass implements LogOrderReader.Sink {
             LogStarts.Reader starts,
             long fromOffset,
             ViewTransactions transactions,
-            boolean asStored) {
+            boolean asStored,
+            OffsetSelection selection) {
         this.packer = packer;
         this.topics = topics;
         this.starts = starts;
         this.nextOffset = fromOffset;
         this.transactions = transactions;
         this.asStored = asStored;
+        this.selection = selection;
     }
 
     /** Returns the offset after the last copied record. */
@@ -103,7 +106,7 @@ final class ViewPass implements LogOrderReader.Sink {
             }
         }
         long behind = next.offset() + BatchHeader.lastOffsetDelta(stored, at) + 1;
-        boolean whole = asStored && BatchHeader.baseOffset(stored, at) >= logStart;
+        boolean whole = asStored && selection == OffsetSelection.ALL && BatchHeader.baseOffset(stored, at) >= logStart;
         boolean taken = whole ? packer.addBatch(next.offset(), stored, at, next.sizeBytes()) : takeRecords(next);
         if (!taken) {
             return stop(Math.max(nextOffset, next.offset()));
@@ -178,12 +181,14 @@ final class ViewPass implements LogOrderReader.Sink {
         ByteBuffer batch = large.toBatch(next, headers, buffers);
         long offset = firstOffset + large.offsetDelta();
         packer.addBatch(offset, batch, 0, batch.limit());
+        selection.onFound(offset, offset);
         nextOffset = offset + 1;
         return false; // a large record ends the response
     }
 
     private boolean isWanted(int offsetDelta) {
-        return firstOffset + offsetDelta >= nextOffset && baseOffset + offsetDelta >= logStart;
+        long offset = firstOffset + offsetDelta;
+        return offset >= nextOffset && baseOffset + offsetDelta >= logStart && selection.ceiling(offset) == offset;
     }
 
     /** Adds a record whose key starts at {@code from}; returns false if the response is full. */
@@ -191,6 +196,7 @@ final class ViewPass implements LogOrderReader.Sink {
         long offset = firstOffset + offsetDelta;
         boolean taken = packer.add(offset, leaderEpoch, timestamp, bytes, from, to, headers, baseOffset + offsetDelta);
         if (taken) {
+            selection.onFound(offset, offset);
             nextOffset = offset + 1;
         }
         return taken;

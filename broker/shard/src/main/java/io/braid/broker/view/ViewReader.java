@@ -165,7 +165,8 @@ public final class ViewReader {
         BatchPacker packer = new BatchPacker(alloc, maxBytes, (int) records * EXPECTED_RECORD_BYTES);
         boolean done = false;
         try (LogStarts.Reader starts = sharedLog.starts().reader()) {
-            ViewPass pass = new ViewPass(packer, topics, starts, scannedTo, transactions(sharedLog), isAsStored());
+            ViewPass pass = new ViewPass(
+                    packer, topics, starts, scannedTo, transactions(sharedLog), isAsStored(), OffsetSelection.ALL);
             long next = readLog(sharedLog, endOffset, topics, pass);
             long behind = pass.isStopped() ? pass.nextOffset() : next;
             if (pass.isHeld()) {
@@ -200,7 +201,7 @@ public final class ViewReader {
         }
     }
 
-    private ViewTransactions transactions(SharedLogSnapshot sharedLog) {
+    ViewTransactions transactions(SharedLogSnapshot sharedLog) {
         return !committed || sharedLog.decided() ? null : new ViewTransactions(shards, sharedLog);
     }
 
@@ -233,7 +234,7 @@ public final class ViewReader {
         return sharedLog.marks().of(view.id());
     }
 
-    private boolean isAsStored() {
+    boolean isAsStored() {
         return ViewRecords.of(view) == ViewRecords.AS_STORED;
     }
 

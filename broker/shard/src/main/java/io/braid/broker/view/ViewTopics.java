@@ -69,6 +69,11 @@ final class ViewTopics implements LogOrderReader.Topics {
         return !lastIn.exists(lastAt);
     }
 
+    /** Returns the name of the topic from the last {@link #contains} call. */
+    String name() {
+        return lastIn.name(lastAt);
+    }
+
     /** Sets the source headers to a partition of the topic from the last {@link #contains} call. */
     void setSource(SourceHeaders headers, int partition) {
         lastIn.setSource(lastAt, headers, partition);

@@ -28,6 +28,11 @@ public final class ViewedLog implements ReadableRecords {
         return reader.ends(sharedLog).highWatermark(shardHighWatermark);
     }
 
+    /** Returns random access to the records. May block. */
+    public ViewBatches batches() {
+        return new ViewBatches(reader, sharedLog);
+    }
+
     /** Counts the view's records in a range, including those of aborted and open transactions. May block. */
     public long count(long fromOffset, long endOffset) throws IOException {
         long from = Math.max(fromOffset, logStartOffset());

@@ -1,0 +1,49 @@
+package io.braid.broker.queue;
+
+import io.braid.broker.coordinator.CoordinatorTimer;
+import io.braid.broker.shard.replica.FetchInterest;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Notifies a queue of the first commit after each of its forward scans. Owned by the shard thread, except for {@link #onScanned}. */
+final class LogWatch implements FetchInterest {
+    /** Every commit in its shard signals a view. After this many scans without a record, the next ones are spaced out. */
+    private static final int MAX_EMPTY_SCANS = 8;
+
+    private static final long PAUSE_MS = 2;
+
+    private final Runnable onNewRecords;
+    private final CoordinatorTimer timer;
+    private final AtomicInteger emptyScans = new AtomicInteger();
+    private boolean armed;
+
+    LogWatch(Runnable onNewRecords, CoordinatorTimer timer) {
+        this.onNewRecords = onNewRecords;
+        this.timer = timer;
+    }
+
+    void arm() {
+        armed = true;
+    }
+
+    void onScanned(boolean foundRecords) {
+        emptyScans.updateAndGet(count -> foundRecords ? 0 : Math.min(MAX_EMPTY_SCANS, count + 1));
+    }
+
+    @Override
+    public void onData(int bytes) {
+        onChange();
+    }
+
+    @Override
+    public void onChange() {
+        if (!armed) {
+            return;
+        }
+        armed = false;
+        if (emptyScans.get() < MAX_EMPTY_SCANS) {
+            onNewRecords.run();
+        } else {
+            timer.after(PAUSE_MS, onNewRecords);
+        }
+    }
+}

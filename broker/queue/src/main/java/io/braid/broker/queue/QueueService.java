@@ -1,0 +1,284 @@
+package io.braid.broker.queue;
+
+import io.braid.broker.config.QueueSettings;
+import io.braid.broker.coordinator.CoordinatorEvents;
+import io.braid.broker.coordinator.CoordinatorLog;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.coordinator.CoordinatorPartition;
+import io.braid.broker.coordinator.CoordinatorPartitions;
+import io.braid.broker.coordinator.CoordinatorTimer;
+import io.braid.broker.coordinator.FutureReply;
+import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.coordinator.Workers;
+import io.braid.broker.handler.Futures;
+import io.braid.broker.queue.core.Acquisition;
+import io.braid.broker.queue.core.QueueCore;
+import io.braid.broker.queue.core.QueueRequest;
+import io.braid.broker.queue.core.QueueSummary;
+import io.braid.broker.queue.read.StatusReader;
+import io.braid.broker.queue.store.QueueRecord;
+import io.braid.broker.queue.store.QueueRecordFormat;
+import io.braid.broker.shard.ShardAccess;
+import io.braid.broker.share.Acknowledgement;
+import io.braid.broker.share.DeadLetterTopics;
+import io.braid.broker.share.LedQueues;
+import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueEvents;
+import io.braid.broker.share.QueueId;
+import io.braid.broker.share.QueueStateTopic;
+import io.braid.broker.share.QueueStatus;
+import io.braid.broker.share.QueueWaiter;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Runs a {@link QueueCore} in each shard that this broker leads. Only one thread at a time may apply images; all other methods are thread-safe. */
+public final class QueueService implements QueueDelivery, LedQueues, AutoCloseable {
+    private static final long RETRY_MS = 20;
+
+    private static final long FOLLOW_METADATA_MS = 1000;
+    private static final int MAX_SENDS_PER_SHARD = 2;
+    private static final int MAX_STATUS_READS = 2;
+
+    /**
+     * The parts of a node that queues use.
+     *
+     * @param logs returns the log of the state topic for one of its shards
+     * @param readers threads that may block on disk I/O
+     * @param timer closed together with the service
+     * @param retentionMs returns the time for which a topic keeps records, or -1 if there is no limit
+     */
+    public record Node(
+            int nodeId,
+            Supplier<ClusterImage> image,
+            BiFunction<TopicImage, Integer, CoordinatorLog> logs,
+            ShardAccess shards,
+            Executor readers,
+            CoordinatorTimer timer,
+            LongSupplier clockMs,
+            CoordinatorMemory memory,
+            BiFunction<ClusterImage, String, QueueSettings> settings,
+            ToLongFunction<TopicImage> retentionMs,
+            DeadLetterTopics deadLetterTopics,
+            QueueEvents events,
+            CoordinatorEvents loads) {}
+
+    private final Node node;
+    private final QueueReads reads;
+    private final CoordinatorPartitions<QueueCore, QueueRecord, QueueRequest<?>> partitions;
+    private final AtomicBoolean metadataChanged = new AtomicBoolean();
+    /** Null until the topic exists. */
+    private volatile TopicImage stateTopic;
+
+    public QueueService(Node node) {
+        this.node = node;
+        reads = new QueueReads(node.shards(), node.image(), node.readers());
+        partitions = new CoordinatorPartitions<>(
+                QueueStateTopic.NAME, node.timer(), node.nodeId(), node.image(), this::createPartition);
+        node.timer().every(FOLLOW_METADATA_MS, nowMs -> followMetadata());
+    }
+
+    private CoordinatorPartition<QueueCore, QueueRecord, QueueRequest<?>> createPartition(
+            TopicImage topic, int partition) {
+        int shardId = topic.shardOf(partition);
+        TaskLimit sends = new TaskLimit(MAX_SENDS_PER_SHARD);
+        QueueCore.Environment environment = new QueueCore.Environment(
+                node.settings(),
+                (id, onNewRecords) -> new ShardQueueIo(node, reads, sends, shardId, id, onNewRecords),
+                task -> post(shardId, core -> task.run()),
+                node.events());
+        return new CoordinatorPartition<>(
+                QueueStateTopic.NAME,
+                partition,
+                node.logs().apply(topic, shardId),
+                node.memory(),
+                account -> new QueueCore(environment, account),
+                new QueueRecordFormat(),
+                node.image(),
+                Workers.of(node.readers()),
+                node.loads());
+    }
+
+    /** Applies a metadata image that the shards have already applied. */
+    public void apply(ClusterImage image) {
+        stateTopic = image.topic(QueueStateTopic.NAME).orElse(null);
+        partitions.apply(image);
+        metadataChanged.set(true);
+    }
+
+    private void followMetadata() {
+        if (metadataChanged.getAndSet(false)) {
+            partitions.forEach(partition -> partition.submit(
+                    new QueueRequest<>(withoutResult(QueueCore::followMetadata), new FutureReply<>())));
+        }
+    }
+
+    // ---- delivery
+
+    @Override
+    public CompletableFuture<List<Delivery>> fetch(int shardId, Demand demand, List<? extends QueueWaiter> waiters) {
+        DeliveryRead read = new DeliveryRead(
+                reads,
+                demand.maxBytes(),
+                (id, corrections) -> post(shardId, core -> core.correct(id, demand.member(), corrections)));
+        return call(shardId, core -> core.acquire(demand, waiters))
+                .exceptionally(thrown -> waiters.stream()
+                        .map(waiter -> unavailable(waiter, Errors.forException(thrown)))
+                        .toList())
+                .thenCompose(acquisitions -> read.read(waiters, acquisitions));
+    }
+
+    /** A fetch waits while a shard's queues load, which is quicker than a client's metadata refresh. */
+    private Acquisition unavailable(QueueWaiter waiter, Errors error) {
+        if (error != Errors.COORDINATOR_LOAD_IN_PROGRESS) {
+            return Acquisition.failed(Errors.NOT_LEADER_OR_FOLLOWER, "");
+        }
+        node.timer().after(RETRY_MS, waiter::wake);
+        return new Acquisition(Errors.NONE, "", List.of(), Availability.READING);
+    }
+
+    @Override
+    public CompletableFuture<Map<QueueId, Errors>> acknowledge(
+            int shardId, String member, Map<QueueId, List<Acknowledgement>> acknowledgements) {
+        return call(
+                        shardId,
+                        core -> each(
+                                acknowledgements.keySet(),
+                                id -> core.acknowledge(id, member, acknowledgements.get(id))))
+                .exceptionally(thrown -> each(acknowledgements.keySet(), id -> Errors.NOT_LEADER_OR_FOLLOWER));
+    }
+
+    @Override
+    public CompletableFuture<Void> leave(
+            int shardId, String member, List<? extends QueueWaiter> waiters, boolean release) {
+        return call(shardId, withoutResult(core -> waiters.forEach(waiter -> core.leave(member, waiter, release))))
+                .handle((done, thrown) -> null);
+    }
+
+    // ---- administration
+
+    @Override
+    public CompletableFuture<List<String>> groups(int shardId) {
+        return administer(shardId, QueueCore::groups);
+    }
+
+    @Override
+    public CompletableFuture<List<QueueStatus>> describe(int shardId, String group, Set<Uuid> topics, boolean details) {
+        TaskLimit limit = new TaskLimit(MAX_STATUS_READS);
+        return administer(shardId, core -> core.describe(group, topics))
+                .thenCompose(summaries -> Futures.all(summaries.stream()
+                        .map(summary -> limit.run(() -> status(summary, details)))
+                        .toList()));
+    }
+
+    /** An unreadable log must not hide the status, which reports that problem. */
+    private CompletableFuture<QueueStatus> status(QueueSummary summary, boolean details) {
+        return reads.read(
+                        QueueReads.Request.of(summary.status().id(), summary.oldestOffset(), !details),
+                        (log, mayBlock) -> StatusReader.read(log, summary, details))
+                .exceptionallyCompose(thrown -> thrown instanceof IOException
+                        ? CompletableFuture.completedFuture(summary.status())
+                        : CompletableFuture.failedFuture(thrown));
+    }
+
+    @Override
+    public CompletableFuture<Void> reset(int shardId, Map<QueueId, Long> startOffsets) {
+        return administer(
+                        shardId,
+                        core -> each(startOffsets.keySet(), id -> core.reset(id, Math.max(0, startOffsets.get(id)))))
+                .thenAccept(errors -> {
+                    if (errors.containsValue(Errors.POLICY_VIOLATION)) {
+                        throw Errors.POLICY_VIOLATION.exception(MemoryAccount.EXHAUSTED);
+                    }
+                    if (errors.containsValue(Errors.UNKNOWN_TOPIC_ID)) {
+                        throw Errors.NOT_LEADER_OR_FOLLOWER
+                                .exception(); // this broker's metadata may be behind the caller's
+                    }
+                });
+    }
+
+    @Override
+    public CompletableFuture<Set<Uuid>> delete(int shardId, String group, Set<Uuid> topics) {
+        return administer(shardId, core -> core.delete(group, topics));
+    }
+
+    @Override
+    public CompletableFuture<Long> redrive(int shardId, String group, Set<Uuid> topics) {
+        return administer(shardId, core -> core.redrive(group, topics));
+    }
+
+    @Override
+    public void close() {
+        partitions.close();
+    }
+
+    // ---- access to the cores
+
+    private <T> CompletableFuture<T> administer(int shardId, Function<QueueCore, T> operation) {
+        return call(shardId, operation)
+                .exceptionallyCompose(
+                        thrown -> CompletableFuture.failedFuture(Errors.NOT_LEADER_OR_FOLLOWER.exception()));
+    }
+
+    private <T> CompletableFuture<T> call(int shardId, Function<QueueCore, T> operation) {
+        FutureReply<T> reply = new FutureReply<>();
+        TopicImage topic = stateTopic;
+        partitions
+                .get(topic == null ? -1 : QueueStateTopic.partitionOf(topic, shardId))
+                .ifPresentOrElse(
+                        partition -> partition.submit(new QueueRequest<>(operation, reply)),
+                        () -> reply.fail(
+                                leads(shardId) ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_COORDINATOR));
+        return reply.future();
+    }
+
+    private boolean leads(int shardId) {
+        return node.image()
+                .get()
+                .shard(shardId)
+                .filter(shard -> shard.leader() == node.nodeId())
+                .isPresent();
+    }
+
+    /** Runs a task at most once, and retries while the shard's inbox is full: a queue would wait forever for a lost result. */
+    private void post(int shardId, Consumer<QueueCore> task) {
+        AtomicBoolean ran = new AtomicBoolean();
+        var unused = call(shardId, withoutResult(core -> {
+                    ran.set(true);
+                    task.accept(core);
+                }))
+                .whenComplete((done, thrown) -> {
+                    if (!ran.get() && Errors.forException(thrown) == Errors.COORDINATOR_NOT_AVAILABLE) {
+                        node.timer().after(RETRY_MS, () -> post(shardId, task));
+                    }
+                });
+    }
+
+    private static Function<QueueCore, Errors> withoutResult(Consumer<QueueCore> task) {
+        return core -> {
+            task.accept(core);
+            return Errors.NONE;
+        };
+    }
+
+    private static Map<QueueId, Errors> each(Set<QueueId> ids, Function<QueueId, Errors> result) {
+        Map<QueueId, Errors> results = new LinkedHashMap<>();
+        ids.forEach(id -> results.put(id, result.apply(id)));
+        return results;
+    }
+}

@@ -1,0 +1,171 @@
+package io.braid.broker.queue.core;
+
+import io.braid.broker.queue.store.Changes;
+import io.braid.broker.queue.store.ReplayedRows;
+import io.braid.broker.queue.store.Row;
+import io.braid.broker.queue.store.Stored;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The offsets of dead-lettered records, kept for a redrive, in the order in which they failed. Owned by the shard thread. */
+final class DeadLetterHistory extends Stored {
+    /** The first offset, count, record size, lane and tenant of a range. */
+    private static final int WIDTH = 5;
+
+    private static final int PAGE_RANGES = 32;
+    private static final int PAGE_BYTES = 64 + PAGE_RANGES * WIDTH * Long.BYTES;
+
+    private static final class Page extends Stored {
+        final long id;
+        /** Replaced, never changed, because rows share it. */
+        long[] ranges;
+
+        Page(long id, long[] ranges) {
+            this.id = id;
+            this.ranges = ranges;
+        }
+
+        Stream<RecordRange> ranges() {
+            return IntStream.iterate(0, at -> at < ranges.length, at -> at + WIDTH)
+                    .mapToObj(at -> new RecordRange(
+                            ranges[at],
+                            ranges[at] + ranges[at + 1] - 1,
+                            (int) ranges[at + 2],
+                            ranges[at + 3],
+                            ranges[at + 4]));
+        }
+
+        long records() {
+            long records = 0;
+            for (int at = 0; at < ranges.length; at += WIDTH) {
+                records += ranges[at + 1];
+            }
+            return records;
+        }
+
+        @Override
+        protected Row.Table table() {
+            return Row.Table.DEAD_LETTER_PAGE;
+        }
+
+        @Override
+        protected long key() {
+            return id;
+        }
+
+        @Override
+        protected long[] fields() {
+            return ranges;
+        }
+    }
+
+    private final ArrayDeque<Page> pages = new ArrayDeque<>(1);
+    private final Changes changes;
+    /** The pages with a lower id are being redriven. 0 if there are none. */
+    private long redriveBelow;
+
+    DeadLetterHistory(Changes changes) {
+        this.changes = changes;
+    }
+
+    void restore(ReplayedRows rows) {
+        for (Row row : rows.of(Row.Table.DEAD_LETTER_PAGE)) {
+            pages.add(new Page(row.key(), row.fieldsFrom(0)));
+            pages.getLast().markWritten();
+        }
+        for (Row row : rows.of(Row.Table.REDRIVE)) {
+            redriveBelow = row.field(0);
+            markWritten();
+        }
+    }
+
+    void add(RecordRange range) {
+        Page page = pages.peekLast();
+        if (page == null || page.id < redriveBelow || page.ranges.length == PAGE_RANGES * WIDTH) {
+            page = new Page(page == null ? 0 : page.id + 1, new long[0]);
+            pages.add(page);
+        }
+        long[] added = {range.first, range.count(), range.recordBytes, range.lane, range.tenant};
+        page.ranges = Arrays.copyOf(page.ranges, page.ranges.length + WIDTH);
+        System.arraycopy(added, 0, page.ranges, page.ranges.length - WIDTH, WIDTH);
+        changes.put(page);
+    }
+
+    /** Starts to redrive all records, and returns the number of those that were not being redriven yet. */
+    long redrive() {
+        long records = records(false);
+        if (records > 0) {
+            redriveBelow = pages.getLast().id + 1;
+            changes.put(this);
+        }
+        return records;
+    }
+
+    boolean isRedriving() {
+        return redriveBelow > 0;
+    }
+
+    /** Removes the oldest page, and returns its records. */
+    Stream<RecordRange> takeOldest() {
+        Page page = pages.remove();
+        changes.remove(page);
+        if (page.id + 1 == redriveBelow) {
+            redriveBelow = 0;
+            changes.remove(this);
+        }
+        return page.ranges();
+    }
+
+    /** Forgets the oldest records until the rest fit. Returns whether it forgot any. A redrive in progress loses nothing. */
+    boolean shrinkTo(long maxBytes) {
+        int before = pages.size();
+        while (heapBytes() > Math.max(PAGE_BYTES, maxBytes) && !isRedriving()) {
+            takeOldest();
+        }
+        return pages.size() < before;
+    }
+
+    /** Forgets the pages whose records the log no longer has. */
+    void onLogStart(long logStartOffset) {
+        while (!pages.isEmpty() && pages.element().ranges().allMatch(range -> range.last < logStartOffset)) {
+            takeOldest();
+        }
+    }
+
+    /** Counts the records that are, or are not, being redriven. */
+    long records(boolean redriven) {
+        return pages.stream()
+                .filter(page -> (page.id < redriveBelow) == redriven)
+                .mapToLong(Page::records)
+                .sum();
+    }
+
+    void snapshot(Consumer<Stored> parts) {
+        pages.forEach(parts);
+        if (isRedriving()) {
+            parts.accept(this);
+        }
+    }
+
+    long heapBytes() {
+        return (long) PAGE_BYTES * pages.size();
+    }
+
+    @Override
+    protected Row.Table table() {
+        return Row.Table.REDRIVE;
+    }
+
+    @Override
+    protected long key() {
+        return 0;
+    }
+
+    @Override
+    protected long[] fields() {
+        return new long[] {redriveBelow};
+    }
+}

@@ -1,0 +1,230 @@
+package io.braid.broker.queue.core;
+
+import io.braid.broker.coordinator.DeadlineHeap;
+import io.braid.broker.queue.core.DeadLetterBatch.Destination;
+import io.braid.broker.queue.store.Changes;
+import io.braid.broker.queue.store.Row;
+import io.braid.broker.queue.store.Stored;
+import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.QueueEvents;
+import io.braid.image.TopicImage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Writes each failed record to the dead-letter topic exactly once. The queue first commits an intent: the records, a producer id
+ * and a sequence. Every leader then sends that same batch until the topic has it. Owned by the shard thread.
+ */
+final class DeadLetters extends Stored {
+    private static final int MAX_BATCH_RECORDS = 500;
+    private static final int MAX_BATCH_BYTES = 128 << 10;
+    /** The approximate size of a dead letter's headers, without the group id. */
+    private static final int HEADER_BYTES = 250;
+
+    private static final long MIN_RETRY_MS = 50;
+    private static final long MAX_RETRY_MS = 2000;
+
+    private final ArrayDeque<RecordRange> pending = new ArrayDeque<>(1);
+    private final List<RecordRange> intent = new ArrayList<>();
+    private final ShareQueue queue;
+    private final Ranges ranges;
+    private final Changes changes;
+    private final DeadLetterHistory history;
+    /** The destination of the intent, or else of the next batch; null if a new one is needed. */
+    private Destination destination;
+
+    private boolean busy;
+    private long backoffMs;
+    private long retryAtMs;
+    private String problem = "";
+
+    DeadLetters(ShareQueue queue, Ranges ranges, Changes changes, DeadLetterHistory history) {
+        this.queue = queue;
+        this.ranges = ranges;
+        this.changes = changes;
+        this.history = history;
+    }
+
+    void restore(Row row) {
+        destination = new Destination(
+                new Uuid(row.field(0), row.field(1)), (int) row.field(2), row.field(3), (int) row.field(4));
+        markWritten();
+    }
+
+    /** Adds a range that {@link RecordRange#isDead}. */
+    void add(RecordRange range) {
+        if (range.state == RecordRange.State.SENDING) {
+            intent.add(range);
+        } else {
+            pending.add(range);
+        }
+    }
+
+    boolean hasIntent() {
+        return !intent.isEmpty();
+    }
+
+    String problem() {
+        return problem;
+    }
+
+    long deadlineMs() {
+        return busy || (pending.isEmpty() && !hasIntent()) ? DeadlineHeap.NEVER : retryAtMs;
+    }
+
+    /** Starts the next step if one is due. */
+    void poll() {
+        if (deadlineMs() > queue.nowMs()) {
+            return;
+        }
+        if (hasIntent()) {
+            send();
+        } else if (queue.writesDeadLetters()) {
+            busy = true;
+            queue.await(
+                    queue.io()
+                            .findDestination(queue.settings().deadLetters().topic(), Optional.ofNullable(destination)),
+                    this::createIntent,
+                    this::retry);
+        } else {
+            archive(pending); // the setting was removed, but a redrive can still offer these records
+        }
+    }
+
+    private void createIntent(Destination found) {
+        destination = found;
+        int records = 0;
+        long bytes = 0;
+        while (!pending.isEmpty()) {
+            RecordRange range = pending.element();
+            long letterBytes =
+                    (long) range.recordBytes + HEADER_BYTES + queue.id().group().length();
+            long room = Math.min(MAX_BATCH_RECORDS - records, (MAX_BATCH_BYTES - bytes) / letterBytes);
+            if (room <= 0 && hasIntent()) {
+                break;
+            }
+            pending.remove();
+            if (range.count() > Math.max(1, room)) {
+                pending.addFirst(ranges.split(range, range.first + Math.max(1, room)));
+            }
+            range.state = RecordRange.State.SENDING;
+            changes.put(range);
+            intent.add(range);
+            records += range.count();
+            bytes += range.count() * letterBytes;
+        }
+        intent.sort(Comparator.comparingLong(range -> range.first));
+        changes.put(this);
+        queue.requireWrite();
+        send();
+    }
+
+    private void send() {
+        busy = true;
+        DeadLetterBatch batch = new DeadLetterBatch(
+                destination,
+                intent.stream()
+                        .map(range -> new DeadLetterBatch.Letters(
+                                new AcquiredRange(range.first, range.last, range.deliveries), range.cause))
+                        .toList(),
+                queue.settings().deadLetters().copiesRecords());
+        QueueIo io = queue.io();
+        queue.await(queue.committed().thenCompose(done -> io.send(batch)), this::onSent, this::retry);
+    }
+
+    private void onSent(Errors error) {
+        busy = false;
+        if (error == Errors.NONE || error == Errors.DUPLICATE_SEQUENCE_NUMBER) {
+            int records = intent.stream().mapToInt(RecordRange::count).sum();
+            queue.count(QueueEvents.Kind.DEAD_LETTERED, records);
+            destination = new Destination(
+                    destination.topicId(),
+                    destination.partition(),
+                    destination.producerId(),
+                    (destination.sequence() + records) & Integer.MAX_VALUE);
+            changes.remove(this);
+            archive(intent);
+            return;
+        }
+        if (isHopeless(error)) {
+            for (RecordRange range : intent) {
+                range.state = RecordRange.State.DEAD;
+                changes.put(range);
+                pending.addFirst(range);
+            }
+            intent.clear();
+            changes.remove(this);
+            destination = null;
+        }
+        retry(error.exception());
+    }
+
+    /** Returns whether the intent must be replaced. After any other error, an earlier attempt may have succeeded. */
+    private boolean isHopeless(Errors error) {
+        Optional<TopicImage> topic = queue.image().topic(destination.topicId());
+        boolean producerExpired = destination.sequence() > 0
+                && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER || error == Errors.UNKNOWN_PRODUCER_ID);
+        return topic.isEmpty()
+                || producerExpired
+                || !(error.exception() instanceof RetriableException
+                        || topic.get()
+                                .name()
+                                .equals(queue.settings().deadLetters().topic()));
+    }
+
+    private void archive(Collection<RecordRange> done) {
+        long maxBytes = queue.memory().historyLimitBytes(history.heapBytes());
+        for (RecordRange range : done) {
+            ranges.remove(range);
+            history.add(range);
+        }
+        done.clear();
+        backoffMs = 0;
+        problem = "";
+        queue.requireWrite();
+        if (history.shrinkTo(maxBytes)) {
+            queue.report(
+                    "The queue has no memory to remember more dead letters, so a redrive omits the oldest ones. They remain in the dead-letter topic.");
+        }
+    }
+
+    private void retry(Throwable reason) {
+        busy = false;
+        backoffMs = Math.min(MAX_RETRY_MS, Math.max(MIN_RETRY_MS, 2 * backoffMs));
+        retryAtMs = queue.nowMs() + backoffMs;
+        if (backoffMs == MAX_RETRY_MS || !(reason instanceof RetriableException)) {
+            problem = "Dead letters are waiting for the topic "
+                    + queue.settings().deadLetters().topic() + ": " + reason.getMessage();
+            queue.warn(problem);
+        }
+    }
+
+    @Override
+    protected Row.Table table() {
+        return Row.Table.DEAD_LETTER_INTENT;
+    }
+
+    @Override
+    protected long key() {
+        return 0;
+    }
+
+    @Override
+    protected long[] fields() {
+        Uuid topic = destination.topicId();
+        return new long[] {
+            topic.getMostSignificantBits(),
+            topic.getLeastSignificantBits(),
+            destination.partition(),
+            destination.producerId(),
+            destination.sequence()
+        };
+    }
+}

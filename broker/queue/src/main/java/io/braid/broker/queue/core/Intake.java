@@ -1,0 +1,321 @@
+package io.braid.broker.queue.core;
+
+import static org.awaitility.Awaitility.await;
+
+import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.QueueSettings;
+import io.braid.broker.coordinator.DeadlineHeap;
+import io.braid.broker.queue.store.Row;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+
+/** Owns a queue's cursor, and decides which part of the log to scan next. One scan runs at a time. Owned by the shard thread. */
+@SuppressWarnings("EnumOrdinal") // the ordinals are part of the format
+final class Intake {
+    private static final long UNKNOWN = -1;
+    /** Forward scans start small and double, so that a group with very many partitions reads little ahead in each. */
+    private static final int FIRST_SCAN_ITEMS = 64;
+
+    private static final int MAX_SCAN_ITEMS = 4096;
+    /** A view's cursor runs ahead to find every waiting tenant, until this many have ready records. */
+    private static final int MAX_READY_TENANTS = 1024;
+
+    private static final int MAX_READY_RECORDS = 4096;
+    private static final int MAX_REDRIVEN_PAGES = 32;
+    private static final long READ_AHEAD_MS = 10_000;
+    private static final long RETRY_SOON_MS = 20;
+    private static final long RETRY_MS = 1000;
+
+    /** The reasons for a scan, which take turns. */
+    private enum Need {
+        NEW_RECORDS,
+        DELAYED_RECORDS,
+        LANE,
+        TENANT
+    }
+
+    private static final Need[] NEEDS = Need.values();
+
+    private final ShareQueue queue;
+    /** Every record below this offset is finished or in {@link Unfinished}. */
+    private long cursor = UNKNOWN;
+    // The settings under which the trails were created; they follow the group's settings once that is safe.
+    private QueueOrdering ordering = QueueOrdering.NONE;
+    private boolean delays;
+    /** The scanned items from the cursor on, starting at {@link #nextItem}, or null. */
+    private ScanResult ahead;
+
+    private int nextItem;
+    /** Whether a forward scan may find anything. */
+    private boolean unread = true;
+
+    private boolean scanning;
+    private int scanItems = FIRST_SCAN_ITEMS;
+    private int turn;
+    private long retryAtMs;
+    private String failure = "";
+    private String obstacle = "";
+
+    Intake(ShareQueue queue) {
+        this.queue = queue;
+    }
+
+    void restore(Row row) {
+        cursor = row.field(0);
+        ordering = QueueOrdering.values()[(int) row.field(1)];
+        delays = row.field(2) != 0;
+    }
+
+    Row toRow() {
+        return new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0);
+    }
+
+    void startAt(long offset) {
+        cursor = offset;
+    }
+
+    boolean isStarted() {
+        return cursor != UNKNOWN;
+    }
+
+    long cursor() {
+        return cursor;
+    }
+
+    boolean isOrdered() {
+        return ordering != QueueOrdering.NONE;
+    }
+
+    boolean isScanning() {
+        return scanning;
+    }
+
+    /** Returns why the log cannot be read, or "". */
+    String failure() {
+        return failure;
+    }
+
+    /** Returns why the cursor cannot advance, or "". */
+    String obstacle() {
+        return obstacle;
+    }
+
+    void onNewRecords() {
+        unread = true;
+    }
+
+    /** Frees the scanned items that the cursor has not passed. */
+    void dropAhead() {
+        unread |= ahead != null;
+        ahead = null;
+        scanItems = FIRST_SCAN_ITEMS;
+    }
+
+    long heapBytes() {
+        return ahead == null ? 0 : ahead.heapBytes();
+    }
+
+    private Scan.Mode mode(QueueOrdering withOrdering, boolean withDelays) {
+        return new Scan.Mode(
+                withOrdering,
+                withDelays,
+                queue.settings().readCommitted(),
+                queue.settings().deadLetters().topic());
+    }
+
+    /** Tries to make a number of records ready, without reading the log. */
+    void fill(long wanted) {
+        Unfinished unfinished = queue.unfinished();
+        unfinished.promoteDue();
+        for (int i = 0;
+                i < MAX_REDRIVEN_PAGES
+                        && unfinished.history.isRedriving()
+                        && lacksRecords(wanted)
+                        && queue.memory().mayAddRanges();
+                i++) {
+            unfinished.history.takeOldest().forEach(unfinished::add);
+        }
+        obstacle = followSettings()
+                ? ""
+                : "The queue reads no new records until it has finished those that it read before share.ordering or share.delay.enable changed. Restore the setting to continue now.";
+        if (ahead != null && !ahead.scan().mode().equals(mode(ordering, delays))) {
+            dropAhead();
+        }
+        while (ahead != null && obstacle.isEmpty()) {
+            if (nextItem == ahead.size()) {
+                cursor = ahead.endOffset();
+                ahead = null;
+            } else if (queue.isView()
+                    ? unfinished.tenants.readyTenants() >= MAX_READY_TENANTS
+                    : !lacksRecords(wanted)) {
+                break;
+            } else if (queue.memory().mayAdmit()) {
+                unfinished.admit(ahead, nextItem);
+                cursor = ahead.lastOffset(nextItem++) + 1;
+            } else {
+                obstacle = QueueMemory.EXHAUSTED;
+                queue.warn(obstacle);
+            }
+        }
+        unfinished.promoteDue();
+    }
+
+    private boolean lacksRecords(long wanted) {
+        return queue.unfinished().tenants.readyRecords() < wanted;
+    }
+
+    /** Adopts changed settings. Returns false while a rescan with them would find other records than the cursor left in the trails. */
+    private boolean followSettings() {
+        QueueOrdering wanted = queue.settings().ordering().resolve(queue.isView());
+        if (wanted == ordering && queue.settings().delays() == delays) {
+            return true;
+        }
+        Unfinished unfinished = queue.unfinished();
+        if (scanning
+                || !unfinished.tenants.trailing().isEmpty()
+                || (wanted != ordering && !unfinished.allowsNewOrdering())) {
+            return false;
+        }
+        ordering = wanted;
+        delays = queue.settings().delays();
+        unfinished.spans.closeSpan();
+        return true;
+    }
+
+    /** Returns whether {@link #startScan} has work. */
+    boolean needsScan() {
+        return !scanning && queue.nowMs() >= retryAtMs && (!isStarted() || nextNeed() != null);
+    }
+
+    private Need nextNeed() {
+        for (int i = 0; i < NEEDS.length; i++, turn = (turn + 1) % NEEDS.length) {
+            if (has(NEEDS[turn])) {
+                return NEEDS[turn];
+            }
+        }
+        return null;
+    }
+
+    private boolean has(Need need) {
+        Unfinished unfinished = queue.unfinished();
+        return switch (need) {
+            case NEW_RECORDS -> unread && ahead == null && obstacle.isEmpty();
+            case LANE -> unfinished.lanes.hasStarving();
+            case TENANT -> unfinished.tenants.hasStarving() && queue.memory().mayAddRanges();
+            case DELAYED_RECORDS -> {
+                long dueInMs = unfinished.spans.nextDueMs() - queue.nowMs();
+                yield dueInMs <= READ_AHEAD_MS
+                        && ((queue.isView() && queue.memory().mayReadAhead()) || lacksRecords(MAX_READY_RECORDS))
+                        && (queue.memory().mayReadAhead()
+                                || (dueInMs <= DelayedSpans.SOON_MS / 2
+                                        && queue.memory().mayAddRanges()));
+            }
+        };
+    }
+
+    /** Returns the time at which an active queue must check for work that no event announces. */
+    long deadlineMs() {
+        long nowMs = queue.nowMs();
+        if (retryAtMs > nowMs) {
+            return retryAtMs;
+        }
+        Unfinished unfinished = queue.unfinished();
+        long pollMs = nowMs + DelayedSpans.SOON_MS / 4;
+        if (!obstacle.isEmpty() || unfinished.history.isRedriving() || unfinished.tenants.hasStarving()) {
+            return pollMs;
+        }
+        return unfinished.spans.all().isEmpty()
+                ? DeadlineHeap.NEVER
+                : Math.max(pollMs, unfinished.spans.nextDueMs() - READ_AHEAD_MS);
+    }
+
+    void startScan() {
+        if (!isStarted()) {
+            findStart();
+            return;
+        }
+        Need need = NEEDS[turn];
+        turn = (turn + 1) % NEEDS.length;
+        switch (need) {
+            case NEW_RECORDS -> scanForward();
+            case DELAYED_RECORDS -> rescan(queue.unfinished().spans.startRescan());
+            case LANE -> rescan(queue.unfinished().lanes.nextStarving());
+            case TENANT -> rescan(queue.unfinished().tenants.nextStarving());
+        }
+    }
+
+    private void findStart() {
+        long ageMs = queue.settings().startAgeMs();
+        await(queue.io().findOffset(ageMs < 0 ? ageMs : Math.max(0, queue.nowMs() - ageMs)), offset -> {
+            cursor = offset;
+            if (ageMs != QueueSettings.EARLIEST) {
+                queue.requireWrite(); // another leader would find a later offset
+            }
+        });
+    }
+
+    private void scanForward() {
+        unread = false;
+        int items =
+                queue.memory().mayReadAhead() || queue.memory().mayGrow() ? scanItems : QueueMemory.GUARANTEED_RANGES;
+        await(
+                queue.io().scan(new Scan(Scan.Kind.FORWARD, cursor, Long.MAX_VALUE, items, mode(ordering, delays))),
+                found -> {
+                    ahead = found;
+                    nextItem = 0;
+                    unread |= found.hasMore();
+                    scanItems = found.hasMore() ? Math.min(MAX_SCAN_ITEMS, 2 * scanItems) : scanItems;
+                    queue.unfinished().history.onLogStart(found.logStartOffset());
+                    if (!found.problem().isEmpty()) {
+                        queue.report(found.problem());
+                    }
+                });
+    }
+
+    private void rescan(Trail trail) {
+        await(
+                queue.io()
+                        .scan(new Scan(
+                                Scan.Kind.AGAIN, trail.position, cursor, MAX_SCAN_ITEMS, mode(ordering, delays))),
+                found -> queue.unfinished().onRescan(found));
+    }
+
+    private void rescan(DelayedSpan span) {
+        await(
+                queue.io()
+                        .scan(new Scan(
+                                Scan.Kind.DELAYED,
+                                span.first,
+                                span.last + 1,
+                                Integer.MAX_VALUE,
+                                mode(span.ordering, true))),
+                found -> {
+                    Unfinished unfinished = queue.unfinished();
+                    int maxRecords = queue.memory().mayGrow() ? Integer.MAX_VALUE : QueueMemory.GUARANTEED_RANGES;
+                    unfinished.spans.onRescan(
+                            span, found, queue.nowMs(), queue.memory().mayReadAhead(), maxRecords, unfinished::add);
+                });
+    }
+
+    private <T> void await(CompletableFuture<T> read, Consumer<T> onResult) {
+        scanning = true;
+        queue.await(
+                read,
+                result -> {
+                    scanning = false;
+                    failure = "";
+                    onResult.accept(result);
+                },
+                reason -> {
+                    scanning = false;
+                    unread = true;
+                    boolean passing = reason instanceof NotLeaderOrFollowerException;
+                    retryAtMs = queue.nowMs() + (passing ? RETRY_SOON_MS : RETRY_MS);
+                    if (!passing) {
+                        failure = "The queue cannot read its log: " + reason.getMessage();
+                        queue.warn(failure);
+                    }
+                });
+    }
+}

@@ -1,0 +1,266 @@
+package io.braid.broker.queue.core;
+
+import io.braid.broker.config.QueueSettings;
+import io.braid.broker.coordinator.DeadlineHeap;
+import io.braid.broker.share.Acknowledgement;
+import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.QueueEvents;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** Gives ready records to members, and applies their outcomes. Owned by the shard thread. */
+final class Locks {
+    /** The number of records in one turn of a tenant, if others are waiting. */
+    private static final int TURN_RECORDS = 16;
+
+    private final Map<String, Set<RecordRange>> byMember = new LinkedHashMap<>();
+    private final ShareQueue queue;
+    private final Unfinished unfinished;
+    private int records;
+    /** No lock expires before this time. */
+    private long nextExpiryMs = DeadlineHeap.NEVER;
+
+    Locks(ShareQueue queue, Unfinished unfinished) {
+        this.queue = queue;
+        this.unfinished = unfinished;
+    }
+
+    int records() {
+        return records;
+    }
+
+    boolean isHolder(String member) {
+        return byMember.containsKey(member);
+    }
+
+    long nextExpiryMs() {
+        return records == 0 ? DeadlineHeap.NEVER : nextExpiryMs;
+    }
+
+    boolean canAcquire() {
+        return nextTenant() != null;
+    }
+
+    private Tenant nextTenant() {
+        return records < queue.settings().maxRecordLocks() ? unfinished.tenants.next(maxTenantLocks()) : null;
+    }
+
+    private int maxTenantLocks() {
+        return queue.isView() ? queue.settings().maxTenantRecordLocks() : Integer.MAX_VALUE;
+    }
+
+    /** Locks records, and returns them in offset order whichever tenant came first: clients lose records that arrive out of order. */
+    List<AcquiredRange> acquire(Allowance allowance) {
+        List<RecordRange> taken = new ArrayList<>();
+        int total = 0;
+        int limit = Integer.MAX_VALUE;
+        for (Tenant tenant = nextTenant(); tenant != null && !allowance.isSpent(); tenant = nextTenant()) {
+            RecordRange range = tenant.ready.element();
+            int isolation = isolationLimit(range);
+            if (total > 0 && isolation != limit) {
+                break;
+            }
+            limit = isolation;
+            boolean alone = unfinished.tenants.readyTenants() == 1;
+            int freeLocks =
+                    Math.min(queue.settings().maxRecordLocks() - records, maxTenantLocks() - tenant.lockedRecords);
+            int count = Math.min(
+                    Math.min(allowance.fit(range, !queue.isView()), limit - total),
+                    alone ? freeLocks : Math.min(freeLocks, TURN_RECORDS));
+            if (count == 0) {
+                break;
+            }
+            unfinished.tenants.endTurn(count);
+            if (count < range.count()) {
+                unfinished.tenants.addReady(unfinished.ranges.split(range, range.first + count));
+            }
+            lock(range, allowance.demand.member());
+            allowance.spend(range);
+            taken.add(range);
+            total += count;
+        }
+        for (RecordRange range : taken) {
+            range.cohort = range.deliveries == 0 || range.cohort == 0 ? total : range.cohort;
+        }
+        queue.count(QueueEvents.Kind.DELIVERED, total);
+        return merge(taken);
+    }
+
+    /**
+     * Returns the size limit of a delivery that contains a range. As in Kafka, it halves with each of the later attempts, and the last
+     * attempt has one record, so that a record that crashes its worker does not use up the attempts of its neighbors.
+     */
+    private int isolationLimit(RecordRange range) {
+        int attempts = queue.settings().deliveryCountLimit();
+        int halvings = range.deliveries - Math.max(2, (attempts + 1) / 2) + 1;
+        if (halvings <= 0) {
+            return Integer.MAX_VALUE;
+        }
+        return range.deliveries >= attempts - 1
+                ? 1
+                : Math.max(1, Math.max(range.cohort, range.count()) >> Math.min(halvings, Integer.SIZE - 1));
+    }
+
+    private static List<AcquiredRange> merge(List<RecordRange> taken) {
+        taken.sort((a, b) -> Long.compare(a.first, b.first));
+        List<AcquiredRange> merged = new ArrayList<>();
+        int start = 0;
+        for (int i = 1; i <= taken.size(); i++) {
+            RecordRange last = taken.get(i - 1);
+            if (i == taken.size()
+                    || taken.get(i).first != last.last + 1
+                    || taken.get(i).deliveries != last.deliveries) {
+                merged.add(new AcquiredRange(taken.get(start).first, last.last, last.deliveries + 1));
+                start = i;
+            }
+        }
+        return merged;
+    }
+
+    private void lock(RecordRange range, String member) {
+        range.state = RecordRange.State.ACQUIRED;
+        range.member = member;
+        byMember.computeIfAbsent(member, any -> new LinkedHashSet<>()).add(range);
+        records += range.count();
+        extend(range);
+    }
+
+    private void extend(RecordRange range) {
+        range.dueMs = queue.nowMs() + queue.settings().lockDurationMs();
+        nextExpiryMs = Math.min(nextExpiryMs, range.dueMs);
+    }
+
+    private void unlock(RecordRange range) {
+        Set<RecordRange> held = byMember.get(range.member);
+        held.remove(range);
+        if (held.isEmpty()) {
+            byMember.remove(range.member);
+        }
+        records -= range.count();
+        range.member = null;
+        range.dueMs = 0;
+        unfinished.tenants.onUnlocked(range);
+    }
+
+    /**
+     * Returns whether the member holds every unfinished record of the acknowledgements. Above the start offset, a record without a
+     * range may still be in a trail or span, so confirming it would be wrong.
+     */
+    boolean holds(String member, List<Acknowledgement> acknowledgements) {
+        long highestUnknown = -1;
+        for (Acknowledgement one : acknowledgements) {
+            if (one.type() == Acknowledgement.Type.RETURN) {
+                continue;
+            }
+            long next = one.firstOffset();
+            long unknown = -1;
+            for (RecordRange range : unfinished.ranges.overlapping(one.firstOffset(), one.lastOffset())) {
+                if (!member.equals(range.member)) {
+                    return false;
+                }
+                unknown = range.first > next ? range.first - 1 : unknown;
+                next = range.last + 1;
+            }
+            unknown = next <= one.lastOffset() ? one.lastOffset() : unknown;
+            if (unknown >= 0 && one.type() == Acknowledgement.Type.RENEW) {
+                return false;
+            }
+            if (one.type() != Acknowledgement.Type.GAP) {
+                highestUnknown = Math.max(highestUnknown, unknown);
+            }
+        }
+        return highestUnknown < 0 || highestUnknown < queue.startOffset();
+    }
+
+    /** Applies an acknowledgement to those of its records that the member holds. */
+    void apply(String member, Acknowledgement one) {
+        long applied = 0;
+        for (RecordRange overlap : unfinished.ranges.overlapping(one.firstOffset(), one.lastOffset())) {
+            if (member.equals(overlap.member)) {
+                RecordRange range = overlap.first < one.firstOffset() ? split(overlap, one.firstOffset()) : overlap;
+                if (range.last > one.lastOffset()) {
+                    split(range, one.lastOffset() + 1);
+                }
+                applied += range.count();
+                apply(range, one.type());
+            }
+        }
+        switch (one.type()) {
+            case ACCEPT -> queue.count(QueueEvents.Kind.ACCEPTED, applied);
+            case RELEASE -> queue.count(QueueEvents.Kind.RELEASED, applied);
+            case REJECT -> queue.count(QueueEvents.Kind.REJECTED, applied);
+            case RENEW -> queue.count(QueueEvents.Kind.RENEWED, applied);
+            case GAP, RETURN -> {}
+        }
+    }
+
+    private RecordRange split(RecordRange range, long offset) {
+        RecordRange rest = unfinished.ranges.split(range, offset);
+        byMember.get(rest.member).add(rest);
+        return rest;
+    }
+
+    private void apply(RecordRange range, Acknowledgement.Type type) {
+        switch (type) {
+            case RENEW -> extend(range);
+            case RELEASE -> release(range, queue.settings().backoff());
+            case RETURN -> {
+                unlock(range);
+                unfinished.schedule(range);
+            }
+            case ACCEPT, GAP -> {
+                unlock(range);
+                unfinished.finish(range);
+                queue.requireWrite();
+            }
+            case REJECT -> {
+                unlock(range);
+                range.deliveries++;
+                unfinished.fail(range, DeadLetterBatch.Cause.REJECTED);
+            }
+        }
+    }
+
+    private void release(RecordRange range, QueueSettings.Backoff backoff) {
+        unlock(range);
+        if (++range.deliveries >= queue.settings().deliveryCountLimit()) {
+            queue.count(QueueEvents.Kind.OUT_OF_ATTEMPTS, range.count());
+            unfinished.fail(range, DeadLetterBatch.Cause.OUT_OF_ATTEMPTS);
+            return;
+        }
+        double random =
+                new SplittableRandom(31 * range.first + queue.id().partition() + (queue.nowMs() << 20)).nextDouble();
+        range.dueMs = queue.nowMs() + backoff.waitMs(range.deliveries, random);
+        unfinished.changes.put(range);
+        unfinished.schedule(range);
+        queue.requireWrite();
+    }
+
+    /** Releases the records of a member that has left. They have not failed, so there is no backoff. */
+    void releaseAll(String member) {
+        for (RecordRange range : List.copyOf(byMember.getOrDefault(member, Set.of()))) {
+            queue.count(QueueEvents.Kind.RELEASED, range.count());
+            release(range, QueueSettings.Backoff.NONE);
+        }
+    }
+
+    void expire() {
+        if (nextExpiryMs > queue.nowMs()) {
+            return;
+        }
+        nextExpiryMs = DeadlineHeap.NEVER;
+        for (RecordRange range : byMember.values().stream().flatMap(Set::stream).toList()) {
+            if (range.dueMs <= queue.nowMs()) {
+                queue.count(QueueEvents.Kind.LOCK_EXPIRED, range.count());
+                release(range, queue.settings().backoff());
+            } else {
+                nextExpiryMs = Math.min(nextExpiryMs, range.dueMs);
+            }
+        }
+    }
+}

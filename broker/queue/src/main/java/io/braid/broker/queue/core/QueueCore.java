@@ -1,0 +1,341 @@
+package io.braid.broker.queue.core;
+
+import io.braid.broker.config.QueueSettings;
+import io.braid.broker.coordinator.CoordinatorCore;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.coordinator.CoordinatorState;
+import io.braid.broker.coordinator.DeadlineHeap;
+import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
+import io.braid.broker.coordinator.FutureReply;
+import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.queue.store.QueueRecord;
+import io.braid.broker.queue.store.ReplayedRows;
+import io.braid.broker.share.Acknowledgement;
+import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueEvents;
+import io.braid.broker.share.QueueId;
+import io.braid.broker.share.QueueWaiter;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The queues of one shard. Unlike the other coordinators, it changes its state first and writes the changed rows only when
+ * a response depends on them, so a delivery costs no write. The public operations must run within a {@link QueueRequest}. Owned by the shard thread.
+ */
+public final class QueueCore implements CoordinatorCore<QueueRecord, QueueRequest<?>> {
+    private static final long WARN_INTERVAL_MS = 10_000;
+
+    /**
+     * The surroundings of a core.
+     *
+     * @param inbox runs a task within a later request, from any thread; it may drop the task only after the core is unloaded
+     */
+    public record Environment(
+            BiFunction<ClusterImage, String, QueueSettings> settings,
+            QueueIo.Factory io,
+            Executor inbox,
+            QueueEvents events) {}
+
+    private final Environment environment;
+    private final MemoryAccount account;
+    private final QueueTable queues;
+    private final Map<QueueId, ReplayedRows> replayed = new LinkedHashMap<>();
+    private final DeadlineHeap deadlines = new DeadlineHeap();
+    private final ScanSlots scans = new ScanSlots();
+    private long nextName;
+    private long warnAtMs;
+
+    // The inputs and outputs of the current step.
+    private ClusterImage image;
+    private long nowMs;
+    private final List<QueueRecord> records = new ArrayList<>();
+    private final List<DeferredResponse<?>> responses = new ArrayList<>();
+
+    public QueueCore(Environment environment, MemoryAccount account) {
+        this.environment = environment;
+        this.account = account;
+        queues = new QueueTable(account);
+    }
+
+    // ---- operations
+
+    /** Locks records for a member. Returns one result per waiter. */
+    public List<Acquisition> acquire(QueueDelivery.Demand demand, List<? extends QueueWaiter> waiters) {
+        Allowance allowance = new Allowance(demand);
+        List<Acquisition> results = new ArrayList<>(waiters.size());
+        for (QueueWaiter waiter : waiters) {
+            Errors error =
+                    queues.find(waiter.queue()) == null ? admit(waiter.queue(), demand.principal()) : Errors.NONE;
+            if (error != Errors.NONE) {
+                results.add(Acquisition.failed(error, error == Errors.UNKNOWN_TOPIC_ID ? "" : MemoryAccount.EXHAUSTED));
+            } else if (allowance.isSpent()) {
+                results.add(Acquisition.SKIPPED);
+            } else {
+                ShareQueue queue =
+                        Objects.requireNonNullElseGet(queues.find(waiter.queue()), () -> create(waiter.queue()));
+                results.add(queue.begin().acquire(waiter, allowance));
+                queue.settle();
+            }
+        }
+        return results;
+    }
+
+    public Errors acknowledge(QueueId id, String member, List<Acknowledgement> acknowledgements) {
+        ShareQueue queue = queues.find(id);
+        if (queue == null) {
+            return Errors.INVALID_RECORD_STATE;
+        }
+        Errors error = queue.begin().acknowledge(member, acknowledgements);
+        queue.settle();
+        return error;
+    }
+
+    /** Unlocks acquired records that no longer exist or that were not sent. */
+    public void correct(QueueId id, String member, List<Acknowledgement> corrections) {
+        ifPresent(id, queue -> queue.correct(member, corrections));
+    }
+
+    public void leave(String member, QueueWaiter waiter, boolean release) {
+        ifPresent(waiter.queue(), queue -> queue.leave(member, waiter, release));
+    }
+
+    public List<String> groups() {
+        return queues.groups();
+    }
+
+    public List<QueueSummary> describe(String group, Set<Uuid> topics) {
+        return queues.of(group, topics).stream()
+                .filter(queue ->
+                        queue.isStarted() && image.topic(queue.id().topicId()).isPresent())
+                .map(ShareQueue::summary)
+                .toList();
+    }
+
+    /** Replaces a queue with one that starts at an offset of at least 0. */
+    public Errors reset(QueueId id, long startOffset) {
+        ShareQueue old = queues.find(id);
+        Errors error = old == null || image.topic(id.topicId()).isEmpty() ? admit(id, "") : Errors.NONE;
+        if (error == Errors.NONE) {
+            if (old != null) {
+                forget(old);
+            }
+            ShareQueue queue = create(id).begin();
+            queue.startAt(startOffset);
+            queue.settle();
+        }
+        return error;
+    }
+
+    /** Deletes a group's queues, and returns their topics. */
+    public Set<Uuid> delete(String group, Set<Uuid> topics) {
+        List<ShareQueue> deleted = queues.of(group, topics);
+        deleted.forEach(this::delete);
+        return deleted.stream().map(queue -> queue.id().topicId()).collect(Collectors.toSet());
+    }
+
+    private void delete(ShareQueue queue) {
+        if (queue.isStored()) {
+            write(QueueRecord.deletion(queue.id()));
+        }
+        forget(queue);
+    }
+
+    public long redrive(String group, Set<Uuid> topics) {
+        long redriven = 0;
+        for (ShareQueue queue : queues.of(group, topics)) {
+            redriven += queue.begin().redrive();
+            queue.settle();
+        }
+        return redriven;
+    }
+
+    /** Deletes the queues of deleted topics, and applies changed settings to queues whose fetches are waiting. Visits all queues. */
+    public void followMetadata() {
+        for (ShareQueue queue : queues.all()) {
+            if (image.topic(queue.id().topicId()).isEmpty()) {
+                delete(queue);
+            } else if (queue.hasOutdatedSettings()) {
+                queue.begin().settle();
+            }
+        }
+    }
+
+    private void ifPresent(QueueId id, Consumer<ShareQueue> operation) {
+        ShareQueue queue = queues.find(id);
+        if (queue != null) {
+            operation.accept(queue.begin());
+            queue.settle();
+        }
+    }
+
+    private Errors admit(QueueId id, String principal) {
+        Optional<TopicImage> topic = image.topic(id.topicId());
+        if (topic.isEmpty()) {
+            return Errors.UNKNOWN_TOPIC_ID;
+        }
+        return account.admits(
+                        id.group(),
+                        principal,
+                        ShareQueue.idleBytes(id, topic.get()),
+                        CoordinatorMemory.Growth.NEW,
+                        nowMs)
+                ? Errors.NONE
+                : Errors.POLICY_VIOLATION;
+    }
+
+    private ShareQueue create(QueueId id) {
+        ShareQueue queue = new ShareQueue(
+                this, Long.toString(nextName++), id, image.topic(id.topicId()).orElseThrow());
+        queues.add(queue);
+        return queue;
+    }
+
+    // ---- the coordinator runtime
+
+    @Override
+    public void apply(QueueRecord record) {
+        ReplayedRows rows = replayed.computeIfAbsent(record.id(), any -> new ReplayedRows());
+        long before = rows.heapBytes();
+        rows.apply(record);
+        account.add(record.id().group(), rows.heapBytes() - before);
+        queues.onLogged(record);
+        if (record.isDeletion()) {
+            replayed.remove(record.id());
+        }
+    }
+
+    /** Omits the queues of deleted topics; the next snapshot removes their rows. */
+    @Override
+    public void onLoaded(ClusterImage current, long timeMs) {
+        image = current;
+        nowMs = timeMs;
+        for (QueueId id : List.copyOf(replayed.keySet())) {
+            ReplayedRows rows = replayed.remove(id);
+            account.add(id.group(), -rows.heapBytes());
+            if (image.topic(id.topicId()).isPresent()) {
+                ShareQueue queue = create(id).begin();
+                queue.restore(rows);
+                queue.settle();
+            }
+        }
+    }
+
+    @Override
+    public List<DeferredResponse<?>> onUnload(Errors error) {
+        queues.all().forEach(ShareQueue::close);
+        return List.of();
+    }
+
+    @Override
+    public Decision<QueueRecord, QueueRequest<?>> decide(QueueRequest<?> request, ClusterImage current, long timeMs) {
+        image = current;
+        nowMs = timeMs;
+        responses.add(request.runOn(this));
+        return decision();
+    }
+
+    @Override
+    public Decision<QueueRecord, QueueRequest<?>> tick(ClusterImage current, long timeMs) {
+        image = current;
+        nowMs = timeMs;
+        deadlines.due(nowMs).forEach(name -> queues.named(name).begin().settle());
+        return decision();
+    }
+
+    private Decision<QueueRecord, QueueRequest<?>> decision() {
+        scans.grant();
+        Decision<QueueRecord, QueueRequest<?>> decision = new Decision<>(records, responses, List.of());
+        records.clear();
+        responses.clear();
+        return decision;
+    }
+
+    /** The outputs of {@link #onLoaded} wait for the first step. */
+    @Override
+    public long nextDeadlineMs() {
+        return records.isEmpty() && responses.isEmpty() ? deadlines.nextMs() : nowMs;
+    }
+
+    @Override
+    public CoordinatorState<QueueRecord> state() {
+        return queues;
+    }
+
+    // ---- services for the queues
+
+    void write(QueueRecord record) {
+        records.add(record);
+        queues.onLogged(record);
+    }
+
+    CompletableFuture<?> committed() {
+        FutureReply<Errors> reply = new FutureReply<>();
+        responses.add(DeferredResponse.of(reply, Errors.NONE));
+        return reply.future();
+    }
+
+    /** Removes a queue from memory. */
+    void forget(ShareQueue queue) {
+        queues.remove(queue);
+        deadlines.cancel(queue.name);
+        scans.remove(queue);
+        queue.close();
+    }
+
+    void schedule(ShareQueue queue, long deadlineMs) {
+        deadlines.schedule(queue.name, Math.max(nowMs, deadlineMs));
+    }
+
+    boolean mayWarn() {
+        boolean may = nowMs >= warnAtMs;
+        warnAtMs = may ? nowMs + WARN_INTERVAL_MS : warnAtMs;
+        return may;
+    }
+
+    void post(Runnable task) {
+        environment.inbox().execute(task);
+    }
+
+    QueueIo openIo(QueueId id, Runnable onNewRecords) {
+        return environment.io().open(id, onNewRecords);
+    }
+
+    QueueSettings settings(String group) {
+        return environment.settings().apply(image, group);
+    }
+
+    QueueEvents events() {
+        return environment.events();
+    }
+
+    MemoryAccount account() {
+        return account;
+    }
+
+    ScanSlots scans() {
+        return scans;
+    }
+
+    ClusterImage image() {
+        return image;
+    }
+
+    long nowMs() {
+        return nowMs;
+    }
+}

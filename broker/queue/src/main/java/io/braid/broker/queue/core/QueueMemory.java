@@ -1,0 +1,89 @@
+package io.braid.broker.queue.core;
+
+import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.coordinator.MemoryAccount;
+
+/**
+ * Charges one queue to the coordinators' memory budget. A queue without memory stops reading new records, but it always has
+ * room to finish those that it has read. Owned by the shard thread.
+ */
+final class QueueMemory {
+    /** The number of ranges that a queue can have even if the budget is exhausted. */
+    static final int GUARANTEED_RANGES = 8;
+
+    static final String EXHAUSTED =
+            "The queue has no memory for more unfinished records, and reads new ones only as others finish."
+                    + " Fix the failing records, give the broker a larger heap, or raise "
+                    + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";
+
+    /** One queue may use this part of the node's budget. */
+    private static final int QUEUE_SHARE = 4;
+    /** The history of dead letters may use this part of a queue's limit. */
+    private static final int HISTORY_SHARE = 4;
+
+    private static final int GUARANTEED_BYTES = 4096;
+    private static final int GRANT_BYTES = 16 << 10;
+
+    private final ShareQueue queue;
+    private final MemoryAccount account;
+    private String principal = "";
+    private long chargedBytes;
+    /** The size up to which the account has admitted growth in this step. */
+    private long grantedBytes;
+
+    QueueMemory(ShareQueue queue, MemoryAccount account) {
+        this.queue = queue;
+        this.account = account;
+    }
+
+    void chargeTo(String user) {
+        principal = user;
+    }
+
+    private long limitBytes() {
+        return account.budgetBytes() / QUEUE_SHARE;
+    }
+
+    boolean mayGrow() {
+        long bytes = queue.heapBytes();
+        if (bytes >= grantedBytes
+                && bytes < limitBytes()
+                && account.admits(
+                        queue.id().group(),
+                        principal,
+                        bytes + GRANT_BYTES - chargedBytes,
+                        CoordinatorMemory.Growth.NEW,
+                        queue.nowMs())) {
+            grantedBytes = bytes + GRANT_BYTES;
+        }
+        return bytes < grantedBytes;
+    }
+
+    /** Returns whether the cursor may pass more records. */
+    boolean mayAdmit() {
+        Unfinished unfinished = queue.unfinished();
+        return unfinished.heapBytes() - unfinished.history.heapBytes() < GUARANTEED_BYTES || mayGrow();
+    }
+
+    /** Returns whether records below the cursor may become ranges. */
+    boolean mayAddRanges() {
+        return queue.unfinished().ranges.size() < GUARANTEED_RANGES || mayGrow();
+    }
+
+    /** Returns whether there is memory to spare for records that are needed only later. */
+    boolean mayReadAhead() {
+        return queue.heapBytes() < limitBytes() / 2 && account.isPlentiful();
+    }
+
+    long historyLimitBytes(long currentBytes) {
+        return account.isPlentiful() ? limitBytes() / HISTORY_SHARE : currentBytes;
+    }
+
+    /** Ends a step. */
+    void charge(long bytes) {
+        account.add(queue.id().group(), bytes - chargedBytes);
+        chargedBytes = bytes;
+        grantedBytes = 0;
+    }
+}

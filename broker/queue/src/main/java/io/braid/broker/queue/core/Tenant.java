@@ -1,0 +1,33 @@
+package io.braid.broker.queue.core;
+
+import io.braid.broker.queue.store.Row;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+
+/** The topics of a view that share a name segment. Any other queue has a single tenant. Owned by the shard thread. */
+final class Tenant extends Trail {
+    private static final Comparator<RecordRange> BY_OFFSET = (a, b) -> Long.compare(a.first, b.first);
+
+    final PriorityQueue<RecordRange> ready = new PriorityQueue<>(2, BY_OFFSET);
+    int lockedRecords;
+    int waitingRanges;
+    boolean inRotation;
+
+    Tenant(long hash) {
+        super(hash);
+    }
+
+    boolean isUnused() {
+        return ready.isEmpty() && lockedRecords == 0 && waitingRanges == 0 && !hasRecords();
+    }
+
+    @Override
+    protected Row.Table table() {
+        return Row.Table.TENANT;
+    }
+
+    @Override
+    protected long[] fields() {
+        return new long[] {from, last, records};
+    }
+}

@@ -1,0 +1,190 @@
+package io.braid.broker.queue.core;
+
+import io.braid.broker.queue.store.Changes;
+import io.braid.broker.queue.store.Row;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Holds the ready records, and lets tenants take turns. A tenant with more than its share of the ranges leaves its further
+ * records in a {@link Trail}, so that the cursor can reach the other tenants' records. Owned by the shard thread.
+ */
+final class Tenants {
+    private static final int TENANT_BYTES = 220;
+    private static final int SHARED_RANGES = 4096;
+    private static final int MIN_SHARE = 32;
+    private static final int MAX_SHARE = 1024;
+    private static final int MAX_WAITING_RANGES = 16_384;
+
+    /** Receives the records that leave a tenant's trail. */
+    @FunctionalInterface
+    interface Admission {
+        /** Admits the given offsets of an item, or returns false if there is no memory for them. */
+        boolean admit(int item, long first, long last);
+    }
+
+    private final Map<Long, Tenant> byHash = new HashMap<>();
+    /** The tenants with ready records, in the order of their turns. */
+    private final ArrayDeque<Tenant> rotation = new ArrayDeque<>(1);
+
+    private final Set<Tenant> trailing = new LinkedHashSet<>();
+    /** The trailing tenants that have room for many more ranges. */
+    private final Set<Tenant> starving = new LinkedHashSet<>();
+
+    private final Changes changes;
+    private long readyRecords;
+
+    Tenants(Changes changes) {
+        this.changes = changes;
+    }
+
+    void restore(Row row) {
+        Tenant tenant = of(row.key());
+        tenant.restore(row);
+        trailing.add(tenant);
+        update(tenant);
+    }
+
+    private Tenant of(long hash) {
+        return byHash.computeIfAbsent(hash, Tenant::new);
+    }
+
+    void addReady(RecordRange range) {
+        Tenant tenant = of(range.tenant);
+        range.state = RecordRange.State.READY;
+        tenant.ready.add(range);
+        readyRecords += range.count();
+        update(tenant);
+    }
+
+    /** Returns the tenant whose turn it is, skipping those that hold {@code maxLocks} records, or null. */
+    Tenant next(int maxLocks) {
+        for (int left = rotation.size(); left > 0; left--) {
+            if (rotation.element().lockedRecords < maxLocks) {
+                return rotation.element();
+            }
+            rotation.add(rotation.remove());
+        }
+        return null;
+    }
+
+    /** Ends the turn of the tenant that {@link #next} returned: removes its first range, of which some records are now locked. */
+    void endTurn(int lockedRecords) {
+        Tenant tenant = rotation.remove();
+        tenant.inRotation = false;
+        readyRecords -= tenant.ready.remove().count();
+        tenant.lockedRecords += lockedRecords;
+        update(tenant);
+    }
+
+    void onUnlocked(RecordRange range) {
+        Tenant tenant = of(range.tenant);
+        tenant.lockedRecords -= range.count();
+        update(tenant);
+    }
+
+    /** Records that a range starts (1) or stops (-1) waiting for its due time. */
+    void onWaiting(RecordRange range, int change) {
+        Tenant tenant = of(range.tenant);
+        tenant.waitingRanges += change;
+        update(tenant);
+    }
+
+    private void update(Tenant tenant) {
+        if (!tenant.inRotation && !tenant.ready.isEmpty()) {
+            tenant.inRotation = true;
+            rotation.add(tenant);
+        }
+        if (tenant.hasRecords()
+                && tenant.ready.size() <= share() / 4
+                && tenant.waitingRanges < MAX_WAITING_RANGES - MAX_SHARE) {
+            starving.add(tenant);
+        } else if (!starving.isEmpty()) {
+            starving.remove(tenant);
+        }
+        if (tenant.isUnused()) {
+            byHash.remove(tenant.hash);
+        }
+    }
+
+    private int share() {
+        return Math.max(MIN_SHARE, Math.min(MAX_SHARE, SHARED_RANGES / (1 + trailing.size())));
+    }
+
+    private boolean isFull(Tenant tenant) {
+        int limit = rotation.size() > SHARED_RANGES / MIN_SHARE ? MIN_SHARE : share();
+        return tenant.ready.size() >= limit || tenant.waitingRanges >= MAX_WAITING_RANGES;
+    }
+
+    /** Adds an item to the trail of its tenant. Returns false if the tenant has no trail and room for the item. */
+    boolean postpone(ScanResult found, int item) {
+        Tenant tenant = found.tenant(item) == ScanResult.NONE ? null : byHash.get(found.tenant(item));
+        if (tenant == null || !(tenant.hasRecords() || isFull(tenant))) {
+            return false;
+        }
+        tenant.extend(found.offset(item), found.lastOffset(item));
+        trailing.add(tenant);
+        changes.put(tenant);
+        return true;
+    }
+
+    /** Returns the tenant whose turn it is to be rescanned, or null. */
+    Trail nextStarving() {
+        return Trail.takeTurn(starving);
+    }
+
+    boolean hasStarving() {
+        return !starving.isEmpty();
+    }
+
+    /** Admits the records of every tenant whose trail starts within the rescanned offsets. */
+    void onRescan(ScanResult found, Admission admission) {
+        for (int i = 0; i < found.size() && !trailing.isEmpty(); i++) {
+            Tenant tenant = byHash.get(found.tenant(i));
+            if (tenant != null && tenant.expects(found, i) && !found.isUnorderedDelay(i)) {
+                tenant.position = Math.max(tenant.position, found.offset(i));
+                long last = Math.min(tenant.last, found.lastOffset(i));
+                tenant.full = isFull(tenant) || !admission.admit(i, tenant.position, last);
+                if (!tenant.full) {
+                    tenant.records = Math.max(0, tenant.records - (last - tenant.position + 1));
+                    tenant.position = last + 1;
+                }
+            }
+        }
+        for (Iterator<Tenant> each = trailing.iterator(); each.hasNext(); ) {
+            Tenant tenant = each.next();
+            if (tenant.endRescan(found)) {
+                tenant.from = tenant.position;
+                tenant.store(changes);
+                if (!tenant.hasRecords()) {
+                    each.remove();
+                }
+                update(tenant);
+                if (isFull(tenant)) {
+                    starving.remove(tenant);
+                }
+            }
+        }
+    }
+
+    long readyRecords() {
+        return readyRecords;
+    }
+
+    int readyTenants() {
+        return rotation.size();
+    }
+
+    Collection<Tenant> trailing() {
+        return trailing;
+    }
+
+    long heapBytes() {
+        return (long) TENANT_BYTES * byHash.size();
+    }
+}

@@ -1,0 +1,125 @@
+package io.braid.broker.queue.read;
+
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.records.RecordStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+
+/**
+ * Collects the batches for one delivery from a partition. A batch is sent as stored unless few of its records are
+ * selected; those are then extracted into an uncompressed batch. Used by one thread.
+ */
+final class DeliveryBatches implements AutoCloseable {
+    private static final int MAX_FIRST_BYTES = 1 << 20;
+    /** The largest size of a record's length, attributes, timestamp and offset. */
+    private static final int PREFIX_BYTES = 21;
+
+    private final Selection selection;
+    private final int maxBytes;
+    private final boolean mayDecompress;
+    private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
+    /** Null until the first batch, and after {@link #finish}. */
+    private ByteBuf out;
+    /** The number of records extracted from the current batch, or -1 once they are larger than that batch. */
+    private int extracted;
+
+    DeliveryBatches(Selection selection, int maxBytes, boolean mayDecompress) {
+        this.selection = selection;
+        this.maxBytes = maxBytes;
+        this.mayDecompress = mayDecompress;
+    }
+
+    /** Returns false if there is no room for the batch. */
+    boolean add(SourceBatch batch) throws IOException {
+        if (out == null) {
+            long expected = selection.count(0, Long.MAX_VALUE) * (1 + batch.sizeInBytes() / Math.max(1, batch.count()));
+            out = PooledByteBufAllocator.DEFAULT.directBuffer(
+                    (int) Math.min(MAX_FIRST_BYTES, BatchHeader.SIZE + expected + expected / 4));
+        }
+        int start = out.writerIndex();
+        long selected = selection.count(batch.firstOffset(), batch.lastOffset());
+        boolean few = BatchHeader.compression(batch.bytes(), batch.at()) == 0
+                ? 2 * selected < batch.count()
+                : mayDecompress && 8 * selected < batch.count();
+        if (few || !batch.isDense()) {
+            extract(batch);
+        } else {
+            selection.onFound(batch.firstOffset(), batch.lastOffset());
+            copy(batch);
+        }
+        if (start > 0 && out.writerIndex() > maxBytes) {
+            out.writerIndex(start);
+            selection.onFull(batch.offset());
+            return false;
+        }
+        return true;
+    }
+
+    private void copy(SourceBatch batch) {
+        out.writeBytes(batch.bytes().slice(batch.at(), batch.sizeInBytes()));
+    }
+
+    private void extract(SourceBatch batch) throws IOException {
+        int start = out.writerIndex();
+        long baseTimestamp = BatchHeader.baseTimestamp(batch.bytes(), batch.at());
+        out.writeBytes(batch.bytes().slice(batch.at(), BatchHeader.SIZE));
+        extracted = 0;
+        QueueLog.forEachRecord(selection, batch, (offset, source, record) -> {
+            selection.onFound(offset, offset);
+            if (extracted < 0 || (long) out.writerIndex() - start + record.sizeInBytes() > batch.sizeInBytes()) {
+                extracted = -1;
+            } else {
+                write(record, record.timestamp() - baseTimestamp);
+                extracted++;
+            }
+        });
+        if (extracted > 0) {
+            ByteBuffer written = out.nioBuffer(start, out.writerIndex() - start);
+            BatchHeader.setCompression(written, 0, 0, written.limit());
+            BatchHeader.setRecords(written, 0, 0, baseTimestamp, BatchHeader.maxTimestamp(written, 0), extracted);
+        } else {
+            out.writerIndex(start);
+            if (extracted < 0) {
+                copy(batch);
+            }
+        }
+    }
+
+    private void write(RecordStream record, long timestampDelta) throws IOException {
+        ByteUtils.writeVarint(
+                1
+                        + ByteUtils.sizeOfVarlong(timestampDelta)
+                        + ByteUtils.sizeOfVarint(record.offsetDelta())
+                        + record.remaining(),
+                prefix.clear());
+        ByteUtils.writeVarlong(timestampDelta, prefix.put((byte) 0));
+        ByteUtils.writeVarint(record.offsetDelta(), prefix);
+        out.writeBytes(prefix.flip());
+        record.transfer(record.remaining(), out::writeBytes);
+    }
+
+    /** Returns the batches, which the caller then owns. */
+    FetchedRecords finish() {
+        if (out == null || !out.isReadable()) {
+            return FetchedRecords.EMPTY;
+        }
+        if (out.capacity() > 2L * out.writerIndex()) {
+            out.capacity(out.writerIndex()); // the response is charged by its size, and may wait a long time
+        }
+        FetchedRecords records = FetchedRecords.of(List.of(new FetchedRecords.Bytes(out)));
+        out = null;
+        return records;
+    }
+
+    @Override
+    public void close() {
+        if (out != null) {
+            out.release();
+        }
+    }
+}

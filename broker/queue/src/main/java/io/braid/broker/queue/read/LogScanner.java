@@ -1,0 +1,161 @@
+package io.braid.broker.queue.read;
+
+import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.queue.core.Scan;
+import io.braid.broker.queue.core.ScanResult;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
+/** Runs one {@link Scan}. It decompresses a batch only for keys, delay headers or the gaps of compaction. Used by one thread. */
+public final class LogScanner {
+    /** The log bytes that a scan may read for each item that it may return. */
+    private static final int BYTES_PER_ITEM = 256;
+
+    private static final int MAX_READ_BYTES = 1 << 20;
+
+    private final QueueLog log;
+    private final Scan scan;
+    private final Scan.Mode mode;
+    private final ToLongFunction<Uuid> retentionMs;
+    private final ScanResult result;
+    private final LaneHash hash = new LaneHash();
+    private final BufferSupplier buffers = BufferSupplier.create();
+    private final long endOffset;
+    /** The offset before which the scan stopped, or -1. */
+    private long stoppedAt = -1;
+
+    private boolean held;
+
+    // The retention of the last topic that had a delay header.
+    private Uuid retainedTopic;
+    private long retainedMs;
+
+    /** @param retentionMs returns the time for which a topic keeps records, or -1 if there is no limit */
+    public LogScanner(QueueLog log, Scan scan, ToLongFunction<Uuid> retentionMs) {
+        this.log = log;
+        this.scan = scan;
+        this.mode = scan.mode();
+        this.retentionMs = retentionMs;
+        result = new ScanResult(scan);
+        endOffset = Math.min(scan.endOffset(), log.snapshot.highWatermark());
+    }
+
+    /** Returns whether a scan needs more than the headers of batches. */
+    public static boolean readsRecords(Scan.Mode mode) {
+        return mode.delays() || mode.ordering() == QueueOrdering.KEY;
+    }
+
+    public ScanResult run() throws IOException {
+        if (scan.kind() != Scan.Kind.FORWARD && endOffset < scan.endOffset()) {
+            throw new SegmentDeletedException("the high watermark is below the cursor");
+        }
+        int maxBytes = (int) Math.min(MAX_READ_BYTES, (long) scan.maxItems() * BYTES_PER_ITEM);
+        long next = scan.fromOffset();
+        boolean reads = true;
+        while (reads && next < endOffset) {
+            long reached = log.forEach(next, endOffset, maxBytes, this::visit);
+            next = stoppedAt >= 0 ? stoppedAt : reached;
+            reads = stoppedAt < 0 && scan.kind() == Scan.Kind.DELAYED;
+        }
+        return result.finish(next, log.snapshot.logStartOffset(), next < endOffset && !held);
+    }
+
+    private boolean visit(SourceBatch batch) throws IOException {
+        long first = Math.max(batch.firstOffset(), scan.fromOffset());
+        long last = Math.min(batch.lastOffset(), endOffset - 1);
+        boolean view = log.topic.isView();
+        if (first > last || batch.count() == 0 || (view && batch.topic().equals(mode.deadLetterTopic()))) {
+            return true;
+        }
+        held = batch.open() && scan.kind() == Scan.Kind.FORWARD;
+        if (held || result.isFull()) {
+            return stopAt(first);
+        }
+        long tenant = view ? hash.ofTenant(log.topic.viewOf(), batch.topic()) : ScanResult.NONE;
+        long partitionLane = mode.ordering() == QueueOrdering.NONE
+                ? ScanResult.NONE
+                : hash.ofPartition(batch.topicId(), batch.partition());
+        int recordBytes = batch.sizeInBytes() / batch.count();
+        if (readsRecords(mode) || !batch.isDense()) {
+            return visitRecords(batch, first, last, partitionLane, tenant);
+        }
+        if (partitionLane == ScanResult.NONE) {
+            result.add(first, (int) (last - first + 1), recordBytes, ScanResult.NONE, tenant, ScanResult.NONE);
+            return true;
+        }
+        for (long offset = first; offset <= last; offset++) {
+            if (result.isFull()) {
+                return stopAt(offset);
+            }
+            result.add(offset, 1, recordBytes, partitionLane, tenant, ScanResult.NONE);
+        }
+        return true;
+    }
+
+    private boolean visitRecords(SourceBatch batch, long first, long last, long partitionLane, long tenant)
+            throws IOException {
+        int recordBytes = batch.sizeInBytes() / batch.count();
+        long runEnd = -1;
+        try (RecordStream record = RecordStream.ofStored(batch.bytes(), batch.at(), buffers)) {
+            while (record.next() && batch.offset() + record.offsetDelta() <= last) {
+                long offset = batch.offset() + record.offsetDelta();
+                if (offset < first) {
+                    continue;
+                }
+                long lane = readLane(record, partitionLane);
+                long dueMs = mode.delays() ? readDueMs(batch, record) : ScanResult.NONE;
+                boolean plain = lane == ScanResult.NONE && dueMs == ScanResult.NONE;
+                if (scan.kind() == Scan.Kind.DELAYED && dueMs == ScanResult.NONE) {
+                    continue;
+                }
+                if (plain && offset == runEnd) {
+                    result.extendLast();
+                } else if (result.isFull()) {
+                    return stopAt(offset);
+                } else {
+                    result.add(offset, 1, recordBytes, lane, tenant, dueMs);
+                }
+                runEnd = plain ? offset + 1 : -1;
+            }
+        }
+        return true;
+    }
+
+    private long readLane(RecordStream record, long partitionLane) throws IOException {
+        if (mode.ordering() == QueueOrdering.KEY) {
+            return hash.ofKey(partitionLane, record);
+        }
+        record.skipField();
+        return partitionLane;
+    }
+
+    private long readDueMs(SourceBatch batch, RecordStream record) throws IOException {
+        DelayHeader header = DelayHeader.read(record);
+        if (header == null) {
+            return ScanResult.NONE;
+        }
+        if (!batch.topicId().equals(retainedTopic)) {
+            retainedTopic = batch.topicId();
+            retainedMs = retentionMs.applyAsLong(retainedTopic);
+        }
+        long timestampMs = record.timestamp();
+        long dueMs = header.dueMs(timestampMs);
+        if (retainedMs >= 0 && timestampMs >= 0 && dueMs - timestampMs > retainedMs) {
+            dueMs = -dueMs;
+        }
+        if (dueMs < 0 && result.problem().isEmpty()) {
+            result.report("Offset " + record.offset() + " of " + batch.topic() + "-" + batch.partition()
+                    + " has an invalid delay. " + header.problem(timestampMs));
+        }
+        return dueMs;
+    }
+
+    private boolean stopAt(long offset) {
+        stoppedAt = offset;
+        return false;
+    }
+}

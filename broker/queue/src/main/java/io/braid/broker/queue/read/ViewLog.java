@@ -1,0 +1,52 @@
+package io.braid.broker.queue.read;
+
+import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.view.ViewedLog;
+import io.braid.image.TopicImage;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.io.IOException;
+import org.apache.kafka.common.Uuid;
+
+/** The {@link QueueLog} of a view's partition. */
+final class ViewLog extends QueueLog {
+    private final ViewedLog log;
+
+    ViewLog(TopicImage topic, int partition, PartitionSnapshot snapshot) {
+        super(topic, partition, snapshot);
+        log = (ViewedLog) snapshot.view().orElseThrow();
+    }
+
+    @Override
+    public FetchedRecords select(Selection selection, int maxBytes, boolean mayDecompress) throws IOException {
+        return log.batches()
+                .select(
+                        selection,
+                        Math.min(selection.endOffset(), snapshot.highWatermark()),
+                        maxBytes,
+                        PooledByteBufAllocator.DEFAULT);
+    }
+
+    @Override
+    long countFrom(long offset) throws IOException {
+        return log.count(offset, snapshot.highWatermark());
+    }
+
+    @Override
+    long forEach(long fromOffset, long endOffset, int maxBytes, SourceBatch.Visitor visitor) throws IOException {
+        return log.batches().forEach(fromOffset, endOffset, maxBytes, (batch, name, logStartOffset, open) -> {
+            long deleted = Math.max(0, logStartOffset - BatchHeader.baseOffset(batch.bytes(), batch.at()));
+            return deleted > BatchHeader.lastOffsetDelta(batch.bytes(), batch.at())
+                    || visitor.visit(new SourceBatch(
+                            batch.bytes(),
+                            batch.at(),
+                            batch.offset(),
+                            batch.offset() + deleted,
+                            new Uuid(batch.topicIdMsb(), batch.topicIdLsb()),
+                            name,
+                            batch.partition(),
+                            open));
+        });
+    }
+}

@@ -1,0 +1,118 @@
+package io.braid.broker.view;
+
+import io.braid.broker.shard.SharedLogSnapshot;
+import io.braid.broker.shard.replica.LogStarts;
+import io.braid.log.read.LogOffsets;
+import io.braid.log.read.LogOrderReader;
+import io.braid.log.read.OrderedBatch;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.ByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.Uuid;
+
+/** Gives a queue random access to a view's records in one snapshot of a shard. Used by one thread; every read blocks. */
+public final class ViewBatches {
+    /** The first read after a seek covers about twice the distance between two marks of a segment's index. */
+    private static final int FIRST_READ_BYTES = 32 << 10;
+
+    /** A seek is cheaper than reading past this many offsets. */
+    private static final int SEEK_OFFSETS = 256;
+
+    private static final int EXPECTED_RESPONSE_BYTES = 16 << 10;
+
+    /** Receives the stored batches of a view, other than markers. */
+    @FunctionalInterface
+    public interface Visitor {
+        /**
+         * Returns false to stop.
+         *
+         * @param logStartOffset the first existing offset of the batch's partition
+         * @param open whether the batch follows its partition's last stable offset; only known if aborted batches are skipped
+         */
+        boolean visit(OrderedBatch batch, String topic, long logStartOffset, boolean open) throws IOException;
+    }
+
+    private final ViewReader reader;
+    private final SharedLogSnapshot sharedLog;
+    private final ViewTopics topics;
+
+    ViewBatches(ViewReader reader, SharedLogSnapshot sharedLog) {
+        this.reader = reader;
+        this.sharedLog = sharedLog;
+        topics = reader.topics(sharedLog);
+    }
+
+    /**
+     * Visits the batches that overlap a range of committed offsets. Skips aborted batches if the reader uses {@code read_committed}.
+     *
+     * @param maxBytes the approximate number of log bytes to scan
+     * @return the offset to continue from, unless the visitor stopped the read
+     */
+    public long forEach(long fromOffset, long endOffset, int maxBytes, Visitor visitor) throws IOException {
+        ViewTransactions transactions = reader.transactions(sharedLog);
+        try (LogStarts.Reader starts = sharedLog.starts().reader()) {
+            return read(fromOffset, endOffset, maxBytes, next -> {
+                ByteBuffer stored = next.bytes();
+                if (BatchHeader.isControl(stored, next.at())
+                        || !topics.contains(next.topicIdMsb(), next.topicIdLsb())) {
+                    return true;
+                }
+                ViewTransactions.Outcome outcome =
+                        transactions == null || !BatchHeader.isTransactional(stored, next.at())
+                                ? ViewTransactions.Outcome.COMMITTED
+                                : transactions.of(
+                                        new Uuid(next.topicIdMsb(), next.topicIdLsb()),
+                                        next.partition(),
+                                        stored,
+                                        next.at(),
+                                        topics.expected());
+                return switch (outcome) {
+                    case ABORTED, DELETED -> true;
+                    case COMMITTED, OPEN ->
+                        visitor.visit(
+                                next,
+                                topics.name(),
+                                starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition()),
+                                outcome == ViewTransactions.Outcome.OPEN);
+                };
+            });
+        }
+    }
+
+    /** Returns the selected records below a committed offset as a consumer of the view sees them. The first record may exceed {@code maxBytes}. */
+    public FetchedRecords select(OffsetSelection selection, long endOffset, int maxBytes, ByteBufAllocator alloc)
+            throws IOException {
+        BatchPacker packer = new BatchPacker(alloc, maxBytes, EXPECTED_RESPONSE_BYTES);
+        boolean done = false;
+        try (LogStarts.Reader starts = sharedLog.starts().reader()) {
+            long offset = selection.ceiling(0);
+            ViewPass pass = new ViewPass(packer, topics, starts, offset, null, reader.isAsStored(), selection);
+            while (offset < endOffset && !pass.isStopped()) {
+                offset = selection.ceiling(read(offset, endOffset, FIRST_READ_BYTES, next -> {
+                    long distance = selection.ceiling(next.offset())
+                            - next.offset()
+                            - BatchHeader.lastOffsetDelta(next.bytes(), next.at());
+                    return distance > 0 ? distance < SEEK_OFFSETS : pass.take(next);
+                }));
+            }
+            if (pass.isStopped()) {
+                selection.onFull(pass.nextOffset());
+            }
+            done = true;
+            return packer.finish();
+        } finally {
+            if (!done) {
+                packer.drop();
+            }
+        }
+    }
+
+    private long read(long fromOffset, long endOffset, int maxBytes, LogOrderReader.Sink sink) throws IOException {
+        LogOffsets offsets = sharedLog.offsets();
+        long entryEnd = offsets.of(offsets.lsn(endOffset - 1) + 1);
+        return Math.min(
+                endOffset, sharedLog.entries().read(reader.log(), fromOffset, entryEnd, maxBytes, topics, sink));
+    }
+}
