@@ -1,0 +1,312 @@
+package io.braid.broker.queue.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.QueueSettings;
+import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.coordinator.Decision;
+import io.braid.broker.coordinator.DeferredResponse;
+import io.braid.broker.coordinator.FutureReply;
+import io.braid.broker.queue.core.DeadLetterBatch.Destination;
+import io.braid.broker.queue.store.QueueRecord;
+import io.braid.broker.queue.store.QueueRecordFormat;
+import io.braid.broker.share.Acknowledgement;
+import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
+import static io.braid.broker.share.Acknowledgement.Type.REJECT;
+import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
+import static io.braid.broker.share.Acknowledgement.Type.RENEW;
+import static io.braid.broker.share.Acknowledgement.Type.RETURN;
+import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueEvents;
+import io.braid.broker.share.QueueId;
+import io.braid.broker.share.QueueStatus;
+import io.braid.broker.share.QueueWaiter;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.MetadataRecord;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.TopicImage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** One queue on a modeled log. Its state passes through the stored format, and its I/O completes only when the test says so. */
+final class QueueFixture implements QueueIo {
+    private static final QueueRecordFormat FORMAT = new QueueRecordFormat();
+    private static final TopicImage TOPIC = topic(1, "jobs", Map.of());
+    private static final TopicImage VIEW = topic(2, "all", Map.of(TopicImage.VIEW_OF, "t."));
+    private static final TopicImage DEAD = topic(3, "dlq.jobs", Map.of());
+    private static final ClusterImage IMAGE = ClusterImage.EMPTY.apply(
+            1,
+            Stream.of(TOPIC, VIEW, DEAD)
+                    .<MetadataRecord>map(MetadataRecord.TopicCreated::new)
+                    .toList());
+
+    record Job(long key, long tenant, long dueMs) {}
+
+    final class Worker implements QueueWaiter {
+        final String name;
+        int wakes;
+
+        Worker(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public QueueId queue() {
+            return id;
+        }
+
+        @Override
+        public boolean wake() {
+            wakes++;
+            return true;
+        }
+
+        Acquisition tryFetch(int maxRecords) {
+            return call(c -> c.acquire(
+                            new QueueDelivery.Demand(name, "User:ANONYMOUS", maxRecords, Integer.MAX_VALUE, true),
+                            List.of(this)))
+                    .get(0);
+        }
+
+        /** Completes all I/O before it gives up. */
+        List<Long> fetch(int maxRecords) {
+            completeIo();
+            List<Long> offsets = offsets(tryFetch(maxRecords));
+            completeIo();
+            return offsets.isEmpty() ? offsets(tryFetch(maxRecords)) : offsets;
+        }
+
+        Errors acknowledge(Acknowledgement.Type type, List<Long> offsets) {
+            return call(c -> c.acknowledge(
+                    id,
+                    name,
+                    offsets.stream()
+                            .map(offset -> new Acknowledgement(offset, offset, type))
+                            .toList()));
+        }
+
+        /** Accepts all records that can be delivered now, and returns them. */
+        List<Long> drain() {
+            List<Long> all = new ArrayList<>();
+            for (List<Long> some = fetch(500); !some.isEmpty(); some = fetch(500)) {
+                assertThat(acknowledge(ACCEPT, some)).isEqualTo(Errors.NONE);
+                all.addAll(some);
+            }
+            return all;
+        }
+    }
+
+    final QueueId id;
+    final List<Job> log = new ArrayList<>();
+    final List<QueueRecord> stateLog = new ArrayList<>();
+    final List<Long> deadLetters = new ArrayList<>();
+    final ArrayDeque<Runnable> io = new ArrayDeque<>();
+    long nowMs = 1_000_000;
+    int attempts = 5;
+    int maxLocks = 2000;
+    long startAgeMs = QueueSettings.EARLIEST;
+    QueueOrdering ordering = QueueOrdering.NONE;
+    QueueSettings.Backoff backoff = QueueSettings.Backoff.NONE;
+    boolean deadLetterTopic;
+    /** The response to a batch of dead letters. The batch is stored even if this is a timeout. */
+    Errors sendResult = Errors.NONE;
+
+    CoordinatorMemory memory;
+    QueueCore core;
+
+    private final long budgetBytes;
+    private final Map<Destination, List<Long>> sent = new HashMap<>();
+    private long producerIds;
+    private Runnable onNewRecords;
+    private boolean armed;
+
+    QueueFixture(boolean view, long budgetBytes) {
+        id = new QueueId("workers", (view ? VIEW : TOPIC).id(), 0);
+        this.budgetBytes = budgetBytes;
+        failOver();
+    }
+
+    private static TopicImage topic(int id, String name, Map<String, String> configs) {
+        return new TopicImage(
+                new Uuid(id, id), name, 1, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.of(configs));
+    }
+
+    static List<Long> offsets(Acquisition acquisition) {
+        return acquisition.ranges().stream()
+                .flatMap(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
+                        .boxed())
+                .toList();
+    }
+
+    void produce(int count) { produce(count, i -> new Job(0, 0, 0)); }
+
+void produce(int count, IntFunction<Job> jobs) {
+        IntStream.range(0, count).mapToObj(jobs).forEach(log::add);
+        if (armed) {
+            armed = false;
+            onNewRecords.run();
+        }
+    }
+
+    void failOver() {
+        if (core != null) {
+            core.onUnload(Errors.NOT_COORDINATOR);
+        }
+        memory = new CoordinatorMemory(budgetBytes, 2 * budgetBytes, false);
+        core = new QueueCore(
+                new QueueCore.Environment(
+                        (image, group) -> new QueueSettings(
+                                30_000,
+                                attempts,
+                                maxLocks,
+                                maxLocks / 2,
+                                true,
+                                startAgeMs,
+                                false,
+                                ordering,
+                                true,
+                                backoff,
+                                new QueueSettings.DeadLetters(deadLetterTopic ? DEAD.name() : "", false)),
+                        (queue, listener) -> {
+                            onNewRecords = listener;
+                            return this;
+                        },
+                        task -> io.add(() -> run(c -> task.run())),
+                        QueueEvents.NONE),
+                memory.open());
+        stateLog.forEach(core::apply);
+        core.onLoaded(IMAGE, nowMs);
+    }
+
+    /** Writes a snapshot, and deletes the log before an earlier index. */
+    void snapshot(int keptFrom) {
+        core.state().keys().forEach(key -> core.state().snapshot(key, this::append));
+        stateLog.subList(0, keptFrom).clear();
+    }
+
+    void advance(long ms) {
+        nowMs += ms;
+        if (core.nextDeadlineMs() <= nowMs) {
+            commit(core.tick(IMAGE, nowMs));
+        }
+    }
+
+    void completeIo() {
+        for (int steps = 0; !io.isEmpty(); steps++) {
+            if (steps > 100_000) {
+                throw new AssertionError("the queue never stops scanning");
+            }
+            io.remove().run();
+        }
+    }
+
+    QueueStatus status() {
+        return call(c -> c.describe(id.group(), Set.of())).get(0).status();
+    }
+
+    long redrive() {
+        return call(c -> c.redrive(id.group(), Set.of()));
+    }
+
+    void run(Consumer<QueueCore> operation) {
+        call(c -> {
+            operation.accept(c);
+            return true;
+        });
+    }
+
+    <T> T call(Function<QueueCore, T> operation) {
+        FutureReply<T> reply = new FutureReply<>();
+        commit(core.decide(new QueueRequest<>(operation, reply), IMAGE, nowMs));
+        return reply.future().join();
+    }
+
+    private void commit(Decision<QueueRecord, QueueRequest<?>> decision) {
+        decision.records().forEach(this::append);
+        decision.responses().forEach(DeferredResponse::send);
+    }
+
+    private void append(QueueRecord record) {
+        stateLog.add(FORMAT.read(FORMAT.key(record), FORMAT.value(record)));
+    }
+
+    private <T> CompletableFuture<T> later(Supplier<T> result) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        io.add(() -> future.complete(result.get()));
+        return future;
+    }
+
+    @Override
+    public CompletableFuture<Long> findOffset(long timestampMs) {
+        return later(() -> timestampMs == QueueSettings.LATEST ? log.size() : 0L);
+    }
+
+    /** Batches have 40 records. */
+    @Override
+    public CompletableFuture<ScanResult> scan(Scan scan) {
+        return later(() -> {
+            armed |= scan.kind() == Scan.Kind.FORWARD;
+            ScanResult found = new ScanResult(scan);
+            long end = Math.min(scan.endOffset(), log.size());
+            long offset = scan.fromOffset();
+            for (; offset < end && !found.isFull(); offset++) {
+                Job job = log.get((int) offset);
+                long lane = scan.mode().ordering() == QueueOrdering.NONE ? 0 : job.key();
+                int last = found.size() - 1;
+                if (last >= 0
+                        && offset % 40 != 0
+                        && (lane | job.dueMs() | found.lane(last) | found.dueMs(last)) == 0
+                        && found.tenant(last) == job.tenant()) {
+                    found.extendLast();
+                } else {
+                    found.add(offset, 1, 100, lane, job.tenant(), job.dueMs());
+                }
+            }
+            return found.finish(offset, 0, offset < end);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Destination> findDestination(String topic, Optional<Destination> previous) {
+        return later(() -> previous.orElseGet(() -> new Destination(DEAD.id(), 0, producerIds++, 0)));
+    }
+
+    @Override
+    public CompletableFuture<Errors> send(DeadLetterBatch batch) {
+        List<Long> offsets = offsets(Acquisition.of(
+                batch.letters().stream().map(DeadLetterBatch.Letters::range).toList(), null));
+        return later(() -> {
+            if (sendResult == Errors.NONE || sendResult == Errors.REQUEST_TIMED_OUT) {
+                if (sent.putIfAbsent(batch.destination(), offsets) == null) {
+                    deadLetters.addAll(offsets);
+                }
+                assertThat(offsets).as("a resent batch").isEqualTo(sent.get(batch.destination()));
+            }
+            return sendResult;
+        });
+    }
+
+    @Override
+    public void warn(String problem) {}
+
+    @Override
+    public void close() {}
+}
