@@ -1,5 +1,9 @@
 package io.braid.broker.queue.core;
 
+import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
+import static io.braid.broker.share.Acknowledgement.Type.REJECT;
+import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
+import static io.braid.broker.share.Acknowledgement.Type.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.QueueOrdering;
@@ -7,18 +11,12 @@ import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.core.QueueFixture.Job;
 import io.braid.broker.queue.core.QueueFixture.Worker;
-import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
-import static io.braid.broker.share.Acknowledgement.Type.REJECT;
-import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
-import static io.braid.broker.share.Acknowledgement.Type.RENEW;
-import static io.braid.broker.share.Acknowledgement.Type.RETURN;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntFunction;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

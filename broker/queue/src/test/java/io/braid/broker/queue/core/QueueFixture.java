@@ -1,5 +1,6 @@
 package io.braid.broker.queue.core;
 
+import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.QueueOrdering;
@@ -12,11 +13,6 @@ import io.braid.broker.queue.core.DeadLetterBatch.Destination;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.QueueRecordFormat;
 import io.braid.broker.share.Acknowledgement;
-import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
-import static io.braid.broker.share.Acknowledgement.Type.REJECT;
-import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
-import static io.braid.broker.share.Acknowledgement.Type.RENEW;
-import static io.braid.broker.share.Acknowledgement.Type.RETURN;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
@@ -156,9 +152,11 @@ final class QueueFixture implements QueueIo {
                 .toList();
     }
 
-    void produce(int count) { produce(count, i -> new Job(0, 0, 0)); }
+    void produce(int count) {
+        produce(count, i -> new Job(0, 0, 0));
+    }
 
-void produce(int count, IntFunction<Job> jobs) {
+    void produce(int count, IntFunction<Job> jobs) {
         IntStream.range(0, count).mapToObj(jobs).forEach(log::add);
         if (armed) {
             armed = false;

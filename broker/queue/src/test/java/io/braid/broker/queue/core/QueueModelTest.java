@@ -1,17 +1,17 @@
 package io.braid.broker.queue.core;
 
-import io.braid.broker.share.Acknowledgement;
+import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
+import static io.braid.broker.share.Acknowledgement.Type.REJECT;
+import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
+import static io.braid.broker.share.Acknowledgement.Type.RENEW;
+import static io.braid.broker.share.Acknowledgement.Type.RETURN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.queue.core.QueueFixture.Job;
 import io.braid.broker.queue.core.QueueFixture.Worker;
-import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
-import static io.braid.broker.share.Acknowledgement.Type.REJECT;
-import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
-import static io.braid.broker.share.Acknowledgement.Type.RENEW;
-import static io.braid.broker.share.Acknowledgement.Type.RETURN;
+import io.braid.broker.share.Acknowledgement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,26 +1,19 @@
 package io.braid.broker.queue.core;
 
-import io.braid.broker.share.Acknowledgement;
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.ByteBuffer;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.protocol.Errors;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.queue.core.QueueFixture.Job;
+import io.braid.broker.queue.store.QueueRecordFormat;
+import io.braid.broker.queue.store.Row;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
+import java.nio.ByteBuffer;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import java.nio.file.Path;
-import io.braid.broker.config.QueueOrdering;
-import io.braid.broker.queue.store.QueueRecordFormat;
-import io.braid.broker.config.QueueSettings;
-import io.braid.broker.queue.store.Row;
-import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.Test;
 import org.apache.kafka.common.utils.Utils;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.braid.broker.queue.core.QueueFixture.Job;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Continues a queue from the records that {@code metadata.version} 12 wrote for it. They have rows of every table. */
 class StoredQueueTest {
@@ -36,15 +29,20 @@ class StoredQueueTest {
         queue.produce(1100, i -> new Job(2 + i, 2, 0));
     }
 
-
     /** Offset 0 was accepted, 1 is being redriven, 2 is being dead-lettered, and 3 has a backoff of 30 s. */
     @Test
     void continuesWhereItStopped() throws IOException {
         try (InputStream in = getClass().getResourceAsStream("/metadata-version-12-queue.bin")) {
-            MemoryRecords.readableRecords(ByteBuffer.wrap(in.readAllBytes())).records().forEach(record ->
-                    queue.stateLog.add(new QueueRecordFormat().read(Utils.toArray(record.key()), Utils.toArray(record.value()))));
+            MemoryRecords.readableRecords(ByteBuffer.wrap(in.readAllBytes()))
+                    .records()
+                    .forEach(record -> queue.stateLog.add(
+                            new QueueRecordFormat().read(Utils.toArray(record.key()), Utils.toArray(record.value()))));
         }
-        assertThat(queue.stateLog.stream().flatMap(record -> record.rows().stream()).map(Row::table).distinct()).hasSize(8);
+        assertThat(queue.stateLog.stream()
+                        .flatMap(record -> record.rows().stream())
+                        .map(Row::table)
+                        .distinct())
+                .hasSize(8);
 
         queue.failOver();
 
