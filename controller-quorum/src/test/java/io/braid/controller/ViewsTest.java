@@ -9,6 +9,7 @@ import io.braid.controller.Command.NewPartitions;
 import io.braid.controller.CommandResult.Item;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
 import io.braid.image.PoolClass;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -247,5 +249,48 @@ class ViewsTest {
                 PoolPolicy.DEFAULT,
                 false);
         assertThat(command.sinceMetadataVersion()).isEqualTo(MetadataVersion.PREFIXES);
+    }
+
+    private Item createQueueState() {
+        return create(new NewTopic(
+                        new Uuid(nextId++, 5),
+                        Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+                        50,
+                        NewTopic.DEFAULT_COUNT,
+                        true,
+                        true,
+                        Configs.of(Map.of("cleanup.policy", "compact"))))
+                .get(0);
+    }
+
+    @Test
+    void queueStateFollowsEveryShardAndDoesNotAffectViews() {
+        assertThat(createQueueState().error()).isEqualTo(Errors.NONE);
+        List<Integer> before = shards(topic(Topic.SHARE_GROUP_STATE_TOPIC_NAME));
+        assertThat(before).isEqualTo(ordinaryShards());
+
+        brokers.join(2);
+        brokers.join(3);
+        create("grows-the-pool", Map.of());
+        create("compacted", Map.of("cleanup.policy", "compact"));
+        create(NewTopic.of(new Uuid(99, 1), "other-pool", 1, 2, Map.of()));
+
+        assertThat(shards(topic(Topic.SHARE_GROUP_STATE_TOPIC_NAME)))
+                .startsWith(before.toArray(Integer[]::new))
+                .containsExactlyInAnyOrderElementsOf(
+                        image().shards().stream().map(ShardImage::id).toList());
+        assertThat(createView("underscores", "_").error()).isEqualTo(Errors.NONE);
+        assertThat(shards(topic("underscores"))).allMatch(shard -> ShardImage.poolId(shard) == 0);
+    }
+
+    @Test
+    void enablingShareGroupsDeletesAManuallyCreatedQueueState() {
+        brokers = new Brokers(1, MetadataVersion.MIRRORING);
+        assertThat(createQueueState().partitionCount()).isEqualTo(50);
+
+        brokers.controller().apply(new Command.RaiseMetadataVersion(MetadataVersion.SHARE_GROUPS, false));
+
+        assertThat(createQueueState().partitionCount())
+                .isEqualTo(image().shards().size());
     }
 }

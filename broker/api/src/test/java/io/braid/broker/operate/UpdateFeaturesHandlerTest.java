@@ -50,6 +50,9 @@ class UpdateFeaturesHandlerTest {
         "transaction.version, 3, 1",
         "transaction.version, -1, 2",
         "transaction.version, 1, 1",
+        "share.version, 3, 1",
+        "share.version, 0, 2",
+        "share.version, 1, 2",
     })
     void unsupportedLevelIsAnInvalidUpdateVersion(String feature, short level, byte upgradeType) {
         for (int version = 0; version <= 2; version++) {
@@ -64,6 +67,13 @@ class UpdateFeaturesHandlerTest {
             assertThat(response.errorMessage()).isNotBlank();
             assertThat(response.results()).isEmpty();
         }
+    }
+
+    @Test
+    void enablingShareGroupsAgainSucceeds() {
+        FeatureUpdateKey enable =
+                new FeatureUpdateKey().setFeature("share.version").setMaxVersionLevel((short) 1);
+        assertThat(Errors.forCode(update(2, enable).errorCode())).isEqualTo(Errors.NONE);
     }
 
     @Test

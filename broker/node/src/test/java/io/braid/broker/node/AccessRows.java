@@ -60,6 +60,7 @@ import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -70,6 +71,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -80,6 +82,9 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -106,6 +111,8 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -138,6 +145,7 @@ final class AccessRows {
         AccessRows table = new AccessRows();
         table.records();
         table.groups();
+        table.shareGroups();
         table.transactions();
         table.administration();
         table.ofBraid();
@@ -316,6 +324,45 @@ final class AccessRows {
                 group(READ),
                 topic(DESCRIBE));
         add(ApiKeys.LIST_GROUPS, 5, names -> new ListGroupsRequestData());
+    }
+
+    private void shareGroups() {
+        add(
+                ApiKeys.SHARE_GROUP_HEARTBEAT,
+                1,
+                names -> new ShareGroupHeartbeatRequestData()
+                        .setGroupId(names.group())
+                        .setMemberId("m")
+                        .setSubscribedTopicNames(List.of(names.topic())),
+                group(READ),
+                topic(DESCRIBE));
+        add(
+                ApiKeys.SHARE_GROUP_DESCRIBE,
+                1,
+                names -> new ShareGroupDescribeRequestData().setGroupIds(List.of(names.group())),
+                group(DESCRIBE));
+        add(
+                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                1,
+                names -> new DescribeShareGroupOffsetsRequestData()
+                        .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
+                                .setGroupId(names.group())
+                                .setTopics(List.of(new DescribeShareGroupOffsetsRequestTopic()
+                                        .setTopicName(names.topic())
+                                        .setPartitions(List.of(0)))))),
+                group(DESCRIBE),
+                topic(DESCRIBE));
+        // Their topics are checked only for an empty share group; see ShareGroupAdminTest.
+        add(
+                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                0,
+                names -> new AlterShareGroupOffsetsRequestData().setGroupId(names.group()),
+                group(READ));
+        add(
+                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                0,
+                names -> new DeleteShareGroupOffsetsRequestData().setGroupId(names.group()),
+                group(DELETE));
     }
 
     private void transactions() {

@@ -49,6 +49,8 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
@@ -157,6 +159,8 @@ class CoordinatorLimitsTest {
                 "group.consumer.max.size",
                 "1",
                 "group.streams.max.size",
+                "1",
+                "group.share.max.size",
                 "1");
         client = connect(0);
     }
@@ -392,6 +396,21 @@ class CoordinatorLimitsTest {
         assertThat(streamsHeartbeat(second).errorMessage()).contains("the limit is " + TopologyParser.MAX_BYTES);
         second.setClientTags(Collections.nCopies(CheckedHeartbeat.MAX_CLIENT_TAGS + 1, new KeyValue()));
         assertThat(streamsHeartbeat(second).errorMessage()).contains(CheckedHeartbeat.MAX_CLIENT_TAGS + " client tags");
+    }
+
+    @Test
+    @Limit(
+            kind = STATE,
+            of = "Members of a share group",
+            setting = "group.share.max.size",
+            error = "`GROUP_MAX_SIZE_REACHED`")
+    void largeShareGroupIsRejected() throws Exception {
+        var join = new ShareGroupHeartbeatRequestData().setGroupId("share").setSubscribedTopicNames(List.of("t"));
+        client.call(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, join.setMemberId("first"));
+        ShareGroupHeartbeatResponseData second =
+                client.call(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, join.setMemberId("second"));
+        assertThat(second.errorMessage()).contains("maximum capacity of 1");
+        client.call(ApiKeys.SHARE_GROUP_HEARTBEAT, 1, join.setMemberId("first").setMemberEpoch(-1));
     }
 
     private static StreamsGroupHeartbeatResponseData streamsHeartbeat(StreamsGroupHeartbeatRequestData request)
