@@ -18,6 +18,9 @@ import io.braid.perf.load.TenantsCommand;
 import io.braid.perf.mirror.MirrorCommand;
 import io.braid.perf.profile.AccountCommand;
 import io.braid.perf.profile.ProfileCommand;
+import io.braid.perf.queue.QueueCommand;
+import io.braid.perf.queue.QueueDelaysCommand;
+import io.braid.perf.queue.QueueTenantsCommand;
 import io.braid.perf.report.ReportCommand;
 import io.braid.perf.routing.RoutingCommand;
 import io.braid.perf.scaling.FillCommand;
@@ -60,7 +63,10 @@ import picocli.CommandLine.Command;
             AccountCommand.class,
             RoutingCommand.class,
             StandbyCommand.class,
-            ViewsCommand.class
+            ViewsCommand.class,
+            QueueCommand.class,
+            QueueDelaysCommand.class,
+            QueueTenantsCommand.class
         })
 public final class Main {
 

@@ -65,6 +65,16 @@ public final class UsageWindow {
             double machineCpuSeconds,
             long clientAllocatedBytes,
             long clientGcMs) {
+        /** Returns the total of two intervals. */
+        public Usage plus(Usage other) {
+            return new Usage(
+                    seconds + other.seconds,
+                    brokerCpuSeconds + other.brokerCpuSeconds,
+                    clientCpuSeconds + other.clientCpuSeconds,
+                    machineCpuSeconds + other.machineCpuSeconds,
+                    clientAllocatedBytes + other.clientAllocatedBytes,
+                    clientGcMs + other.clientGcMs);
+        }
 
         /**
          * Adds {@code cpuSecondsPerGb}, {@code cpuMicrosPerRecord} (brokers), {@code clientCpuSecondsPerGb},

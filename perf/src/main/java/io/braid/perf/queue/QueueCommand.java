@@ -1,0 +1,185 @@
+package io.braid.perf.queue;
+
+import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.LocalCluster;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code braid perf queue}: compares the share groups of Braid and Apache Kafka. */
+@Command(
+        name = "queue",
+        description = {
+            "Measure a share group's throughput, broker CPU and delivery latency. Starts a node, and reads 100-byte records with KafkaShareConsumers.",
+            "Prints one JSON line per broker and number of workers, and one for share.ordering=key."
+        })
+public final class QueueCommand extends QueueBenchmark {
+    private static final int WARM_UP_WORKERS = 4;
+
+    @Option(
+            names = "--beside-kafka",
+            paramLabel = "DIR",
+            description =
+                    "Also measure Apache Kafka, from this distribution or jar directory; perf/compare.sh --fetch prints one. Default: only Braid.")
+    private Optional<Path> besideKafka = Optional.empty();
+
+    @Option(
+            names = "--workers",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "1,10,100",
+            description = "Group sizes. Order by key uses the middle one (default: ${DEFAULT-VALUE}).")
+    private int[] groupSizes;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            defaultValue = "4",
+            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
+    private int partitions;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            defaultValue = "10000",
+            description = "Distinct keys, chosen at random (default: ${DEFAULT-VALUE}).")
+    private int keys;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            defaultValue = "500",
+            description = "Records per second in the latency measurement (default: ${DEFAULT-VALUE}).")
+    private int rate;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "5",
+            description = "Duration of each throughput and latency measurement (default: ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "20",
+            description = "Unmeasured load on each new node (default: ${DEFAULT-VALUE}).")
+    private int warmUp;
+
+    private record Result(QueueLoad.Drained drained, double p99Ms, ResultLine line, boolean good) {}
+
+    private final Map<Integer, Result> kafkaResults = new HashMap<>();
+    private int queues;
+
+    @Override
+    public Integer call() throws Exception {
+        requirePositive(groupSizes);
+        requirePositive(partitions, keys, rate, seconds);
+        require(warmUp >= 0, "--warm-up must not be negative");
+        if (besideKafka.isPresent()) {
+            onKafka(besideKafka.get(), (node, admin, writer) -> measureKafka(new Series("kafka", node, admin, writer)));
+        }
+        onBraid((node, admin, writer) -> measureBraid(new Series("braid", node, admin, writer)));
+        return exitStatus();
+    }
+
+    private void measureKafka(Series series) throws Exception {
+        series.warmUp();
+        for (int size : groupSizes) {
+            Result result = series.measure(size, false, seconds);
+            kafkaResults.put(size, result);
+            print(result.line().put("good", result.good()));
+        }
+    }
+
+    private void measureBraid(Series series) throws Exception {
+        series.warmUp();
+        List<Result> unordered = new ArrayList<>();
+        for (int size : groupSizes) {
+            Result result = series.measure(size, false, seconds);
+            Result kafka = kafkaResults.get(size);
+            if (kafka != null) {
+                result.line()
+                        .put(
+                                "cpuOfKafka",
+                                result.drained().cpuMicrosPerRecord()
+                                        / kafka.drained().cpuMicrosPerRecord())
+                        .put(
+                                "throughputOfKafka",
+                                result.drained().recordsPerS() / kafka.drained().recordsPerS())
+                        .put("p99OfKafka", result.p99Ms() / kafka.p99Ms());
+            }
+            unordered.add(result);
+            report(result.line(), result.good());
+        }
+        int middle = groupSizes.length / 2;
+        Result ordered = series.measure(groupSizes[middle], true, seconds);
+        double ratio = ordered.drained().recordsPerS()
+                / unordered.get(middle).drained().recordsPerS();
+        report(ordered.line().put("throughputOfUnordered", ratio), ordered.good());
+    }
+
+    /** The measurements on one node, each with a new topic and group. */
+    private final class Series {
+        private final String broker;
+        private final LocalCluster node;
+        private final Admin admin;
+        private final JobWriter writer;
+
+        Series(String broker, LocalCluster node, Admin admin, JobWriter writer) {
+            this.broker = broker;
+            this.node = node;
+            this.admin = admin;
+            this.writer = writer;
+        }
+
+        void warmUp() throws Exception {
+            if (warmUp > 0) {
+                log(broker + ": warming up");
+                measure(WARM_UP_WORKERS, false, (warmUp + 1) / 2);
+            }
+        }
+
+        Result measure(int size, boolean ordered, int duration) throws Exception {
+            log(broker + ": " + size + " workers" + (ordered ? ", ordered by key" : ""));
+            String name = "queue-" + queues++;
+            createQueue(
+                    admin,
+                    new NewTopic(name, partitions, (short) 1),
+                    ordered ? Map.of("share.ordering", "key") : Map.of());
+            QueueLoad load = new QueueLoad(name, partitions, keys, writer);
+            try (Workers workers = new Workers(name, load.ledger(), load::onDelivered)) {
+                workers.start(node, admin, size, properties);
+                load.atRate(workers, rate, 1); // opens every session
+                // The node's warm-up did not run the code for ordering.
+                load.drain(workers, node.pids(), ordered ? Math.max(1, warmUp / 4) : 1);
+                QueueLoad.Drained drained = load.drain(workers, node.pids(), duration);
+                load.atRate(workers, rate, 1);
+                UsageWindow window = UsageWindow.start(node.pids());
+                LatencyRecorder latencies = load.atRate(workers, rate, duration);
+                double cpuSeconds = window.stop().brokerCpuSeconds();
+
+                ResultLine line = line(broker, size)
+                        .put("ordering", ordered ? "key" : "none")
+                        .put("partitions", partitions)
+                        .put("keys", keys)
+                        .put("records", drained.records())
+                        .put("recordsPerS", drained.recordsPerS());
+                drained.usage().putInto(line, drained.records(), drained.records() * Job.BYTES);
+                line.put("rate", rate).put("rateCpuMicrosPerRecord", cpuSeconds * 1e6 / latencies.count());
+                latencies.putInto(line, "");
+                return new Result(
+                        drained, latencies.percentileMs(99), line, load.ledger().putInto(line, ordered));
+            }
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.braid.perf.queue;
+
+import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.LocalCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code braid perf queue-delays}: measures delayed delivery with many pending records. */
+@Command(
+        name = "queue-delays",
+        description =
+                "Measure how late delayed records are delivered. Starts a node, writes records with random due times, and checks those that fall due in a window.")
+public final class QueueDelaysCommand extends QueueBenchmark {
+    private static final String QUEUE = "delayed";
+
+    @Option(
+            names = "--records",
+            paramLabel = "N",
+            defaultValue = "10000000",
+            description = "Delayed records (default: ${DEFAULT-VALUE}).")
+    private int records;
+
+    @Option(
+            names = "--lead",
+            paramLabel = "SECONDS",
+            defaultValue = "60",
+            description =
+                    "Time from the first write to the start of the window. All writes must fit in it (default: ${DEFAULT-VALUE}).")
+    private int lead;
+
+    @Option(
+            names = "--spread",
+            paramLabel = "SECONDS",
+            defaultValue = "3600",
+            description = "Range of the due times, from the start of the window (default: ${DEFAULT-VALUE}).")
+    private int spread;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "40",
+            description = "Duration of the window (default: ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            defaultValue = "4",
+            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
+    private int partitions;
+
+    @Option(
+            names = "--workers",
+            paramLabel = "N",
+            defaultValue = "2",
+            description = "Members of the group (default: ${DEFAULT-VALUE}).")
+    private int groupSize;
+
+    private final JobLedger ledger = new JobLedger(1);
+    private final LatencyRecorder lateness = new LatencyRecorder();
+    private final AtomicLong early = new AtomicLong();
+    private final AtomicLong lastUndelayedMs = new AtomicLong();
+    private final AtomicLong missing = new AtomicLong();
+    private volatile long windowEndMs;
+
+    @Override
+    public Integer call() throws Exception {
+        requirePositive(records, lead, spread, seconds, partitions, groupSize);
+        onBraid(this::measure);
+        return exitStatus();
+    }
+
+    private void measure(LocalCluster node, Admin admin, JobWriter writer) throws Exception {
+        createQueue(admin, new NewTopic(QUEUE, partitions, (short) 1), Map.of("share.delay.enable", "true"));
+        ResultLine line = line("braid", groupSize)
+                .put("records", records)
+                .put("partitions", partitions)
+                .put("spreadSeconds", spread)
+                .put("seconds", seconds);
+        try (Workers workers = new Workers(QUEUE, ledger, this::onDelivered)) {
+            workers.start(node, admin, groupSize, properties);
+            long startMs = System.currentTimeMillis();
+            long windowStartMs = startMs + lead * 1000L;
+            windowEndMs = windowStartMs + seconds * 1000L;
+            log("writing " + records + " delayed records");
+            fill(writer, windowStartMs);
+            long filledMs = System.currentTimeMillis();
+            if (filledMs > windowStartMs) {
+                throw new KafkaException("writing took " + (filledMs - startMs) + " ms; raise --lead above that");
+            }
+            log("the window starts in " + (windowStartMs - filledMs) / 1000 + " s");
+            Thread.sleep(windowStartMs - filledMs);
+            UsageWindow window = UsageWindow.start(node.pids());
+            TimeUnit.SECONDS.sleep(seconds);
+            workers.awaitRecords(missing::get);
+            window.stop().putInto(line, lateness.count(), lateness.count() * Job.BYTES);
+            lateness.putInto(line, "late");
+            line.put("fillSeconds", (filledMs - startMs) / 1e3)
+                    .put("scanSeconds", (lastUndelayedMs.get() - startMs) / 1e3)
+                    .put("pending", ledger.pending())
+                    .put("early", early.get())
+                    .put("missing", missing.get())
+                    .put("heapAfterGcBytes", ProcessStats.heapAfterGc(node.pid(1)));
+            report(line, ledger.putInto(line, false) && early.get() == 0);
+        }
+    }
+
+    /** Ends each partition with an undelayed record, whose delivery shows when the queue has read all others. */
+    private void fill(JobWriter writer, long windowStartMs) throws IOException, InterruptedException {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 0; i < records; i++) {
+            long dueMs = windowStartMs + random.nextLong(spread * 1000L);
+            if (dueMs < windowEndMs) {
+                missing.incrementAndGet();
+            }
+            byte[] time = Long.toString(dueMs).getBytes(StandardCharsets.UTF_8);
+            writer.add(QUEUE, i % partitions, ledger.next(0, dueMs), new RecordHeader("braid.deliver.at", time));
+        }
+        missing.addAndGet(partitions);
+        for (int partition = 0; partition < partitions; partition++) {
+            writer.add(QUEUE, partition, ledger.next(0, Job.UNTIMED));
+        }
+        writer.flush();
+    }
+
+    private void onDelivered(Job job) {
+        long nowMs = System.currentTimeMillis();
+        if (nowMs < job.due()) {
+            early.incrementAndGet();
+        }
+        if (job.due() == Job.UNTIMED) {
+            lastUndelayedMs.accumulateAndGet(nowMs, Math::max);
+            missing.decrementAndGet();
+        } else if (job.due() < windowEndMs) {
+            lateness.record(TimeUnit.MILLISECONDS.toNanos(nowMs - job.due()));
+            missing.decrementAndGet();
+        }
+    }
+}

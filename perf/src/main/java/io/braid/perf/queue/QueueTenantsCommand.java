@@ -1,0 +1,192 @@
+package io.braid.perf.queue;
+
+import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.nodes.LocalCluster;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code braid perf queue-tenants}: measures the fairness of a queue over a view. */
+@Command(
+        name = "queue-tenants",
+        description =
+                "Measure how one tenant's backlog affects the others in a queue over a view. Starts a node, delivers a record of every topic, and then measures the other tenants' latency without and with the backlog.")
+public final class QueueTenantsCommand extends QueueBenchmark {
+    private static final String VIEW = "all-jobs";
+    private static final String PREFIX = "jobs.";
+    private static final int TOPICS_PER_REQUEST = 2_000;
+    private static final int BACKLOG_BATCH = 10;
+
+    @Option(
+            names = "--topics",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            description = "Topics in the view (default: ${DEFAULT-VALUE}).")
+    private int topics;
+
+    @Option(
+            names = "--tenants",
+            paramLabel = "N",
+            defaultValue = "1000",
+            description = "Tenants, which have equal numbers of topics (default: ${DEFAULT-VALUE}).")
+    private int tenants;
+
+    @Option(
+            names = "--backlog",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            description = "Records in the topics of the first tenant (default: ${DEFAULT-VALUE}).")
+    private int backlog;
+
+    @Option(
+            names = "--workers",
+            paramLabel = "N",
+            defaultValue = "4",
+            description = "Members of the group. Each fetches one record at a time (default: ${DEFAULT-VALUE}).")
+    private int groupSize;
+
+    @Option(
+            names = "--work-ms",
+            paramLabel = "N",
+            defaultValue = "2",
+            description = "Time that a worker spends on each record (default: ${DEFAULT-VALUE}).")
+    private int workMs;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            defaultValue = "200",
+            description = "Records per second to random topics of the other tenants (default: ${DEFAULT-VALUE}).")
+    private int rate;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "12",
+            description =
+                    "Duration of each measurement, and of the unmeasured load before it (default: ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    private final SplittableRandom random = new SplittableRandom(1);
+    private volatile LatencyRecorder latencies = new LatencyRecorder();
+    private JobLedger ledger;
+
+    @Override
+    public Integer call() throws Exception {
+        requirePositive(topics, backlog, groupSize, rate, seconds);
+        require(tenants >= 2 && topics % tenants == 0, "--tenants must be at least 2, and divide --topics");
+        require(workMs >= 0, "--work-ms must not be negative");
+        properties.putIfAbsent("share.acquire.mode", "record_limit");
+        properties.putIfAbsent("max.poll.records", "1");
+        ledger = new JobLedger(topics);
+        onBraid(this::measure);
+        return exitStatus();
+    }
+
+    private void measure(LocalCluster node, Admin admin, JobWriter writer) throws Exception {
+        ResultLine line = line("braid", groupSize)
+                .put("topics", topics)
+                .put("tenants", tenants)
+                .put("backlog", backlog)
+                .put("workMs", workMs)
+                .put("rate", rate);
+        createTopics(admin);
+        line.put("fillRecordsPerS", deliverFromEveryTopic(node, admin, writer));
+        try (Workers workers = new Workers(VIEW, ledger, this::work)) {
+            workers.start(node, admin, groupSize, properties);
+            log("measuring without a backlog");
+            loadOthers(writer, workers);
+            LatencyRecorder alone = loadOthers(writer, workers);
+            log("measuring with a backlog of " + backlog + " records");
+            for (int i = 0; i < backlog; i++) {
+                add(writer, i / BACKLOG_BATCH % perTenant(), Job.UNTIMED);
+            }
+            writer.flush();
+            LatencyRecorder onset = loadOthers(writer, workers);
+            LatencyRecorder beside = loadOthers(writer, workers);
+            long left = ledger.pending();
+            alone.putInto(line, "alone");
+            onset.putInto(line, "onset");
+            beside.putInto(line, "beside");
+            line.put("p50Ratio", beside.percentileMs(50) / alone.percentileMs(50))
+                    .put("p99Ratio", beside.percentileMs(99) / alone.percentileMs(99))
+                    .put("backlogLeft", left)
+                    .put("heapAfterGcBytes", ProcessStats.heapAfterGc(node.pid(1)));
+            if (left == 0) {
+                line.put("problem", "the backlog ended before the measurement; raise --backlog or --work-ms");
+            }
+            report(line, ledger.putInto(line, true) && left > 0);
+        }
+    }
+
+    private void createTopics(Admin admin) throws ExecutionException, InterruptedException {
+        log("creating " + topics + " topics");
+        for (int from = 0; from < topics; from += TOPICS_PER_REQUEST) {
+            List<NewTopic> some = IntStream.range(from, Math.min(topics, from + TOPICS_PER_REQUEST))
+                    .mapToObj(number -> new NewTopic(topic(number), Optional.of(1), Optional.empty()))
+                    .toList();
+            admin.createTopics(some).all().get();
+        }
+        createQueue(
+                admin,
+                new NewTopic(VIEW, Optional.empty(), Optional.empty()).configs(Map.of("view.of", PREFIX)),
+                Map.of());
+    }
+
+    /** Returns the records per second, from the first write to the last delivery. */
+    private double deliverFromEveryTopic(LocalCluster node, Admin admin, JobWriter writer)
+            throws IOException, InterruptedException {
+        log("delivering one record of each topic");
+        try (Workers workers = new Workers(VIEW, ledger, job -> {})) {
+            workers.start(node, admin, 1, Map.of());
+            long startNs = System.nanoTime();
+            for (int number = 0; number < topics; number++) {
+                add(writer, number, Job.UNTIMED);
+            }
+            writer.flush();
+            workers.awaitRecords(ledger::pending);
+            return topics * 1e9 / (System.nanoTime() - startNs);
+        }
+    }
+
+    private LatencyRecorder loadOthers(JobWriter writer, Workers workers) throws IOException, InterruptedException {
+        latencies = new LatencyRecorder();
+        writer.atRate(rate, seconds, dueNs -> add(writer, random.nextInt(perTenant(), topics), dueNs));
+        workers.awaitRecords(() -> (long) rate * seconds - latencies.count());
+        return latencies;
+    }
+
+    private void work(Job job) {
+        if (job.due() != Job.UNTIMED) {
+            latencies.record(System.nanoTime() - job.due());
+        }
+        try {
+            TimeUnit.MILLISECONDS.sleep(workMs);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void add(JobWriter writer, int topic, long dueNs) throws IOException, InterruptedException {
+        writer.add(topic(topic), 0, ledger.next(topic, dueNs));
+    }
+
+    private int perTenant() {
+        return topics / tenants;
+    }
+
+    private String topic(int number) {
+        return PREFIX + "t" + number / perTenant() + "." + number % perTenant();
+    }
+}
