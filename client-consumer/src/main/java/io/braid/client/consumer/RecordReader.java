@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteUtils;
@@ -23,7 +24,8 @@ final class RecordReader {
     /** Keeps a record's headers within a fifth of the heap. A two-byte header needs about 100 bytes once parsed. */
     private static final long MAX_HEADERS = Runtime.getRuntime().maxMemory() / 500;
 
-    private final Chunk chunk;
+    private final TopicPartition partition;
+    private final long fromOffset;
     private final ByteBuffer buffer;
     private final boolean checkCrc;
     private final AbortedTransactions aborted; // null with read_uncommitted
@@ -51,11 +53,26 @@ final class RecordReader {
     private int valueBytes;
 
     RecordReader(Chunk chunk, boolean checkCrc, boolean readCommitted) {
-        this.chunk = chunk;
-        this.buffer = chunk.batches;
+        this(
+                chunk.partition.name,
+                chunk.batches,
+                chunk.fromOffset,
+                checkCrc,
+                readCommitted ? new AbortedTransactions(chunk.aborted) : null);
+    }
+
+    RecordReader(
+            TopicPartition partition,
+            ByteBuffer batches,
+            long fromOffset,
+            boolean checkCrc,
+            AbortedTransactions aborted) {
+        this.partition = partition;
+        this.buffer = batches;
+        this.fromOffset = fromOffset;
         this.checkCrc = checkCrc;
-        this.aborted = readCommitted ? new AbortedTransactions(chunk.aborted) : null;
-        this.offset = chunk.fromOffset - 1;
+        this.aborted = aborted;
+        this.offset = fromOffset - 1;
     }
 
     /**
@@ -74,7 +91,7 @@ final class RecordReader {
                 } else {
                     left--;
                     read(bodies.next());
-                    if (offset >= chunk.fromOffset) {
+                    if (offset >= fromOffset) {
                         return true;
                     }
                 }
@@ -90,10 +107,10 @@ final class RecordReader {
 
     private UnreadableRecordException unreadable(String message, Throwable cause) {
         close();
-        long from = Math.max(chunk.fromOffset, BatchHeader.baseOffset(buffer, batch));
+        long from = Math.max(fromOffset, BatchHeader.baseOffset(buffer, batch));
         long read = Math.min(Math.max(from, offset + 1), BatchHeader.lastOffset(buffer, batch));
         return new UnreadableRecordException(
-                chunk.partition.name, read, BatchHeader.lastOffset(buffer, batch) + 1, message, cause);
+                partition, read, BatchHeader.lastOffset(buffer, batch) + 1, message, cause);
     }
 
     /** Opens the next batch that has records to read. Returns false if there is none. */
@@ -107,7 +124,7 @@ final class RecordReader {
             }
             boolean skipped = (aborted != null && aborted.covers(buffer, batch))
                     || BatchHeader.isControl(buffer, batch)
-                    || BatchHeader.lastOffset(buffer, batch) < chunk.fromOffset;
+                    || BatchHeader.lastOffset(buffer, batch) < fromOffset;
             if (!skipped) {
                 open(bytes);
                 return true;
@@ -174,16 +191,14 @@ final class RecordReader {
      * @throws UnreadableRecordException if a deserializer fails or the headers are corrupt
      */
     <K, V> ConsumerRecord<K, V> record(Deserializer<K> keys, Deserializer<V> values) {
-        String topic = chunk.partition.topic.name;
+        String topic = partition.topic();
         try {
             List<RecordHeader> headers = headers();
             K key = field(keys, topic, keyAt, keyBytes);
             V value = field(values, topic, valueAt, valueBytes);
-            return new ConsumerRecord<>(
-                    chunk.partition.name, offset, leaderEpoch, timestamp, timestampType, key, value, headers);
+            return new ConsumerRecord<>(partition, offset, leaderEpoch, timestamp, timestampType, key, value, headers);
         } catch (IOException | RuntimeException e) {
-            throw new UnreadableRecordException(
-                    chunk.partition.name, offset, offset + 1, "cannot deserialize a record", e);
+            throw new UnreadableRecordException(partition, offset, offset + 1, "cannot deserialize a record", e);
         }
     }
 
