@@ -12,6 +12,8 @@ import io.braid.cli.units.TimeArgument;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.Deserializer;
+import io.braid.client.consumer.ShareConsumer;
+import io.braid.client.consumer.ShareConsumerBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +42,7 @@ import picocli.CommandLine.Parameters;
 public final class ConsumeCommand implements Callable<Integer> {
 
     private static final int MAX_POLL_RECORDS = 10_000;
+    private static final int MAX_SHARE_PREFETCH = 500;
     private static final int API_TIMEOUT_MS = 15_000;
     /** The fetch wait, kept short because requests for the next chunk of partitions queue behind the last fetch. */
     private static final int MAX_WAIT_MS = 50;
@@ -97,6 +100,13 @@ public final class ConsumeCommand implements Callable<Integer> {
     private Optional<String> group = Optional.empty();
 
     @Option(
+            names = "--share-group",
+            paramLabel = "GROUP",
+            description =
+                    "Join this share group, and accept each record after printing it. The group's settings decide where it starts; see braid queues.")
+    private Optional<String> shareGroup = Optional.empty();
+
+    @Option(
             names = {"--isolation", "--isolation-level"},
             paramLabel = "LEVEL",
             description =
@@ -141,6 +151,10 @@ public final class ConsumeCommand implements Callable<Integer> {
         if (topics.isEmpty() == prefix.isEmpty()) {
             throw CliException.usage("pass either topic names or --prefix; see braid consume --help");
         }
+        if (shareGroup.isPresent()) {
+            readShared(shareGroup.get());
+            return ExitCode.DONE;
+        }
         ReadRange range = range();
         group.ifPresent(id -> checkGroup(id, range));
         RecordPrinter printer = output.printer(console, options, registry.decoder(options.settings(Map.of())));
@@ -164,6 +178,55 @@ public final class ConsumeCommand implements Callable<Integer> {
             }
         }
         return ExitCode.DONE;
+    }
+
+    private void readShared(String id) {
+        checkShareGroup(id);
+        Map<String, String> settings = options.settings(Map.of());
+        RecordPrinter printer = output.printer(console, options, registry.decoder(settings));
+        registry.removeUsed(settings);
+        String bootstrap = options.reachable();
+        long limit = max.orElse(Long.MAX_VALUE);
+        ShareConsumerBuilder<byte[], byte[]> builder = ShareConsumer.builder(
+                        bootstrap, Deserializer.bytes(), Deserializer.bytes())
+                .group(id)
+                .maxPrefetchRecords((int) Math.min(MAX_SHARE_PREFETCH, limit - 1))
+                .client(options::setUp);
+        options.warn(console, KafkaSettings.apply(settings, builder));
+        List<String> names = prefix.map(this::topicsWith).orElseGet(() -> existingTopics(bootstrap));
+        new ShareGroupReader(builder.build(), printer, console, limit).read(names);
+    }
+
+    /** Fails if a topic does not exist, because a share consumer would wait for it. */
+    private List<String> existingTopics(String bootstrap) {
+        try (ConsumerSource source =
+                new ConsumerSource(Consumer.builder(bootstrap, Deserializer.bytes(), Deserializer.bytes())
+                        .client(options::setUp))) {
+            return PartitionList.of(source, topics, List.of(0)).topics();
+        }
+    }
+
+    private void checkShareGroup(String id) {
+        if (id.isBlank()) {
+            throw CliException.usage("--share-group must not be empty");
+        }
+        String reset = "to choose where the group starts, run braid queues reset first";
+        String noEnd = "a queue has no end, so use --max";
+        rejectForShareGroup(group.isPresent(), "--group", "choose one type of group");
+        rejectForShareGroup(!partitions.isEmpty(), "--partition", "the group assigns the partitions");
+        rejectForShareGroup(start.fromBeginning, "--from-beginning", reset);
+        rejectForShareGroup(start.offset != null, "--offset", reset);
+        rejectForShareGroup(start.fromMs != null, "--from-time", reset);
+        rejectForShareGroup(untilMs != null, "--until-time", noEnd);
+        rejectForShareGroup(exitAtEnd, "--exit-at-end", noEnd);
+        rejectForShareGroup(
+                isolation.isPresent(), "--isolation", "set share.isolation.level with braid queues configure");
+    }
+
+    private static void rejectForShareGroup(boolean given, String option, String advice) {
+        if (given) {
+            throw CliException.usage(option + " cannot be combined with --share-group; " + advice);
+        }
     }
 
     private ReadRange range() {

@@ -12,6 +12,8 @@ import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -88,6 +90,9 @@ public final class ProduceCommand implements Callable<Integer> {
     private String compression;
 
     @Mixin
+    private DelayOptions delay = new DelayOptions();
+
+    @Mixin
     private ClientOptions options = new ClientOptions();
 
     private final Console console;
@@ -98,7 +103,7 @@ public final class ProduceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        LineFormat format = format();
+        LineFormat format = delay.applyTo(format(), Clock.system(ZoneId.systemDefault()));
         InputStream in = raw ? console.in() : MarkedText.of(console.in(), MAX_LINE_BYTES);
         LineReader lines = new LineReader(in, MAX_LINE_BYTES);
         if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {

@@ -1,6 +1,7 @@
 package io.braid.cli.settings;
 
 import io.braid.client.consumer.ConsumerBuilder;
+import io.braid.client.consumer.ShareConsumerBuilder;
 import io.braid.client.producer.ProducerBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.config.ConfigException;
  */
 public final class KafkaSettings {
     private static final Duration MAX_DURATION = Duration.ofDays(7);
+    private static final int MAX_SHARE_RECORDS = 10_000;
 
     private final ConfigDef definitions;
     private final Map<String, String> unused;
@@ -47,6 +49,15 @@ public final class KafkaSettings {
     public static Map<String, String> apply(Map<String, String> given, ConsumerBuilder<?, ?> consumer) {
         KafkaSettings settings = new KafkaSettings(ConsumerConfig.configDef(), given);
         new ConsumerKeys(settings).applyTo(consumer);
+        return settings.warnings();
+    }
+
+    /** Applies the properties to a share consumer, with the same warnings and errors as for a producer. */
+    public static Map<String, String> apply(Map<String, String> given, ShareConsumerBuilder<?, ?> consumer) {
+        KafkaSettings settings = new KafkaSettings(ConsumerConfig.configDef(), given);
+        consumer.client(new ConnectionKeys(settings)::applyTo);
+        settings.takeWithin(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1, MAX_SHARE_RECORDS)
+                .ifPresent(count -> consumer.maxPrefetchRecords((int) count - 1));
         return settings.warnings();
     }
 
