@@ -92,6 +92,11 @@ public final class ProduceHandler implements ApiHandler {
         this.traffic = traffic;
     }
 
+    /** Returns a handler for the broker's own writes, to which ACLs do not apply. */
+    public ProduceHandler withoutAuthorization() {
+        return new ProduceHandler(shards, image, rules, Authorizer.ALLOW_ALL, checkers, clockMs, traffic, responses);
+    }
+
     /** Returns the number of requests that wait for a shard. Callable from any thread. */
     public int waiting() {
         return waiting.get();

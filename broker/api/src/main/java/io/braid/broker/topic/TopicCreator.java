@@ -129,6 +129,15 @@ public final class TopicCreator {
         return Futures.concat(results);
     }
 
+    /** Creates a topic with the default partition count and replication factor for its name. */
+    public CompletableFuture<CommandResult.Item> createWithDefaults(String name, Map<String, String> overrides) {
+        ClusterImage image = metadata.image();
+        TopicDefaults numbers = defaults(image, name);
+        NewTopic topic =
+                plan(image, dynamic(image), name, numbers.partitionsIn(image), numbers.replicationFactor(), overrides);
+        return submit(List.of(topic), false).thenApply(items -> items.get(0));
+    }
+
     /** Returns topics to create with the defaults. */
     List<NewTopic> planWithDefaults(Collection<String> names) {
         ClusterImage image = metadata.image();

@@ -26,6 +26,7 @@ public final class ReplicationApis {
     public static final short STORED_BYTES = 10_031;
     public static final short OFFSET_RANGES = 10_038;
     public static final short COPY_OFFSETS = 10_039;
+    public static final short DEAD_LETTERS = 10_095;
     public static final short LED_QUEUES = 10_090;
 
     /** The APIs of an inter-broker listener. */
@@ -93,6 +94,7 @@ public final class ReplicationApis {
                         "MirrorActivity")
                 .vendorInAnyOrder(COPY_ENDS, v0, v0, CopyEndsRequest::new, CopyEndsResponse::new, "CopyEnds")
                 .vendorInAnyOrder(LED_QUEUES, v0, v0, LedQueuesRequest::new, LedQueuesResponse::new, "LedQueues")
+                .vendorInAnyOrder(DEAD_LETTERS, v0, v0, DeadLetterRequest::new, DeadLetterResponse::new, "DeadLetters")
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
                 .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")

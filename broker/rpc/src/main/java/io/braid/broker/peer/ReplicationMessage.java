@@ -26,8 +26,13 @@ public abstract class ReplicationMessage extends VendorMessage {
     }
 
     /** Returns the next payload as a slice of the received buffer. Called from {@link #decode}. */
+    final ByteBuffer readPayloadBuffer(int size) {
+        return payloadBytes.readByteBuffer(size);
+    }
+
+    /** Like {@link #readPayloadBuffer}, but returns records. */
     final FetchedRecords readPayload(int size) {
-        ByteBuffer bytes = payloadBytes.readByteBuffer(size);
+        ByteBuffer bytes = readPayloadBuffer(size);
         return bytes.hasRemaining()
                 ? FetchedRecords.of(List.of(new FetchedRecords.Bytes(Unpooled.wrappedBuffer(bytes))))
                 : FetchedRecords.EMPTY;

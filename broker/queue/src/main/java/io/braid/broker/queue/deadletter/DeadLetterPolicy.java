@@ -1,0 +1,100 @@
+package io.braid.broker.queue.deadletter;
+
+import io.braid.broker.config.BrokerConfigs;
+import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.ShareGroupKeys;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicKeys;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.topic.TopicCreator;
+import io.braid.broker.topic.TopicDefaults;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides whether a topic may receive dead letters, and creates a missing one if the broker allows it. Thread-safe. */
+public final class DeadLetterPolicy {
+    private static final ConfigKey<Boolean> OPT_IN = TopicKeys.DEAD_LETTER_GROUP_ENABLE;
+
+    private final int nodeId;
+    private final MetadataSource metadata;
+    private final BrokerConfigs brokerConfigs;
+    private final TopicConfigs topicConfigs;
+    private final TopicCreator creator;
+
+    public DeadLetterPolicy(NodeConfig config, MetadataSource metadata) {
+        this.nodeId = config.node().nodeId();
+        this.metadata = metadata;
+        this.brokerConfigs = new BrokerConfigs(config.values());
+        this.topicConfigs = new TopicConfigs(config.values());
+        PoolPolicy pools =
+                new PoolPolicy(config.quorum().shardsPerPool(), config.quorum().minBrokersForPool());
+        this.creator = new TopicCreator(nodeId, metadata, topicConfigs, TopicDefaults.of(config), pools);
+    }
+
+    CompletableFuture<TopicImage> resolve(String name) {
+        ClusterImage image = metadata.image();
+        DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
+        String prefix = brokerConfigs.effective(ShareGroupKeys.DEAD_LETTER_PREFIX, dynamic);
+        if (!name.startsWith(prefix)) {
+            return rejected(
+                    name,
+                    "does not start with " + prefix + "; use another topic, or change "
+                            + ShareGroupKeys.DEAD_LETTER_PREFIX.name());
+        }
+        Optional<TopicImage> topic = image.topic(name);
+        if (topic.isPresent()) {
+            return check(image, topic.get());
+        }
+        if (!brokerConfigs.effective(ShareGroupKeys.DEAD_LETTER_AUTO_CREATE, dynamic)) {
+            return rejected(
+                    name,
+                    "does not exist; create it with " + OPT_IN.name() + "=true, or set "
+                            + ShareGroupKeys.DEAD_LETTER_AUTO_CREATE.name() + "=true");
+        }
+        if (image.mirrorLinks().stream().anyMatch(link -> link.selects(name))) {
+            return rejected(name, "does not exist, and a mirror link selects its name; use another topic");
+        }
+        return create(name);
+    }
+
+    private CompletableFuture<TopicImage> create(String name) {
+        Map<String, String> configs =
+                Map.of(OPT_IN.name(), "true", TopicKeys.CLEANUP.name(), TopicConfig.CLEANUP_POLICY_DELETE);
+        return creator.createWithDefaults(name, configs).thenCompose(result -> {
+            ClusterImage image = metadata.image(); // another broker may have created the topic first
+            return image.topic(name)
+                    .map(topic -> check(image, topic))
+                    .orElseGet(
+                            () -> rejected(name, "could not be created (" + result.error() + "): " + result.message()));
+        });
+    }
+
+    private CompletableFuture<TopicImage> check(ClusterImage image, TopicImage topic) {
+        DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
+        if (topic.isView()) {
+            return rejected(topic.name(), "is a view, which is read-only; use another topic");
+        }
+        if (topic.isMirrored()) {
+            return rejected(topic.name(), "is mirrored, and therefore read-only; promote it, or use another topic");
+        }
+        if (topicConfigs.settings(image.settings(topic), dynamic).compact()) {
+            return rejected(topic.name(), "is compacted, which would lose dead letters; set cleanup.policy=delete");
+        }
+        return topicConfigs.effective(OPT_IN, image.settings(topic), dynamic)
+                ? CompletableFuture.completedFuture(topic)
+                : rejected(topic.name(), "does not accept dead letters; set " + OPT_IN.name() + "=true on it");
+    }
+
+    private static CompletableFuture<TopicImage> rejected(String name, String problem) {
+        return CompletableFuture.failedFuture(
+                Errors.INVALID_CONFIG.exception("the dead-letter topic " + name + " " + problem));
+    }
+}

@@ -1,0 +1,134 @@
+package io.braid.broker.queue.deadletter;
+
+import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ProducerIds;
+import io.braid.broker.peer.DeadLetterRequest;
+import io.braid.broker.peer.DeadLetterResponse;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.share.DeadLetterTopics;
+import io.braid.image.TopicImage;
+import io.braid.protocol.Principal;
+import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.network.ReplySink;
+import io.braid.protocol.network.RequestContext;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/** Sends each batch of dead letters to its leader, which validates and appends it like a producer's batch. Thread-safe. */
+public final class DeadLetterProducer implements DeadLetterTopics {
+    /** The first version with topic ids. */
+    private static final short PRODUCE_VERSION = 13;
+
+    private static final short ACKS_ALL = -1;
+    private static final int APPEND_TIMEOUT_MS = 5_000;
+    private static final Duration PEER_TIMEOUT = Duration.ofMillis(2L * APPEND_TIMEOUT_MS);
+    private static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+    private final int nodeId;
+    private final MetadataSource metadata;
+    private final DeadLetterPolicy policy;
+    private final ProducerIds producerIds;
+    private final PeerCalls peers;
+    private final ApiHandler produce;
+
+    /** @param produce a Produce handler that allows every caller */
+    public DeadLetterProducer(
+            int nodeId,
+            MetadataSource metadata,
+            DeadLetterPolicy policy,
+            ProducerIds producerIds,
+            PeerCalls peers,
+            ApiHandler produce) {
+        this.nodeId = nodeId;
+        this.metadata = metadata;
+        this.policy = policy;
+        this.producerIds = producerIds;
+        this.peers = peers;
+        this.produce = produce;
+    }
+
+    public void addTo(PeerHandlers handlers) {
+        handlers.register(
+                context -> {
+                    var unused = appendLocally((DeadLetterRequest) context.body())
+                            .thenAccept(error -> context.reply(new DeadLetterResponse(error)));
+                },
+                ReplicationApis.DEAD_LETTERS);
+    }
+
+    @Override
+    public CompletableFuture<TopicImage> resolve(String name) {
+        return policy.resolve(name);
+    }
+
+    @Override
+    public CompletableFuture<Long> newProducerId() {
+        return producerIds
+                .next()
+                .thenApply(id -> id.orElseThrow(() -> Errors.REQUEST_TIMED_OUT.exception(
+                        "no producer id is available for dead letters; check the controllers")));
+    }
+
+    @Override
+    public CompletableFuture<Errors> append(TopicImage topic, int partition, ByteBuffer batch) {
+        DeadLetterRequest request = new DeadLetterRequest(topic.id(), partition, batch);
+        int leader = metadata.image().shardOf(topic, partition).leader();
+        if (leader == nodeId) {
+            return appendLocally(request);
+        }
+        if (leader < 0) {
+            return CompletableFuture.completedFuture(Errors.LEADER_NOT_AVAILABLE);
+        }
+        return peers.send(leader, ReplicationApis.DEAD_LETTERS, request, PEER_TIMEOUT)
+                .handle((response, thrown) ->
+                        thrown == null ? ((DeadLetterResponse) response).error() : Errors.NETWORK_EXCEPTION);
+    }
+
+    private CompletableFuture<Errors> appendLocally(DeadLetterRequest request) {
+        ProduceRequestData data = new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(APPEND_TIMEOUT_MS);
+        var partition = new ProduceRequestData.PartitionProduceData()
+                .setIndex(request.partition())
+                .setRecords(MemoryRecords.readableRecords(request.batch()));
+        data.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setTopicId(request.topicId())
+                        .setPartitionData(List.of(partition)));
+        ConnectionState connection = new ConnectionState(0, ReplicationApis.LISTENER, LOCAL, Principal.ANONYMOUS);
+        AppendSink sink = new AppendSink(new CompletableFuture<>());
+        RequestContext context =
+                new RequestContext(connection, ApiKeys.PRODUCE.id, PRODUCE_VERSION, "dead-letters", data, sink);
+        context.confined(() -> produce.handle(context)).run();
+        return sink.error();
+    }
+
+    private record AppendSink(CompletableFuture<Errors> error) implements ReplySink {
+        @Override
+        public void reply(RequestContext request, ApiMessage response) {
+            var topic = ((ProduceResponseData) response).responses().iterator().next();
+            error.complete(Errors.forCode(topic.partitionResponses().get(0).errorCode()));
+        }
+
+        @Override
+        public void replyNothing(RequestContext request) {
+            error.complete(Errors.NETWORK_EXCEPTION);
+        }
+
+        @Override
+        public void close(RequestContext request, String reason) {
+            error.complete(Errors.NETWORK_EXCEPTION);
+        }
+    }
+}
