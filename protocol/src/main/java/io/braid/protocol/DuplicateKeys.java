@@ -55,6 +55,8 @@ public final class DuplicateKeys {
             Map.entry(ApiKeys.OFFSET_DELETE, Map.of("topics", 1, "partitions", 1)),
             Map.entry(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, Map.of("topics", 1)),
             Map.entry(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, Map.of("topics", 1)),
+            Map.entry(ApiKeys.SHARE_FETCH, Map.of("topics", 1, "partitions", 1)),
+            Map.entry(ApiKeys.SHARE_ACKNOWLEDGE, Map.of("topics", 1, "partitions", 1)),
             Map.entry(ApiKeys.UPDATE_FEATURES, Map.of("feature_updates", 1)),
             Map.entry(ApiKeys.DESCRIBE_PRODUCERS, Map.of("topics", 1))));
 

@@ -170,6 +170,7 @@ final class BrokerRole implements AutoCloseable {
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);
         handlers.transactions().addTo(peerHandlers);
+        handlers.queues().addTo(peerHandlers);
         this.replication = new ReplicationRole(
                 config, security.cluster(), shards, membership, peerHandlers, group, metrics.requests(), memory);
         handlers.groups().useHighWatermarks(highWatermarks());
@@ -187,6 +188,7 @@ final class BrokerRole implements AutoCloseable {
                 (image, changes) -> {
                     handlers.groups().apply(image, changes);
                     handlers.transactions().apply(image);
+                    handlers.queues().service().apply(image);
                     handlers.quotas().onImage(image, changes);
                     handlers.mirroring().onImage(image);
                 });
@@ -328,6 +330,7 @@ final class BrokerRole implements AutoCloseable {
         replication.close();
         handlers.groups().close();
         handlers.transactions().close();
+        handlers.queues().close();
         peers.close();
         cleaner.close();
         warmedUp.join();

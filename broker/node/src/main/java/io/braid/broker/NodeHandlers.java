@@ -49,6 +49,9 @@ import io.braid.broker.operate.OperatorHandlers;
 import io.braid.broker.operate.VoterChanges;
 import io.braid.broker.produce.ConfiguredTopicRules;
 import io.braid.broker.produce.ProduceHandler;
+import io.braid.broker.queue.deadletter.DeadLetterPolicy;
+import io.braid.broker.queue.deadletter.DeadLetterProducer;
+import io.braid.broker.queue.offsets.ShareOffsetHandlers;
 import io.braid.broker.quota.AlterClientQuotasHandler;
 import io.braid.broker.quota.ClientThrottle;
 import io.braid.broker.quota.DescribeClientQuotasHandler;
@@ -113,6 +116,7 @@ final class NodeHandlers implements AutoCloseable {
     private final CoordinatorMemory coordinatorMemory;
     private final GroupService groups;
     private final TransactionService transactions;
+    private final QueueRole queues;
     private final HealthChecks health;
     private final WatchHandler watch;
     private final SaslHandlers sasl;
@@ -263,7 +267,25 @@ final class NodeHandlers implements AutoCloseable {
                 .kafka(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(lookup, topicSettings::of));
         GroupHandlers groupHandlers = new GroupHandlers(groups, metadata, authorizer, background);
         groupHandlers.addTo(builder);
-        groupHandlers.addSharesTo(builder, new QueueStateTopic(metadata, pools));
+        QueueStateTopic queueState = new QueueStateTopic(metadata, pools);
+        groupHandlers.addSharesTo(builder, queueState);
+        queues = new QueueRole(
+                new QueueRole.Node(
+                        config, metadata, shards, topicSettings, peers, coldReads, coordinatorMemory, metrics),
+                queueState,
+                new DeadLetterProducer(
+                        config.node().nodeId(),
+                        metadata,
+                        new DeadLetterPolicy(config, metadata),
+                        producerIds,
+                        peers,
+                        produce.withoutAuthorization()),
+                authorizer,
+                quotas,
+                fetch);
+        queues.shares().addTo(builder);
+        new ShareOffsetHandlers(groups.coordinator(), queues.cluster(), queueState, metadata, authorizer, background)
+                .addTo(builder);
         MeteredTopicCreation creation = new MeteredTopicCreation(builder.responding(ApiKeys.CREATE_TOPICS), quotas);
         groupHandlers.addStreamsTo(builder, groupProtocols, (caller, request) -> creation.create(caller, request)
                 .thenApply(response -> {
@@ -401,6 +423,10 @@ final class NodeHandlers implements AutoCloseable {
         return groups;
     }
 
+    QueueRole queues() {
+        return queues;
+    }
+
     TransactionService transactions() {
         return transactions;
     }
@@ -438,6 +464,7 @@ final class NodeHandlers implements AutoCloseable {
     /** Makes a client's waiting fetch respond immediately. Call on the event loop of its connection. */
     void endFetchWait(ConnectionState client) {
         fetch.endWait(client);
+        queues.shares().endWait(client);
     }
 
     int waitingFetches() {

@@ -107,6 +107,15 @@ public final class FetchedRecords implements BaseRecords {
         return new FetchedRecords(more);
     }
 
+    /** Returns the size of the parts that are not file ranges. */
+    public long bytesInMemory() {
+        long bytes = 0;
+        for (Part part : parts) {
+            bytes += part instanceof Bytes ? part.size() : 0;
+        }
+        return bytes;
+    }
+
     public List<Part> parts() {
         return parts;
     }

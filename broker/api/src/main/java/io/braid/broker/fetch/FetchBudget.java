@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * client waits for another. A connection that has not read its earlier responses then gets no more records.
  * Thread-safe.
  */
-final class FetchBudget {
+public final class FetchBudget {
     /** The number of bytes that a response may read even when the budget is exhausted. */
     static final int SMALL_RESPONSE_BYTES = 64 * 1024;
 
@@ -17,7 +17,7 @@ final class FetchBudget {
     private final AtomicLong held;
     private final AtomicLong heldByConnection = new AtomicLong();
 
-    FetchBudget(long maxBytes) {
+    public FetchBudget(long maxBytes) {
         this(maxBytes, new AtomicLong());
     }
 
@@ -27,12 +27,12 @@ final class FetchBudget {
     }
 
     /** Returns a view of the same budget for one connection. */
-    FetchBudget forConnection() {
+    public FetchBudget forConnection() {
         return new FetchBudget(maxBytes, held);
     }
 
     /** Returns whether the budget is exhausted and this connection already holds more than a small response. */
-    boolean excludesConnection() {
+    public boolean excludesConnection() {
         return heldByConnection.get() > SMALL_RESPONSE_BYTES && held.get() >= maxBytes;
     }
 
@@ -40,7 +40,7 @@ final class FetchBudget {
      * Reserves up to {@code wanted} bytes and returns the amount, which the caller must pass to {@link #release} later.
      * The first {@link #SMALL_RESPONSE_BYTES} are granted even if the budget is exhausted.
      */
-    int reserve(int wanted) {
+    public int reserve(int wanted) {
         while (true) {
             long now = held.get();
             int granted = (int) Math.min(wanted, Math.max(maxBytes - now, Math.min(wanted, SMALL_RESPONSE_BYTES)));
@@ -52,16 +52,16 @@ final class FetchBudget {
     }
 
     /** Adjusts the reserved bytes unconditionally, because a response's first batch may exceed every limit. */
-    void add(long bytes) {
+    public void add(long bytes) {
         held.addAndGet(bytes);
         heldByConnection.addAndGet(bytes);
     }
 
-    void release(long bytes) {
+    public void release(long bytes) {
         add(-bytes);
     }
 
-    long heldBytes() {
+    public long heldBytes() {
         return held.get();
     }
 }

@@ -94,6 +94,15 @@ public final class FetchHandler implements ApiHandler {
         return service.budget().heldBytes();
     }
 
+    public FetchLimits limits() {
+        return service.limits();
+    }
+
+    /** Returns the budget for unsent records, which share fetches also use. */
+    public FetchBudget budget() {
+        return service.budget();
+    }
+
     /** Returns the number of open incremental fetch sessions. */
     public int sessions() {
         return (int) service.limits().sessionSlots().used();

@@ -114,7 +114,7 @@ final class FetchReader {
         FetchPartition last = null;
         for (FetchPartition p : partitions) {
             if (p.records().sizeInBytes() > 0) {
-                inMemory += bytesInMemory(p.records());
+                inMemory += p.records().bytesInMemory();
                 last = p;
             }
         }
@@ -132,14 +132,6 @@ final class FetchReader {
             if (p.hasDataToRead()) {
                 bytes += p.maxBytes();
             }
-        }
-        return bytes;
-    }
-
-    private static long bytesInMemory(FetchedRecords records) {
-        long bytes = 0;
-        for (FetchedRecords.Part part : records.parts()) {
-            bytes += part instanceof FetchedRecords.Bytes ? part.size() : 0;
         }
         return bytes;
     }

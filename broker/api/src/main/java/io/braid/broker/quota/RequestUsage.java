@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -135,6 +136,8 @@ final class RequestUsage {
             waitMs = Math.max(waitMs, settleMutations(response));
         } else if (response instanceof FetchResponseData fetched) {
             waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
+        } else if (response instanceof ShareFetchResponseData fetched) {
+            waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
         }
         if (waitMs > 0) {
             ThrottleTime.set(response, (int) waitMs);
@@ -163,6 +166,13 @@ final class RequestUsage {
             waitMs -= ThreadLocalRandom.current().nextLong(waitMs / 2 + 1);
         }
         return account.report((double) bytes, waitMs);
+    }
+
+    private static long bytes(ShareFetchResponseData response) {
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToLong(partition -> partition.records().sizeInBytes())
+                .sum();
     }
 
     private static long bytes(FetchResponseData response) {

@@ -1,0 +1,50 @@
+package io.braid.broker.queue.session;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.share.QueueId;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import java.util.Optional;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Locates and authorizes the partitions of share requests. Stateless. */
+final class PartitionAccess {
+    static final int NO_SHARD = -1;
+
+    private PartitionAccess() {}
+
+    static int shardOf(ClusterImage image, QueueId id) {
+        Optional<TopicImage> topic = image.topic(id.topicId());
+        return topic.isPresent() && has(topic.get(), id) ? topic.get().shardOf(id.partition()) : NO_SHARD;
+    }
+
+    static ApiError check(ClusterImage image, Authorizer authorizer, Caller caller, QueueId id) {
+        TopicImage topic = image.topic(id.topicId()).orElse(null);
+        if (topic == null) {
+            return new ApiError(Errors.UNKNOWN_TOPIC_ID);
+        }
+        if (!authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())) {
+            return new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED);
+        }
+        if (topic.isView()
+                && !authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, topic.viewOf())) {
+            return new ApiError(
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    "Reading a view requires READ permission on all topics with its prefix.");
+        }
+        if (topic.isQueueState()) {
+            return new ApiError(
+                    Errors.INVALID_TOPIC_EXCEPTION,
+                    "A share group cannot read " + topic.name() + ", because its acknowledgements are written there.");
+        }
+        return has(topic, id) ? ApiError.NONE : new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    private static boolean has(TopicImage topic, QueueId id) {
+        return id.partition() >= 0 && id.partition() < topic.partitionCount();
+    }
+}

@@ -1,0 +1,301 @@
+package io.braid.broker.queue.session;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.fetch.FetchBudget;
+import io.braid.broker.handler.PartitionLeaderHints;
+import io.braid.broker.handler.ReadQuota;
+import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueDelivery.Delivery;
+import io.braid.image.ClusterImage;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/**
+ * One request from its acknowledgements to its response. The round visits the session's ready partitions shard by shard
+ * with the remaining demand. If it finds no records, it parks until a queue wakes the session or its wait ends.
+ *
+ * <p>Owned by the session, except for {@link #claim}.
+ */
+final class ShareRound {
+    /** The time that any fetch allows for queues that are reading their logs. */
+    private static final long READING_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    /** A read that finds no available record wakes no waiter, so the round checks again, at doubling intervals. */
+    private static final long READING_RECHECK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /**
+     * The shortest wait while the member's own locks hold records back. Clients send no acknowledgement while a fetch is
+     * in flight, so a full wait would stall an ordered queue.
+     */
+    private static final long HELD_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** That wait grows to this fraction of the time since the last delivery, so a slow worker does not cause busy polling. */
+    private static final int HELD_WAIT_DIVISOR = 4;
+
+    /** The pause before a fetch that found less than {@code MinBytes} tries again. */
+    private static final long MIN_BYTES_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Limits the reservation of one visit, because clients request far more bytes than their records need. */
+    private static final int MAX_VISIT_BYTES = 4 << 20;
+
+    private final ShareServices services;
+    private final ShareSession session;
+    private final ShareRequest request;
+    private final ShareResponse response;
+    private final FetchBudget budget;
+    private final ReadQuota quota;
+    private final LockedRecords locked;
+    private final int maxBytes;
+    private final long startNs = System.nanoTime();
+
+    // The next round visits these partitions again, as well as those with records.
+    private final Set<SessionPartition> failed = new LinkedHashSet<>();
+    private final Set<SessionPartition> reading = new LinkedHashSet<>();
+    private final Set<SessionPartition> held = new LinkedHashSet<>();
+
+    /** The thread that resets this flag must resume the round. */
+    private final AtomicBoolean parked = new AtomicBoolean();
+
+    private Future<?> timer; // null until the round parks
+    private long maxWaitNs;
+    private boolean interrupted;
+    private boolean full;
+
+    /** The shards whose acknowledgements are not committed yet, plus one until the fetch has ended. */
+    private int unfinished = 1;
+
+    ShareRound(ShareServices services, ShareSession session, ShareRequest request, FetchBudget budget) {
+        this.services = services;
+        this.session = session;
+        this.request = request;
+        this.budget = budget;
+        this.response = new ShareResponse(request);
+        this.quota = services.quotas().apply(request.context());
+        this.locked = new LockedRecords(services, request.member(), quota, budget);
+        this.maxBytes = Math.max(
+                1, Math.min(request.data().maxBytes(), services.limits().fetch().maxResponseBytes()));
+        this.maxWaitNs =
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, request.data().maxWaitMs()));
+    }
+
+    void start() {
+        for (var committed : AcknowledgementBatches.submit(services, request, response)) {
+            unfinished++;
+            var unused = committed.thenAccept(errors -> session.serial().execute(() -> {
+                errors.forEach((id, error) -> response.setAcknowledgeError(id, new ApiError(error, null)));
+                onPartFinished();
+            }));
+        }
+        if (request.opens()) { // as in Kafka, the first response lists every partition
+            request.added().forEach(response::partition);
+        }
+        advance();
+    }
+
+    /** Returns true if the round was parked and may read; the caller must then call {@link #resume}. Callable from any thread. */
+    boolean claim() {
+        return parked.get() && mayRead() && parked.compareAndSet(true, false);
+    }
+
+    void resume() {
+        timer.cancel(false);
+        advance();
+    }
+
+    void endWait() {
+        interrupted = true;
+        maxWaitNs = 0;
+        unpark();
+    }
+
+    private void unpark() {
+        if (parked.compareAndSet(true, false)) {
+            reading.forEach(session.ready()::addLast);
+            resume();
+        }
+    }
+
+    private boolean mayRead() {
+        return quota.allowedBytes() > 0
+                && !budget.excludesConnection()
+                && !request.context().connection().closed();
+    }
+
+    private void advance() {
+        if (!request.wantsRecords()
+                || full
+                || locked.count() >= request.data().maxRecords()
+                || locked.bytes() >= maxBytes
+                || !mayRead()) {
+            onPartFinished();
+            return;
+        }
+        long elapsedNs = System.nanoTime() - startNs;
+        while (!session.ready().isEmpty() && elapsedNs < maxWaitNs + READING_WAIT_NS) {
+            List<SessionPartition> turn = session.ready().take();
+            turn.removeIf(partition -> !admit(partition));
+            if (!turn.isEmpty()) {
+                visit(turn);
+                return;
+            }
+        }
+        long leftNs = waitNs() - elapsedNs;
+        if (leftNs <= 0
+                || (locked.count() > 0 && locked.bytes() >= request.data().minBytes())) {
+            onPartFinished();
+        } else if (locked.count() > 0) {
+            // Locks must not run down during the wait, and a later visit could not extend a partition's records in
+            // order.
+            locked.partitions().forEach(session.ready()::addLast);
+            locked.returnAll();
+            schedule(Math.min(leftNs, MIN_BYTES_PAUSE_NS), this::advance);
+        } else {
+            park(reading.isEmpty() ? leftNs : Math.min(leftNs, Math.max(READING_RECHECK_NS, elapsedNs)));
+        }
+    }
+
+    private void park(long delayNs) {
+        parked.set(schedule(delayNs, this::unpark));
+    }
+
+    /** Returns the total time that the round may wait, given the states of its queues. */
+    private long waitNs() {
+        if (!reading.isEmpty() && !interrupted && locked.count() == 0) {
+            return Math.max(maxWaitNs, READING_WAIT_NS);
+        }
+        if (!held.isEmpty() && !request.isSessionless()) {
+            return Math.min(
+                    maxWaitNs, Math.max(HELD_WAIT_NS, (startNs - session.lastDeliveryNs()) / HELD_WAIT_DIVISOR));
+        }
+        return maxWaitNs;
+    }
+
+    /** Schedules the next step. Ends the fetch and returns false if the node is shutting down. */
+    private boolean schedule(long delayNs, Runnable step) {
+        try {
+            timer = request.context()
+                    .connection()
+                    .eventLoop()
+                    .schedule(() -> session.serial().execute(step), delayNs, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (RejectedExecutionException e) {
+            onPartFinished();
+            return false;
+        }
+    }
+
+    /** Returns whether to visit a partition in this turn. */
+    private boolean admit(SessionPartition partition) {
+        if (locked.partitions().contains(partition) || failed.contains(partition)) {
+            return false;
+        }
+        reading.remove(partition);
+        held.remove(partition);
+        ClusterImage image = services.image().get();
+        ApiError error =
+                PartitionAccess.check(image, services.authorizer(), Caller.of(request.context()), partition.queue());
+        if (error.isFailure()) {
+            fail(partition, error);
+            if (failed.size() == session.partitionCount()) {
+                maxWaitNs = 0;
+            }
+            return false;
+        }
+        if (partition.shardId == PartitionAccess.NO_SHARD) { // the partition is newer than the session
+            partition.shardId = PartitionAccess.shardOf(image, partition.queue());
+            session.ready().addLast(partition);
+            return false;
+        }
+        partition.visited = true;
+        return true;
+    }
+
+    private void visit(List<SessionPartition> turn) {
+        int granted =
+                budget.reserve(Math.min(Math.min(maxBytes - locked.bytes(), MAX_VISIT_BYTES), quota.allowedBytes()));
+        QueueDelivery.Demand demand = new QueueDelivery.Demand(
+                request.member(),
+                request.context().principal().toString(),
+                request.data().maxRecords() - locked.count(),
+                Math.max(1, granted),
+                request.limitsRecords());
+        var unused = services.queues()
+                .fetch(turn.get(0).shardId, demand, turn)
+                .whenComplete((deliveries, thrown) -> session.serial().execute(() -> {
+                    budget.release(granted);
+                    if (thrown == null) {
+                        onVisited(turn, deliveries, granted);
+                    } else {
+                        turn.forEach(partition -> fail(partition, ApiError.fromThrowable(thrown)));
+                    }
+                    advance();
+                }));
+    }
+
+    private void onVisited(List<SessionPartition> turn, List<Delivery> deliveries, int grantedBytes) {
+        long limitBytes = (long) locked.bytes() + grantedBytes;
+        ArrayDeque<SessionPartition> unserved = new ArrayDeque<>(0);
+        for (int i = 0; i < turn.size(); i++) {
+            SessionPartition partition = turn.get(i);
+            Delivery delivery = deliveries.get(i);
+            if (delivery.acquired().isEmpty()) {
+                delivery.records().release();
+                onEmpty(partition, delivery, unserved);
+            } else if (locked.count() > 0
+                    && (long) locked.bytes() + delivery.records().sizeInBytes() > limitBytes) {
+                locked.returnToQueue(partition, delivery); // only the first batch of a response may exceed the limit
+                unserved.push(partition);
+            } else {
+                locked.add(partition, delivery);
+            }
+        }
+        full |= locked.count() > 0 && !unserved.isEmpty();
+        unserved.forEach(session.ready()::addFirst);
+    }
+
+    private void onEmpty(SessionPartition partition, Delivery delivery, ArrayDeque<SessionPartition> unserved) {
+        if (delivery.error() != Errors.NONE) {
+            fail(partition, new ApiError(delivery.error(), delivery.message().isEmpty() ? null : delivery.message()));
+            return;
+        }
+        switch (delivery.availability()) {
+            case READY -> unserved.push(partition);
+            case READING -> reading.add(partition);
+            case HELD -> held.add(partition);
+            case EMPTY -> {}
+        }
+    }
+
+    /** Only a leader change ends the wait. Clients retry without a backoff, so a lasting error would make them spin. */
+    private void fail(SessionPartition partition, ApiError error) {
+        failed.add(partition);
+        response.setFetchError(partition.queue(), error);
+        if (PartitionLeaderHints.isStale(error.error())) {
+            maxWaitNs = 0;
+        }
+    }
+
+    private void onPartFinished() {
+        if (--unfinished > 0) {
+            return;
+        }
+        for (Set<SessionPartition> again : List.of(reading, held, failed, locked.partitions())) {
+            again.forEach(session.ready()::addLast);
+        }
+        if (request.context().connection().closed()) {
+            locked.returnAll();
+        }
+        locked.addTo(response);
+        response.reportErrors(services.image().get(), services.traffic());
+        session.onRoundEnded(request, locked.count() > 0);
+        response.send(services.lockDurationMs().applyAsInt(request.group()));
+    }
+}
