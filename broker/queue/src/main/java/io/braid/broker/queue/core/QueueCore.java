@@ -35,7 +35,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The queues of one shard. Unlike the other coordinators, it changes its state first and writes the changed rows only when
- * a response depends on them, so a delivery costs no write. The public operations must run within a {@link QueueRequest}. Owned by the shard thread.
+ * a response depends on them, so an unordered delivery costs no write. The public operations must run within a {@link QueueRequest}. Owned by the shard thread.
  */
 public final class QueueCore implements CoordinatorCore<QueueRecord, QueueRequest<?>> {
     private static final long WARN_INTERVAL_MS = 10_000;
