@@ -1,6 +1,5 @@
 package io.braid.broker.queue.core;
 
-import static org.awaitility.Awaitility.await;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.queue.store.QueueRecord;
@@ -121,10 +120,11 @@ final class ShareQueue {
         List<AcquiredRange> acquired = locks.acquire(allowance);
         if (!acquired.isEmpty() || locks.canAcquire()) {
             mustWrite |= !isStored();
-if (intake.isOrdered() && !mustWrite) {
-// A deposed leader cannot commit this record, so it cannot deliver a record that its key has already passed.
-core.write(new QueueRecord(id, false, List.of()));
-}
+            if (intake.isOrdered() && !mustWrite) {
+                // A deposed leader cannot commit this record, so it cannot deliver a record that its key has already
+                // passed.
+                core.write(new QueueRecord(id, false, List.of()));
+            }
             waiters.remove(waiter);
             return Acquisition.of(acquired, Availability.READY);
         }
