@@ -112,6 +112,7 @@ final class ClientListeners implements AutoCloseable {
                 handlers.table(),
                 gate,
                 handlers::endFetchWait,
+                handlers.queues().shares(),
                 security.cluster().options().withMemory(new LargeFrames(memory.fetchBytes())),
                 new Gateway.Settings(
                         config.values().get(GatewayKeys.HOLD_MS),

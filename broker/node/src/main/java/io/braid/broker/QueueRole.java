@@ -17,7 +17,7 @@ import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.queue.QueueService;
 import io.braid.broker.queue.admin.ClusterQueues;
 import io.braid.broker.queue.deadletter.DeadLetterProducer;
-import io.braid.broker.queue.session.ShareHandler;
+import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.broker.queue.session.ShareLimits;
 import io.braid.broker.queue.session.ShareServices;
 import io.braid.broker.quota.QuotaAccounts;
@@ -51,7 +51,7 @@ final class QueueRole implements AutoCloseable {
     private final DeadLetterProducer deadLetters;
     private final QueueService service;
     private final ClusterQueues cluster;
-    private final ShareHandler shares;
+    private final ShareFetchHandler shares;
 
     /** @param fetch provides the limits and budgets that share fetches have in common with Fetch */
     QueueRole(
@@ -93,7 +93,7 @@ final class QueueRole implements AutoCloseable {
                 quotas::readQuota,
                 node.metrics().traffic(),
                 new ShareLimits(slots, fetch.limits(), fetch.budget()));
-        shares = new ShareHandler(services, () -> {
+        shares = new ShareFetchHandler(services, () -> {
             var unused = stateTopic.ensure();
         });
     }
@@ -133,7 +133,7 @@ final class QueueRole implements AutoCloseable {
         return cluster;
     }
 
-    ShareHandler shares() {
+    ShareFetchHandler shares() {
         return shares;
     }
 

@@ -4,14 +4,13 @@ import io.braid.broker.peer.ClientResponse;
 import io.braid.protocol.network.LeasedResponse;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.Unpooled;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
@@ -54,11 +53,17 @@ record ForwardResult(Result result, Optional<ApiMessage> response, int muteMs, S
         switch (response.outcome()) {
             case RESPONDED -> {
                 ApiMessage reply = response.response().orElseThrow();
+                SharedFrame frame = new SharedFrame(leased);
                 if (reply instanceof FetchResponseData fetched) {
-                    own(fetched, leased);
-                } else {
-                    leased.release(); // only fetched records reference the frame
+                    for (var topic : fetched.responses()) {
+                        topic.partitions().forEach(p -> p.setRecords(frame.retain(p.records())));
+                    }
+                } else if (reply instanceof ShareFetchResponseData fetched) {
+                    for (var topic : fetched.responses()) {
+                        topic.partitions().forEach(p -> p.setRecords(frame.retain(p.records())));
+                    }
                 }
+                frame.release(); // only fetched records reference the frame
                 return responded(reply, response.muteMs());
             }
             case SILENT -> {
@@ -76,32 +81,29 @@ record ForwardResult(Result result, Optional<ApiMessage> response, int muteMs, S
         }
     }
 
-    /** Releases the frame once all its records have been sent or dropped. */
-    private static void own(FetchResponseData fetched, LeasedResponse frame) {
-        List<PartitionData> full = new ArrayList<>();
-        for (FetchableTopicResponse topic : fetched.responses()) {
-            for (PartitionData partition : topic.partitions()) {
-                if (partition.records() instanceof MemoryRecords records && records.sizeInBytes() > 0) {
-                    full.add(partition);
-                } else {
-                    partition.setRecords(FetchedRecords.EMPTY);
-                }
+    /** Releases a frame once all its records have been sent or dropped. Thread-safe. */
+    private static final class SharedFrame {
+        private final LeasedResponse frame;
+        private final AtomicInteger references = new AtomicInteger(1);
+
+        SharedFrame(LeasedResponse frame) {
+            this.frame = frame;
+        }
+
+        FetchedRecords retain(BaseRecords received) {
+            if (!(received instanceof MemoryRecords records) || records.sizeInBytes() == 0) {
+                return FetchedRecords.EMPTY;
             }
-        }
-        if (full.isEmpty()) {
-            frame.release();
-            return;
-        }
-        AtomicInteger left = new AtomicInteger(full.size());
-        for (PartitionData partition : full) {
-            MemoryRecords records = (MemoryRecords) partition.records();
-            partition.setRecords(FetchedRecords.of(List.of(
+            references.incrementAndGet();
+            return FetchedRecords.of(List.of(
                     new FetchedRecords.Bytes(Unpooled.wrappedBuffer(records.buffer())),
-                    new FetchedRecords.WhenSent(() -> {
-                        if (left.decrementAndGet() == 0) {
-                            frame.release();
-                        }
-                    }))));
+                    new FetchedRecords.WhenSent(this::release)));
+        }
+
+        void release() {
+            if (references.decrementAndGet() == 0) {
+                frame.release();
+            }
         }
     }
 }

@@ -3,6 +3,7 @@ package io.braid.broker.gateway;
 import io.braid.broker.admin.ApiVersionsHandler;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.controller.MetadataVersion;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
@@ -43,6 +44,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     private final MetadataSource metadata;
     private final RequestHandler localHandler;
     private final Consumer<ConnectionState> endFetchWait;
+    private final ShareFetchHandler shares;
     private final ConnectOptions options;
     private final Settings settings;
     private final HeldRequests held;
@@ -57,6 +59,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
      * @param handlers the handlers of the regular listeners
      * @param localHandler receives the requests that this broker serves itself
      * @param endFetchWait completes a client's waiting fetch with the available data; called on its event loop
+     * @param shares admits share requests before they are divided among the leaders
      * @param options the options for connections to brokers
      */
     public Gateway(
@@ -65,12 +68,14 @@ public final class Gateway implements RequestHandler, AutoCloseable {
             HandlerTable handlers,
             RequestHandler localHandler,
             Consumer<ConnectionState> endFetchWait,
+            ShareFetchHandler shares,
             ConnectOptions options,
             Settings settings) {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.localHandler = localHandler;
         this.endFetchWait = endFetchWait;
+        this.shares = shares;
         this.options = options;
         this.settings = settings;
         this.held = new HeldRequests(settings.maxHeldBytes());
@@ -113,6 +118,8 @@ public final class Gateway implements RequestHandler, AutoCloseable {
             versions.handle(request);
         } else if (request.apiKey() == ApiKeys.FETCH.id) {
             client(request.connection()).fetch(request);
+        } else if (GatewayShares.serves(request.apiKey())) {
+            client(request.connection()).share(request);
         } else {
             routes.of(request.apiKey(), request.apiVersion())
                     .ifPresentOrElse(
@@ -163,6 +170,10 @@ public final class Gateway implements RequestHandler, AutoCloseable {
 
     RequestHandler localHandler() {
         return localHandler;
+    }
+
+    ShareFetchHandler shares() {
+        return shares;
     }
 
     Settings settings() {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
  * One client of a gateway. Dispatches its requests to this broker or forwards them to others. Owned by its connection's
  * event loop.
  */
-final class GatewayClient implements RequestPipeline.Shell<GatewayClient.PendingRequest> {
+final class GatewayClient implements RequestPipeline.Shell<GatewayClient.PendingRequest>, ShareLeaders {
     /** The backoff before retrying a broker whose metadata lags, unless the metadata changes first. */
     static final long RETRY_MS = 50;
 
@@ -33,6 +33,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
     private final PeerLinks links;
     private final RequestPipeline<PendingRequest> pipeline;
     private final GatewayFetches fetches;
+    private final GatewayShares shares;
     private final QuotaBackpressure backpressure;
     private final ReturnedBatches returned = new ReturnedBatches();
     /** The other brokers that hold state for this client. */
@@ -49,12 +50,18 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         this.pipeline = new RequestPipeline<>(this, gateway.settings().holdMs());
         this.backpressure = new QuotaBackpressure(connection);
         this.fetches = new GatewayFetches(this, gateway.settings().sessionHeap(), connection.principal());
+        this.shares =
+                new GatewayShares(this, gateway.shares(), gateway.settings().sessionHeap());
         connection.onClose(() -> {
             pipeline.onClosed();
             fetches.onClosed();
-            known.forEach(broker ->
-                    links.sendNotice(broker, new ClientNotice(connection.id(), ClientNotice.Type.DISCONNECTED)));
+            shares.onClosed();
+            known.forEach(this::notifyDisconnected);
         });
+    }
+
+    private void notifyDisconnected(int broker) {
+        links.sendNotice(broker, new ClientNotice(connection.id(), ClientNotice.Type.DISCONNECTED));
     }
 
     /** A client request and whether it has been completed. */
@@ -81,6 +88,10 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         fetches.onRequest(context);
     }
 
+    void share(RequestContext context) {
+        shares.onRequest(context);
+    }
+
     void forward(RequestContext context, Routing routing) {
         if (context.body() instanceof ProduceRequestData produce) {
             returned.onRequest(produce);
@@ -101,7 +112,8 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
      * @param part must stay valid until the callback runs
      * @param wanted checked once the broker is connected; the part is not sent if it returns false
      */
-    void sendTo(
+    @Override
+    public void sendTo(
             int broker,
             RequestContext original,
             ApiMessage part,
@@ -112,7 +124,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
                     .handle(RequestContext.within(
                             original,
                             connection,
-                            original.apiKey(),
+                            part.apiKey(),
                             original.apiVersion(),
                             original.clientId(),
                             part,
@@ -149,6 +161,9 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
                         failure instanceof PeerLinks.NotSentException ? Result.UNSENT : Result.LOST));
             }
         });
+        if (connection.closed()) { // returning locked records creates the client's state on that broker again
+            notifyDisconnected(broker);
+        }
     }
 
     /** Returns the size of a part for quota accounting. */
@@ -167,7 +182,8 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
     }
 
     /** Tells a broker to complete this client's waiting fetch with the available data. */
-    void endFetchWait(int broker) {
+    @Override
+    public void endFetchWait(int broker) {
         if (broker == gateway.brokerId()) {
             gateway.endFetchWait(connection);
         } else {
@@ -299,7 +315,8 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
     }
 
     /** Runs the action on the event loop when the map changes, or after {@code maxMs}. */
-    void onChange(long maxMs, Runnable action) {
+    @Override
+    public void onChange(long maxMs, Runnable action) {
         long seen = gateway.map().image().version();
         var unused = gateway.metadata()
                 .awaitImage(image -> image.version() > seen, maxMs)

@@ -117,7 +117,8 @@ public final class RemoteClients implements RequestHandler {
 
     private void accept(InboundLink link, RequestContext context, ClientRequest request) {
         int bytes = context.sizeBytes();
-        boolean reads = request.key() == ApiKeys.FETCH.id; // fetches are not ordered relative to other requests
+        // Fetches and share acknowledgements are not ordered relative to other requests.
+        boolean reads = request.key() == ApiKeys.FETCH.id || GatewayShares.serves(request.key());
         if ((!reads && link.mustReject(request)) || !inFlight.tryHold(bytes)) {
             context.reply(reads ? ClientResponse.without(Outcome.BUSY, "") : link.reject(request));
         } else {

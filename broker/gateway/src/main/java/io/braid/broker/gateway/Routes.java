@@ -72,7 +72,7 @@ final class Routes {
     private static final short FIRST_OFFSET_FETCH_OF_SEVERAL_GROUPS = 8;
 
     /**
-     * The APIs that any broker can serve because they only read or change metadata, plus Fetch, which is routed
+     * The APIs that any broker can serve because they only read or change metadata, plus fetches and share acknowledgements, which are routed
      * separately.
      */
     private static final Set<ApiKeys> ANYWHERE = Set.of(
@@ -80,6 +80,8 @@ final class Routes {
             ApiKeys.SASL_HANDSHAKE,
             ApiKeys.SASL_AUTHENTICATE,
             ApiKeys.FETCH,
+            ApiKeys.SHARE_FETCH,
+            ApiKeys.SHARE_ACKNOWLEDGE,
             ApiKeys.METADATA,
             ApiKeys.DESCRIBE_CLUSTER,
             ApiKeys.DESCRIBE_TOPIC_PARTITIONS,

@@ -16,7 +16,7 @@ import org.apache.kafka.common.requests.ApiError;
 
 /**
  * A ShareFetch or a ShareAcknowledge. The latter is represented as a fetch for no records that leaves the session's
- * partitions unchanged. Immutable.
+ * partitions unchanged. Read-only once it is admitted.
  *
  * @param added the partitions to add to the session
  * @param acknowledgements not validated yet
@@ -135,6 +135,10 @@ public record ShareRequest(
                 : new ApiError(
                         Errors.INVALID_SHARE_SESSION_EPOCH,
                         "The share session expects epoch " + expected + ", not " + epoch() + ". Open a new session.");
+    }
+
+    void limitTo(int maxWaitMs, int maxBytes) {
+        data.setMaxWaitMs(Math.min(data.maxWaitMs(), maxWaitMs)).setMaxBytes(Math.min(data.maxBytes(), maxBytes));
     }
 
     /** Checks the fields that depend on neither the session nor the partitions. */

@@ -80,8 +80,7 @@ final class ShareRound {
         this.response = new ShareResponse(request);
         this.quota = services.quotas().apply(request.context());
         this.locked = new LockedRecords(services, request.member(), quota, budget);
-        this.maxBytes = Math.max(
-                1, Math.min(request.data().maxBytes(), services.limits().fetch().maxResponseBytes()));
+        this.maxBytes = Math.max(1, request.data().maxBytes());
         this.maxWaitNs =
                 TimeUnit.MILLISECONDS.toNanos(Math.max(0, request.data().maxWaitMs()));
     }

@@ -1,6 +1,7 @@
 package io.braid.broker.queue.session;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.fetch.FetchLimits;
 import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.share.QueueStateTopic;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles ShareFetch and ShareAcknowledge (versions 1 and 2): admits each request, and passes it to its session. Thread-safe. */
-public final class ShareHandler implements ApiHandler {
+public final class ShareFetchHandler implements ApiHandler {
     /** The maximum wait while request memory is scarce; equal to the default of Kafka's consumer. */
     private static final int SCARCE_MEMORY_WAIT_MS = 500;
 
@@ -29,7 +30,7 @@ public final class ShareHandler implements ApiHandler {
     private final Map<Key, ShareSession> sessions = new ConcurrentHashMap<>();
 
     /** @param createStateTopic starts to create the state topic; queues report that they are loading until it exists */
-    public ShareHandler(ShareServices services, Runnable createStateTopic) {
+    public ShareFetchHandler(ShareServices services, Runnable createStateTopic) {
         this.services = services;
         this.createStateTopic = createStateTopic;
     }
@@ -52,7 +53,7 @@ public final class ShareHandler implements ApiHandler {
     @Override
     public void handle(RequestContext context) {
         ShareRequest request = ShareRequest.of(context);
-        ApiError error = check(request);
+        ApiError error = admit(request);
         if (error.isFailure()) {
             reject(request, error);
             return;
@@ -61,15 +62,20 @@ public final class ShareHandler implements ApiHandler {
                 && services.image().get().topic(QueueStateTopic.NAME).isEmpty()) {
             createStateTopic.run();
         }
-        int maxWaitMs = context.isMemoryScarce()
-                ? SCARCE_MEMORY_WAIT_MS
-                : services.limits().fetch().maxWaitMs();
-        request.data().setMaxWaitMs(Math.min(request.data().maxWaitMs(), maxWaitMs));
+
         dispatch(request, ShareConnection.of(context.connection(), services.limits()));
     }
 
-    /** Returns the error that fails an entire request regardless of its session. */
-    public ApiError check(ShareRequest request) {
+    public int lockDurationMs(String group) {
+        return services.lockDurationMs().applyAsInt(group);
+    }
+
+    /** Lowers a request's wait and size to the broker's limits, and returns any error that fails it regardless of its session. Call on its event loop. */
+    public ApiError admit(ShareRequest request) {
+        FetchLimits limits = services.limits().fetch();
+        request.limitTo(
+                request.context().isMemoryScarce() ? SCARCE_MEMORY_WAIT_MS : limits.maxWaitMs(),
+                limits.maxResponseBytes());
         if (!ShareVersion.isEnabled(services.image().get())) {
             return new ApiError(Errors.UNSUPPORTED_VERSION, ShareVersion.NOT_ENABLED);
         }
@@ -120,7 +126,8 @@ public final class ShareHandler implements ApiHandler {
         });
     }
 
-    private void reject(ShareRequest request, ApiError error) {
+    /** Fails an entire request, and counts the error. */
+    public void reject(ShareRequest request, ApiError error) {
         services.traffic().rejected(ApiKeys.forId(request.context().apiKey()), error.error());
         ShareResponse.reject(request, error);
     }
