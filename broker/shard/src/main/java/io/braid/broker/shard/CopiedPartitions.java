@@ -44,7 +44,7 @@ public final class CopiedPartitions {
     }
 
     CopyPosition position(int row) {
-        return replica.copyPosition(row);
+        return replica.copies().position(row);
     }
 
     /** Implements {@link ShardCopies#openTransactions}. */
@@ -70,7 +70,7 @@ public final class CopiedPartitions {
         List<ShardCopies.Transaction> open = open(topics);
         try {
             for (ShardCopies.Transaction one : open) {
-                replica.abortCopiedTransactions(replica.find(one.topicId(), one.partition()), nowMs);
+                replica.copies().abortTransactions(replica.find(one.topicId(), one.partition()), nowMs);
             }
         } catch (IOException | RuntimeException e) {
             if (!(e instanceof LogFullException)) {

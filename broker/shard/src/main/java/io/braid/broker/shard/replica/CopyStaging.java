@@ -6,12 +6,14 @@ import io.braid.log.table.CopyState;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.agrona.collections.IntHashSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -21,18 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
  * can keep any prefix of the entries, so every prefix leaves a valid copy: the log start offset never passes the end,
  * and the time of completeness and the fault come after the batches. Owned by the shard thread.
  */
-final class CopyStaging {
-    /** The leader that appends the entries. */
-    interface Leader {
-        /**
-         * Commits the appended entries immediately if no other replica must acknowledge them, and returns whether it
-         * did.
-         */
-        boolean commitImmediately();
-
-        void onAppended(int batches, long records, long bytes);
-    }
-
+public final class CopyStaging {
     /** A staged entry that moves an offset of a partition. A log start entry has no bytes. */
     private record Move(int entry, int row, long from, long to, int bytes) {}
 
@@ -40,7 +31,8 @@ final class CopyStaging {
 
     private final ShardStore store;
     private final CommitState commit;
-    private final Leader leader;
+    private final ShardReplica leader;
+    private final List<PartitionCopy> queued = new ArrayList<>();
     private final EntryBatch entries = new EntryBatch();
     private final List<Move> moves = new ArrayList<>();
     private final List<Staged> staged = new ArrayList<>();
@@ -49,14 +41,14 @@ final class CopyStaging {
     private long records;
     private long nowMs;
 
-    CopyStaging(ShardStore store, CommitState commit, Leader leader) {
+    CopyStaging(ShardStore store, CommitState commit, ShardReplica leader) {
         this.store = store;
         this.commit = commit;
         this.leader = leader;
     }
 
     /** Returns the position of the partition in a row, or of a partition without state if the row is -1. */
-    static CopyPosition position(ShardStore store, int row) {
+    public CopyPosition position(int row) {
         if (row < 0) {
             return CopyPosition.EMPTY;
         }
@@ -71,29 +63,56 @@ final class CopyStaging {
                 partitions.copy(row));
     }
 
+    /** Returns whether a copied transaction is open in a partition. */
+    static boolean hasOpenTransactions(ShardStore store, int row) {
+        long copiedEnd = store.partitions().copiedEnd(row);
+        return copiedEnd > 0 && store.transactions().firstOpen(row, copiedEnd) < copiedEnd;
+    }
+
+    /** Appends an abort marker for each copied transaction that is open in a partition. The markers are not copies. */
+    public void abortTransactions(int row, long timeMs) throws IOException {
+        TransactionTable transactions = store.transactions();
+        for (long producerId : new TreeSet<>(transactions.openIn(row).keySet())) {
+            if (transactions.firstOffset(row, producerId) < store.partitions().copiedEnd(row)) {
+                short epoch = transactions.epoch(row, producerId);
+                leader.appendEnds(new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, timeMs), timeMs);
+            }
+        }
+    }
+
+    void enqueue(PartitionCopy copy) {
+        queued.add(copy);
+    }
+
     /**
-     * Appends changes in order. Afterward each has a result or an error.
+     * Appends the queued changes in order. Afterward each has a result or an error.
      *
      * @throws IOException if some changes were not appended completely
      */
-    void append(List<PartitionCopy> copies, int epoch, OpenTransactionLimit.Account limit, long timeMs)
-            throws IOException {
+    void appendQueued(int epoch, OpenTransactionLimit.Account limit, long timeMs) throws IOException {
         leaderEpoch = epoch;
         nowMs = timeMs;
         try {
-            for (PartitionCopy copy : copies) {
+            for (PartitionCopy copy : queued) {
                 add(copy, limit);
             }
             flush();
+            queued.clear();
         } catch (IOException | RuntimeException e) {
-            clear();
-            for (PartitionCopy copy : copies) {
-                if (copy.position() == null) {
-                    copy.asAppend().fail(Errors.KAFKA_STORAGE_ERROR, e.getMessage());
-                }
-            }
+            failQueued(e);
             throw e;
         }
+    }
+
+    /** Fails the queued changes that have no result yet. */
+    void failQueued(Exception cause) {
+        clear();
+        for (PartitionCopy copy : queued) {
+            if (copy.position() == null) {
+                copy.asAppend().fail(Errors.KAFKA_STORAGE_ERROR, cause.getMessage());
+            }
+        }
+        queued.clear();
     }
 
     private void add(PartitionCopy copy, OpenTransactionLimit.Account limit) throws IOException {
@@ -102,7 +121,7 @@ final class CopyStaging {
         if (row >= 0 && rows.contains(row)) {
             flush();
         }
-        CopyPosition before = position(store, row);
+        CopyPosition before = position(row);
         CopyRejection rejection = check(copy, row, before, limit);
         if (rejection != null || !changes(copy, before)) {
             copy.complete(rejection, before, store.nextLsn());
@@ -250,7 +269,7 @@ final class CopyStaging {
             return;
         }
         store.append(entries, nowMs);
-        leader.onAppended(entries.batches(), records, entries.bytes());
+        leader.countAppended(entries.batches(), records, entries.bytes());
         for (Move move : moves) {
             if (move.bytes() == 0) {
                 commit.onLogStart(entries.lsn(move.entry()), move.row(), move.from(), move.to());
@@ -265,7 +284,7 @@ final class CopyStaging {
             }
         }
         for (Staged one : staged) {
-            one.copy().complete(null, position(store, one.row()), store.nextLsn());
+            one.copy().complete(null, position(one.row()), store.nextLsn());
         }
         clear();
     }

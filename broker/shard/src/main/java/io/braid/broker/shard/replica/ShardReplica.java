@@ -8,16 +8,12 @@ import io.braid.log.entry.AppliedEntries;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.EpochEndLsn;
-import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -163,7 +159,6 @@ public final class ShardReplica {
      */
     public void append(List<PartitionAppend> appends, long nowMs) throws IOException {
         int next = 0;
-        List<PartitionCopy> copies = List.of();
         try {
             while (next < appends.size()) {
                 PartitionAppend append = appends.get(next);
@@ -171,71 +166,48 @@ public final class ShardReplica {
                 if (admitted && append.copy() == null) {
                     stage(append, nowMs);
                 } else if (admitted) {
-                    copies = copies.isEmpty() ? new ArrayList<>() : copies;
-                    copies.add(append.copy());
+                    copies().enqueue(append.copy());
                 }
                 next++;
             }
             appendStaged(nowMs);
         } catch (IOException | RuntimeException e) {
-            copies.forEach(copy -> copy.asAppend().fail(Errors.KAFKA_STORAGE_ERROR, e.getMessage()));
+            copies().failQueued(e);
             while (next < appends.size()) {
                 reject(appends.get(next++), Errors.KAFKA_STORAGE_ERROR, e.getMessage());
             }
             throw e;
         }
-        if (!copies.isEmpty()) {
-            copyStaging = copyStaging == null ? new CopyStaging(store, commit, new CopyLeader()) : copyStaging;
-            copyStaging.append(copies, leader.leaderEpoch(), staging.transactionLimit(), nowMs);
+        if (copyStaging != null && leader != null) {
+            copyStaging.appendQueued(leader.leaderEpoch(), staging.transactionLimit(), nowMs);
         }
     }
 
     private void stage(PartitionAppend append, long nowMs) throws IOException {
         int row = findOrAdd(append);
         // A promotion aborts the copied transactions, but an unclean election can lose those markers.
-        boolean aborts = hasCopiedTransactions(row);
+        boolean aborts = CopyStaging.hasOpenTransactions(store, row);
         if (aborts || staging.entries().bytes() > MAX_DOCUMENT_BYTES || staging.has(row)) {
             appendStaged(nowMs);
         }
         if (aborts) {
-            abortCopiedTransactions(row, nowMs);
+            copies().abortTransactions(row, nowMs);
         }
         staging.stage(append, row, leader.leaderEpoch());
     }
 
-    private boolean hasCopiedTransactions(int row) {
-        long copiedEnd = store.partitions().copiedEnd(row);
-        return copiedEnd > 0 && store.transactions().firstOpen(row, copiedEnd) < copiedEnd;
+    /** Returns the part of this replica that handles mirrored partitions. */
+    public CopyStaging copies() {
+        if (copyStaging == null) {
+            copyStaging = new CopyStaging(store, commit, this);
+        }
+        return copyStaging;
     }
 
-    /** Appends an abort marker for each copied transaction that is open in a partition. The markers are not copies. */
-    public void abortCopiedTransactions(int row, long nowMs) throws IOException {
-        TransactionTable transactions = store.transactions();
-        for (long producerId : new TreeSet<>(transactions.openIn(row).keySet())) {
-            if (transactions.firstOffset(row, producerId) < store.partitions().copiedEnd(row)) {
-                short epoch = transactions.epoch(row, producerId);
-                appendEnds(new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, nowMs), nowMs);
-            }
-        }
-    }
-
-    /** Returns the position of a mirrored partition at the end of the log. The row is -1 if it has no state. */
-    public CopyPosition copyPosition(int row) {
-        return CopyStaging.position(store, row);
-    }
-
-    private final class CopyLeader implements CopyStaging.Leader {
-        @Override
-        public boolean commitImmediately() {
-            return ShardReplica.this.commitImmediately();
-        }
-
-        @Override
-        public void onAppended(int batches, long records, long bytes) {
-            appendedBatches += batches;
-            appendedRecords += records;
-            appendedBytes += bytes;
-        }
+    void countAppended(int batches, long records, long bytes) {
+        appendedBatches += batches;
+        appendedRecords += records;
+        appendedBytes += bytes;
     }
 
     /** Returns false after rejecting a batch that this replica must not append, regardless of its sequence. */
@@ -683,7 +655,7 @@ public final class ShardReplica {
     }
 
     /** Commits the appended entries immediately if the ISR has no other members, and returns whether it did. */
-    private boolean commitImmediately() {
+    boolean commitImmediately() {
         if (config.flush() == FlushMode.GROUP || !leader.alone() || commit.hasTail()) {
             return false;
         }
