@@ -10,7 +10,6 @@ import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.controller.Command;
 import io.braid.controller.MirrorChange;
 import io.braid.image.TopicImage;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -181,18 +180,7 @@ final class SimFetcher {
         if (error != Errors.NONE) {
             return Fetched.failed(offset, error);
         }
-        boolean diverged = source.recent() && request.lastEpoch() >= 0 && log.diverges(request.lastEpoch(), offset);
-        if (offset < log.logStart() || (offset > log.end() && !diverged)) {
-            return Fetched.failed(offset, Errors.OFFSET_OUT_OF_RANGE);
-        }
-        List<ByteBuffer> batches = log.read(offset).stream()
-                .limit(diverged ? 0 : request.maxBatches())
-                .map(batch -> batch.bytes().duplicate())
-                .toList();
-        ByteBuffer records = ByteBuffer.allocate(
-                batches.stream().mapToInt(ByteBuffer::remaining).sum());
-        batches.forEach(records::put);
-        return new Fetched(offset, error, log.end(), log.lastStableOffset(), log.logStart(), diverged, records.flip());
+        return log.fetch(offset, source.recent() ? request.lastEpoch() : -1, request.maxBatches());
     }
 
     private void readLogStart(Leader known) {

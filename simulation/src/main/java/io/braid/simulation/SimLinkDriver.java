@@ -4,6 +4,7 @@ import io.braid.broker.link.CopyEnd;
 import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.driver.Drivers;
 import io.braid.broker.mirror.driver.LedCopies;
+import io.braid.broker.mirror.fetch.EndCheck;
 import io.braid.broker.mirror.promote.Promoter;
 import io.braid.broker.mirror.promote.PromotionCalls;
 import io.braid.broker.mirror.sync.OffsetRules;
@@ -32,6 +33,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -224,15 +226,24 @@ final class SimLinkDriver implements PromotionCalls {
     }
 
     @Override
-    public CompletableFuture<List<Long>> sourceEnds(List<PromotionCalls.Partition> partitions) {
-        return waking(askSource(() -> partitions.stream()
-                .map(one -> source.log(one.topic().name(), one.index())
-                        .filter(log -> source.describe(one.topic().name())
-                                .id()
-                                .equals(one.topic().sourceId()))
-                        .map(SourceLog::end)
-                        .orElse(-1L))
+    public CompletableFuture<List<SourceEnd>> sourceEnds(
+            List<PromotionCalls.Partition> partitions, List<CopyEnd> copies) {
+        return waking(askSource(() -> IntStream.range(0, partitions.size())
+                .mapToObj(i -> sourceEnd(partitions.get(i), copies.get(i)))
                 .toList()));
+    }
+
+    private SourceEnd sourceEnd(PromotionCalls.Partition one, CopyEnd copy) {
+        String name = one.topic().name();
+        return source.log(name, one.index())
+                .filter(log -> source.describe(name).id().equals(one.topic().sourceId()))
+                .map(log -> new SourceEnd(log.end(), EndCheck.isNeeded(copy, log.end()) && diverges(log, copy)))
+                .orElse(SourceEnd.MISSING);
+    }
+
+    private boolean diverges(SourceLog log, CopyEnd copy) {
+        EndCheck check = new EndCheck(copy, source.recent());
+        return check.judge(log.fetch(check.fetchOffset(), check.lastFetchedEpoch(), 1)) == EndCheck.Result.DIVERGED;
     }
 
     @Override

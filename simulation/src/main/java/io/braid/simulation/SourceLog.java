@@ -1,5 +1,6 @@
 package io.braid.simulation;
 
+import io.braid.broker.mirror.fetch.Fetched;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.protocol.Errors;
 
 /** One partition at the source of a mirror link, modeled on Kafka's log. Every batch is committed immediately. */
 final class SourceLog {
@@ -84,6 +86,22 @@ final class SourceLog {
         return batches.stream()
                 .filter(batch -> !batch.removed() && batch.nextOffset() > offset)
                 .toList();
+    }
+
+    /** Responds to a fetch. Checks for divergence unless {@code lastEpoch} is -1. */
+    Fetched fetch(long offset, int lastEpoch, int maxBatches) {
+        boolean diverged = lastEpoch >= 0 && diverges(lastEpoch, offset);
+        if (offset < logStart() || (offset > end() && !diverged)) {
+            return Fetched.failed(offset, Errors.OFFSET_OUT_OF_RANGE);
+        }
+        List<ByteBuffer> batches = read(offset).stream()
+                .limit(diverged ? 0 : maxBatches)
+                .map(batch -> batch.bytes().duplicate())
+                .toList();
+        ByteBuffer records = ByteBuffer.allocate(
+                batches.stream().mapToInt(ByteBuffer::remaining).sum());
+        batches.forEach(records::put);
+        return new Fetched(offset, Errors.NONE, end(), lastStableOffset(), logStart(), diverged, records.flip());
     }
 
     /** Whether a reader whose last batch has an epoch, and ends at an offset, has records that this log lacks. */

@@ -3,6 +3,7 @@ package io.braid.broker.peer;
 import io.braid.broker.link.CopyEnd;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The end of each partition of a {@link CopyEndsRequest} in order, or a retriable error. */
@@ -46,5 +47,22 @@ public final class CopyEndsResponse extends ReplicationMessage {
         error = in.readString();
         ends = in.readList(from -> new CopyEnd(
                 from.readSigned(), from.readVarint(), from.readSigned(), from.readSigned(), from.readString()));
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        for (CopyEnd end : ends) {
+            out.writeSigned(end.sourceEpoch());
+            out.writeSigned(end.lastCrc());
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        List<CopyEnd> extended = new ArrayList<>();
+        for (CopyEnd end : ends) {
+            extended.add(end.withLastBatch((int) in.readSigned(), (int) in.readSigned()));
+        }
+        ends = extended;
     }
 }

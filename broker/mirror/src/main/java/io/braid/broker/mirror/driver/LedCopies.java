@@ -48,7 +48,9 @@ public record LedCopies(ShardCopies shards) implements CopyEnds.Leader {
                 position.openTransactions(),
                 position.firstOpenOffset(),
                 position.copy().lastTimestampMs(),
-                fault);
+                fault,
+                position.copy().sourceEpoch(),
+                position.copy().lastCrc());
     }
 
     private static String problem(String label) {

@@ -127,9 +127,9 @@ final class LinkDriver implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<List<Long>> sourceEnds(List<Partition> partitions) {
+        public CompletableFuture<List<SourceEnd>> sourceEnds(List<Partition> partitions, List<CopyEnd> copies) {
             sourceEnds = Optional.of(sourceEnds.orElseGet(SourceEnds::new));
-            return waking(sourceEnds.get().read(link, partitions));
+            return waking(sourceEnds.get().read(link, partitions, copies));
         }
 
         @Override

@@ -1,39 +1,36 @@
 package io.braid.broker.mirror.driver;
 
+import io.braid.broker.link.CopyEnd;
+import io.braid.broker.mirror.promote.PromotionCalls;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
-import io.braid.broker.mirror.source.SourceSettings;
-import io.braid.broker.mirror.sync.SourceCalls;
+import io.braid.broker.mirror.promote.PromotionCalls.SourceEnd;
+import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
-import io.braid.image.MirrorSource;
+import io.braid.image.TopicImage;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.time.Duration;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Reads the source's high watermarks for the promotions of one link. A promotion asks the source itself, because the
- * fetchers' view of idle partitions may be old. Thread-safe; its state belongs to a thread that runs only while needed.
+ * Reads the source's ends for the promotions of one link. A promotion queries the source itself, because the fetchers'
+ * view of idle partitions may be old. Thread-safe; its state belongs to a thread that runs only while needed.
  */
 final class SourceEnds implements AutoCloseable {
-    private static final int TIMEOUT_MS = 15_000;
-    /** The admin client caches the leader of every partition that it has seen, so it is replaced after this many. */
-    private static final int PARTITIONS_PER_CLIENT = 50_000;
+    /** The time for which a read is repeated, so that a forced promotion does not mistake an election for a lost source. */
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0,
@@ -43,71 +40,61 @@ final class SourceEnds implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             new DefaultThreadFactory("braid-mirror-promotion", true));
 
-    private Optional<Client> client = Optional.empty();
-    private int partitionsRead;
-
-    private record Client(MirrorSource source, Admin admin) {}
+    private Optional<SourceLeaders> leaders = Optional.empty();
 
     /** Implements {@link PromotionCalls#sourceEnds}. */
-    CompletableFuture<List<Long>> read(MirrorLink link, List<Partition> partitions) {
-        return CompletableFuture.supplyAsync(() -> readNow(link, partitions), thread);
+    CompletableFuture<List<SourceEnd>> read(MirrorLink link, List<Partition> partitions, List<CopyEnd> copies) {
+        return CompletableFuture.supplyAsync(() -> readWithRetries(link, partitions, copies), thread);
     }
 
-    private List<Long> readNow(MirrorLink link, List<Partition> partitions) {
-        Admin admin = admin(link);
-        partitionsRead += partitions.size();
-        Set<String> names = partitions.stream().map(one -> one.topic().name()).collect(Collectors.toSet());
-        Map<String, TopicDescription> topics = new HashMap<>();
-        admin.describeTopics(names, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS))
-                .topicNameValues()
-                .forEach((name, topic) -> SourceCalls.awaitUnless(
-                                "describe the topics", topic, UnknownTopicOrPartitionException.class::isInstance)
-                        .ifPresent(found -> topics.put(name, found)));
-        Map<TopicPartition, OffsetSpec> existing = partitions.stream()
-                .filter(one -> exists(one, topics.get(one.topic().name())))
-                .collect(Collectors.toMap(SourceEnds::key, one -> OffsetSpec.latest()));
-        var ends = SourceCalls.await(
-                "read the end offsets",
-                admin.listOffsets(existing, new ListOffsetsOptions().timeoutMs(TIMEOUT_MS))
-                        .all());
-        return partitions.stream()
-                .map(one -> ends.containsKey(key(one)) ? ends.get(key(one)).offset() : -1L)
+    private List<SourceEnd> readWithRetries(MirrorLink link, List<Partition> partitions, List<CopyEnd> copies) {
+        if (leaders.filter(open -> open.serves(link)).isEmpty()) {
+            disconnect();
+            leaders = Optional.of(new SourceLeaders(link));
+        }
+        long startNs = System.nanoTime();
+        while (true) {
+            try {
+                return readOnce(leaders.get(), partitions, copies);
+            } catch (SyncException e) {
+                leaders.get().forgetMetadata();
+                if (thread.isShutdown() || System.nanoTime() - startNs > RETRY_NS) {
+                    throw e;
+                }
+                LockSupport.parkNanos(BACKOFF_NS);
+            }
+        }
+    }
+
+    private static List<SourceEnd> readOnce(SourceLeaders source, List<Partition> partitions, List<CopyEnd> copies) {
+        List<Optional<SourceLeaders.Route>> routes = source.find(partitions);
+        Map<InetSocketAddress, List<LeaderEnds.Query>> byLeader = new LinkedHashMap<>();
+        List<TopicPartition> names = new ArrayList<>();
+        for (int i = 0; i < partitions.size(); i++) {
+            TopicImage topic = partitions.get(i).topic();
+            TopicPartition name =
+                    new TopicPartition(topic.name(), partitions.get(i).index());
+            CopyEnd copy = copies.get(i);
+            names.add(name);
+            routes.get(i).ifPresent(route -> byLeader.computeIfAbsent(route.leader(), leader -> new ArrayList<>())
+                    .add(new LeaderEnds.Query(name, topic.sourceId(), route.leaderEpoch(), copy)));
+        }
+        Map<TopicPartition, SourceEnd> ends = new HashMap<>();
+        byLeader.forEach((leader, queries) -> ends.putAll(new LeaderEnds(source.connection(leader)).read(queries)));
+        return names.stream()
+                .map(name -> ends.getOrDefault(name, SourceEnd.MISSING))
                 .toList();
     }
 
-    /** Returns whether the source still has the partition. A recreated topic does not count. */
-    private static boolean exists(Partition partition, TopicDescription atSource) {
-        Uuid id = partition.topic().sourceId();
-        return atSource != null
-                && partition.index() < atSource.partitions().size()
-                && (id.equals(Uuid.ZERO_UUID) || id.equals(atSource.topicId()));
+    private void disconnect() {
+        leaders.ifPresent(SourceLeaders::close);
+        leaders = Optional.empty();
     }
 
-    private static TopicPartition key(Partition partition) {
-        return new TopicPartition(partition.topic().name(), partition.index());
-    }
-
-    private Admin admin(MirrorLink link) {
-        MirrorSource source = link.source();
-        if (client.isEmpty() || !client.get().source().equals(source) || partitionsRead >= PARTITIONS_PER_CLIENT) {
-            closeClient();
-            SourceSettings settings = SourceSettings.of(
-                    source.bootstrapServers(), source.settings().reveal());
-            client = Optional.of(new Client(source, settings.newAdmin(link.name())));
-        }
-        return client.get().admin();
-    }
-
-    private void closeClient() {
-        client.ifPresent(old -> old.admin().close(Duration.ZERO));
-        client = Optional.empty();
-        partitionsRead = 0;
-    }
-
-    /** Closes the client after the calls in progress, without waiting. */
+    /** Closes the connections after the calls in progress, without waiting. */
     @Override
     public void close() {
-        thread.execute(this::closeClient);
+        thread.execute(this::disconnect);
         thread.shutdown();
     }
 }

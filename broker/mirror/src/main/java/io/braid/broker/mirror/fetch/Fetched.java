@@ -2,8 +2,11 @@ package io.braid.broker.mirror.fetch;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * The part of a source's fetch response for one partition.
@@ -34,6 +37,19 @@ public record Fetched(
             boolean diverged,
             ByteBuffer records) {
         this(fetchOffset, error, highWatermark, lastStableOffset, logStartOffset, diverged, records, List.of());
+    }
+
+    /** Converts a part of a response without copying its records. */
+    public static Fetched of(long fetchOffset, FetchResponseData.PartitionData data) {
+        return new Fetched(
+                fetchOffset,
+                Errors.forCode(data.errorCode()),
+                data.highWatermark(),
+                data.lastStableOffset(),
+                data.logStartOffset(),
+                data.divergingEpoch().epoch() >= 0,
+                data.records() instanceof MemoryRecords some ? some.buffer() : ByteBuffer.allocate(0),
+                Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
     }
 
     /** Returns a response without records that reports an error. */

@@ -4,13 +4,11 @@ import io.braid.broker.mirror.source.SourceConnection;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.protocol.network.LeasedResponse;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -19,8 +17,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
@@ -64,20 +61,22 @@ final class SourceBroker {
     }
 
     void connect(SourceConnector connector, String host, int port) {
-        link.then(connector.connect(host, port, SourceMetadata.CATALOG), SourceConnection::close, (opened, failure) -> {
-            connection = opened;
-            if (failure != null) {
-                fail(SourceConnector.describe(failure));
-            } else if (closed || !opened.supports(ApiKeys.FETCH.id)) {
-                opened.close();
-                fail(address + " does not serve fetches; use the address of a broker of Kafka 2.4 or later");
-            } else {
-                version = (short) Math.min(opened.version(ApiKeys.FETCH.id), hasIds ? Short.MAX_VALUE : EPOCH_VERSION);
-                session = new SourceSession(version >= ID_VERSION, mode);
-                List.copyOf(partitions).forEach(this::join);
-                fetch();
-            }
-        });
+        link.then(
+                connector.connect(host, port, SourceConnector.LOG_APIS), SourceConnection::close, (opened, failure) -> {
+                    connection = opened;
+                    if (failure != null) {
+                        fail(SourceConnector.describe(failure));
+                    } else if (closed || !opened.supports(ApiKeys.FETCH.id)) {
+                        opened.close();
+                        fail(address + " does not serve fetches; use the address of a broker of Kafka 2.4 or later");
+                    } else {
+                        version = (short)
+                                Math.min(opened.version(ApiKeys.FETCH.id), hasIds ? Short.MAX_VALUE : EPOCH_VERSION);
+                        session = new SourceSession(version >= ID_VERSION, mode);
+                        List.copyOf(partitions).forEach(this::join);
+                        fetch();
+                    }
+                });
     }
 
     /** Accepts a partition that looks for its leader. */
@@ -180,24 +179,14 @@ final class SourceBroker {
         session.onResponse(response);
         for (FetchResponseData.FetchableTopicResponse topic : response.responses()) {
             for (FetchResponseData.PartitionData data : topic.partitions()) {
-                ByteBuffer records =
-                        data.records() instanceof MemoryRecords some ? some.buffer() : ByteBuffer.allocate(0);
-                bytes += records.remaining();
+                bytes += FetchResponse.recordsSize(data);
                 SourceSession.Member member = session.find(topic, data.partitionIndex());
                 if (member == null || copies.containsKey(member.partition)) {
                     continue;
                 }
                 ActivePartition partition = member.partition;
-                Fetched fetched = new Fetched(
-                        member.sentOffset,
-                        Errors.forCode(data.errorCode()),
-                        data.highWatermark(),
-                        data.lastStableOffset(),
-                        data.logStartOffset(),
-                        data.divergingEpoch().epoch() >= 0,
-                        records,
-                        Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
-                partition.usedMs = records.hasRemaining() ? nowMs : partition.usedMs;
+                Fetched fetched = Fetched.of(member.sentOffset, data);
+                partition.usedMs = fetched.records().hasRemaining() ? nowMs : partition.usedMs;
                 if (paused) {
                     partition.core.onFetchedWhilePaused(fetched, nowMs);
                 } else {

@@ -3,7 +3,6 @@ package io.braid.broker.mirror.fetch;
 import io.braid.broker.mirror.source.SourceConnection;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.mirror.source.SourceSettings;
-import io.braid.protocol.ApiCatalog;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,18 +15,10 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Finds the source's leaders of active partitions, and keeps a connection to each. Owned by the link's thread. */
 final class SourceMetadata {
-
-    /** Fetch version 11 and Metadata version 9 are those of Kafka 2.4. */
-    static final ApiCatalog CATALOG = SourceConnector.catalog()
-            .kafka(ApiKeys.METADATA, (short) 9, ApiKeys.METADATA.latestVersion(false))
-            .kafka(ApiKeys.FETCH, (short) 11, ApiKeys.FETCH.latestVersion(false))
-            .kafka(ApiKeys.LIST_OFFSETS)
-            .build();
 
     static final int MAX_TOPICS = 2_000;
     private static final int MAX_KNOWN_BROKERS = 8;
@@ -89,7 +80,7 @@ final class SourceMetadata {
             return CompletableFuture.completedFuture(connection);
         }
         InetSocketAddress address = addresses.get(Math.floorMod(nextAddress++, addresses.size()));
-        return connector.connect(address.getHostString(), address.getPort(), CATALOG);
+        return connector.connect(address.getHostString(), address.getPort(), SourceConnector.LOG_APIS);
     }
 
     /** Fails the partitions that the response has not covered. */

@@ -2,6 +2,8 @@ package io.braid.broker.mirror.promote;
 
 import io.braid.broker.link.CopyEnd;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
+import io.braid.broker.mirror.promote.PromotionCalls.SourceEnd;
+import io.braid.broker.mirror.source.CopyFault;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,13 +26,13 @@ final class Differences {
 
     /** Adds a partition whose end at the source is unknown. */
     void add(Partition partition, CopyEnd copy) {
-        add(partition, copy, copy.endOffset());
+        add(partition, copy, new SourceEnd(copy.endOffset(), false));
     }
 
-    /** @param sourceEnd the source's high watermark, or -1 if the source has no such partition */
-    void add(Partition partition, CopyEnd copy, long sourceEnd) {
+    void add(Partition partition, CopyEnd copy, SourceEnd source) {
+        long sourceEnd = source.offset();
         newestTimestampMs = Math.max(newestTimestampMs, copy.lastTimestampMs());
-        String fault = faultOf(copy, sourceEnd);
+        String fault = source.diverged() ? CopyFault.TRUNCATED.problem() : faultOf(copy, sourceEnd);
         if (!fault.isEmpty()) {
             divergedPartitions++;
             name(diverged, partition.label() + " stopped at offset " + copy.endOffset() + ": " + fault);

@@ -253,7 +253,7 @@ public final class Promoter {
         forNextPage(
                 false,
                 (page, copies) -> await(
-                        calls.sourceEnds(page),
+                        calls.sourceEnds(page, copies),
                         Long.MAX_VALUE,
                         ends -> {
                             Differences found = new Differences();
@@ -298,7 +298,7 @@ public final class Promoter {
                 return;
             }
             await(
-                    calls.sourceEnds(page),
+                    calls.sourceEnds(page, copies),
                     nowMs + LOST_SOURCE_MS,
                     ends -> {
                         for (int i = 0; i < page.size(); i++) {

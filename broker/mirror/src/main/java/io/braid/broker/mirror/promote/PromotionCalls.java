@@ -23,6 +23,16 @@ public interface PromotionCalls {
         }
     }
 
+    /**
+     * The end of a partition at the source.
+     *
+     * @param offset the high watermark, or -1 if the source has no such partition
+     * @param diverged whether the source ends at the same offset as the copy, but with other records
+     */
+    record SourceEnd(long offset, boolean diverged) {
+        public static final SourceEnd MISSING = new SourceEnd(-1, false);
+    }
+
     /** Proposes a command. The result's version is that of the first image that reflects the command. */
     CompletableFuture<CommandResult> submit(Command command);
 
@@ -36,8 +46,8 @@ public interface PromotionCalls {
      */
     CompletableFuture<List<CopyEnd>> copyEnds(ClusterImage image, List<Partition> partitions, boolean abort);
 
-    /** Returns the source's high watermark of each partition, in order, or -1 if the source has no such partition. */
-    CompletableFuture<List<Long>> sourceEnds(List<Partition> partitions);
+    /** Compares each partition's copy with the source, and returns the source's ends in order. */
+    CompletableFuture<List<SourceEnd>> sourceEnds(List<Partition> partitions, List<CopyEnd> copies);
 
     /** Copies the group offsets of some topics for the last time, and returns a sentence for each skipped group. */
     CompletableFuture<List<String>> finishOffsets(Predicate<String> topics);

@@ -20,6 +20,13 @@ import org.apache.kafka.common.protocol.Errors;
 /** Opens connections to the brokers of one link's source, with its TLS and SASL settings. Thread-safe. */
 public final class SourceConnector implements AutoCloseable {
 
+    /** The requests that read logs. Fetch version 11 and Metadata version 9 are those of Kafka 2.4. */
+    public static final ApiCatalog LOG_APIS = catalog()
+            .kafka(ApiKeys.METADATA, (short) 9, ApiKeys.METADATA.latestVersion(false))
+            .kafka(ApiKeys.FETCH, (short) 11, ApiKeys.FETCH.latestVersion(false))
+            .kafka(ApiKeys.LIST_OFFSETS)
+            .build();
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final SourceSettings settings;

@@ -2,6 +2,7 @@ package io.braid.broker.mirror.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.link.CopyEnd;
 import io.braid.broker.mirror.fetch.PartitionFetcher.Step;
 import io.braid.broker.mirror.source.CopyFault;
 import io.braid.broker.shard.replica.CopyPosition;
@@ -255,6 +256,40 @@ class PartitionFetcherTest {
     void gapFromBraidAfterAnUndecidedTransactionStopsThePartition() {
         start(PLAIN, BRAID, stored(1));
         assertStops(fetch(abort(1, 12), 20), CopyFault.MARKER_MISSING);
+    }
+
+    @Test
+    void promotionAsksARecentSourceForADivergingEpoch() {
+        EndCheck check = new EndCheck(copyEnd(), true);
+
+        assertThat(check.fetchOffset()).isEqualTo(10);
+        assertThat(check.lastFetchedEpoch()).isEqualTo(5);
+        assertThat(judge(check, false, join())).isEqualTo(EndCheck.Result.SAME);
+        assertThat(judge(check, true, join())).isEqualTo(EndCheck.Result.DIVERGED);
+        assertThat(check.judge(Fetched.failed(10, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(EndCheck.Result.DIVERGED);
+    }
+
+    @Test
+    void promotionComparesTheLastBatchOfAnOldSource() {
+        EndCheck check = new EndCheck(copyEnd(), false);
+        ByteBuffer later = batch(5, "b", 8, 9);
+        BatchHeader.set(later, 0, (short) 0, 2_000);
+
+        assertThat(check.fetchOffset()).isEqualTo(9);
+        assertThat(judge(check, false, batch(5, "a", 8, 9))).isEqualTo(EndCheck.Result.SAME);
+        assertThat(judge(check, false, batch(6, "a", 8, 9))).isEqualTo(EndCheck.Result.DIVERGED);
+        assertThat(judge(check, false, later)).isEqualTo(EndCheck.Result.DIVERGED);
+        assertThat(judge(check, false, join())).isEqualTo(EndCheck.Result.NO_BATCH);
+        assertThat(check.judge(Fetched.failed(9, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(EndCheck.Result.SAME);
+    }
+
+    private CopyEnd copyEnd() {
+        CopyState last = stored(0).copy();
+        return new CopyEnd(10, 0, 10, last.lastTimestampMs(), "", last.sourceEpoch(), last.lastCrc());
+    }
+
+    private static EndCheck.Result judge(EndCheck check, boolean diverged, ByteBuffer records) {
+        return check.judge(new Fetched(check.fetchOffset(), Errors.NONE, 10, 10, 0, diverged, records));
     }
 
     private static ByteBuffer data(long producerId, long offset) {

@@ -39,6 +39,7 @@ class PromoterTest implements PromotionCalls {
     private final LocalController controller = LocalController.withOneBroker(1, "L", "h", 1);
     private final Map<String, Long> sourceEnds = new HashMap<>();
     private final Set<String> open = new HashSet<>();
+    private final Set<String> refilled = new HashSet<>();
     private boolean sourceLost;
     private Runnable whenStopped = () -> {};
     private int offsetSyncs;
@@ -83,6 +84,17 @@ class PromoterTest implements PromotionCalls {
         assertThat(promoter.waitingFor()).contains("c-1 lags by 1");
         assertThat(controller.image().topicsWithPrefix("")).allMatch(TopicImage::acceptsCopies);
         assertThat(offsetSyncs).isZero();
+    }
+
+    @Test
+    void partitionThatIsRefilledWhileTopicsStopNeedsForce() {
+        whenStopped = () -> refilled.add("b-0");
+        Promoter promoter = promote(TopicScope.ALL, false);
+
+        run(promoter);
+
+        assertThat(promoter.waitingFor()).contains("b-0 cannot catch up", "truncated", "--topic b --force");
+        assertThat(controller.image().topicsWithPrefix("")).allMatch(TopicImage::acceptsCopies);
     }
 
     @Test
@@ -202,11 +214,12 @@ class PromoterTest implements PromotionCalls {
     }
 
     @Override
-    public CompletableFuture<List<Long>> sourceEnds(List<Partition> partitions) {
+    public CompletableFuture<List<SourceEnd>> sourceEnds(List<Partition> partitions, List<CopyEnd> copies) {
         return sourceLost
                 ? new CompletableFuture<>()
                 : completedFuture(partitions.stream()
-                        .map(one -> sourceEnds.getOrDefault(one.label(), 10L))
+                        .map(one -> new SourceEnd(
+                                sourceEnds.getOrDefault(one.label(), 10L), refilled.contains(one.label())))
                         .toList());
     }
 

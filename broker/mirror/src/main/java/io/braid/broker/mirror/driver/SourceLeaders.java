@@ -1,0 +1,135 @@
+package io.braid.broker.mirror.driver;
+
+import io.braid.broker.mirror.promote.PromotionCalls.Partition;
+import io.braid.broker.mirror.source.SourceConnection;
+import io.braid.broker.mirror.source.SourceConnector;
+import io.braid.broker.mirror.source.SourceSettings;
+import io.braid.broker.mirror.sync.SourceCalls;
+import io.braid.broker.mirror.sync.SyncException;
+import io.braid.image.MirrorLink;
+import io.braid.image.MirrorSource;
+import io.braid.protocol.network.LargeFrames;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Finds the source's leaders for a promotion, and keeps a connection to each. Owned by the promotion's thread. Methods
+ * block, and throw {@link SyncException}.
+ */
+final class SourceLeaders implements AutoCloseable {
+    record Route(InetSocketAddress leader, int leaderEpoch) {}
+
+    private final MirrorSource source;
+    private final EventLoopGroup group;
+    private final SourceConnector connector;
+    private final Map<InetSocketAddress, SourceConnection> connections = new HashMap<>();
+    private MetadataResponseData metadata = new MetadataResponseData();
+    private int nextAddress;
+
+    SourceLeaders(MirrorLink link) {
+        source = link.source();
+        SourceSettings settings =
+                SourceSettings.of(source.bootstrapServers(), source.settings().reveal());
+        group = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("braid-mirror-ends", true), NioIoHandler.newFactory());
+        try {
+            connector =
+                    new SourceConnector(link.name(), settings, group.next(), new LargeFrames(LeaderEnds.FETCH_BYTES));
+        } catch (RuntimeException e) {
+            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            throw e;
+        }
+    }
+
+    boolean serves(MirrorLink link) {
+        return source.equals(link.source());
+    }
+
+    /** Returns each partition's route, or empty if the source lacks the partition or has recreated its topic. */
+    List<Optional<Route>> find(List<Partition> partitions) {
+        List<String> names =
+                partitions.stream().map(one -> one.topic().name()).distinct().toList();
+        // A topic that spans many pages is described only once.
+        if (partitions.get(0).index() == 0
+                || names.stream().anyMatch(name -> metadata.topics().find(name) == null)) {
+            metadata = describe(names);
+        }
+        List<Optional<Route>> routes = partitions.stream().map(this::route).toList();
+        if (routes.contains(Optional.empty())) {
+            metadata = new MetadataResponseData();
+        }
+        return routes;
+    }
+
+    private MetadataResponseData describe(List<String> names) {
+        MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false);
+        names.forEach(name -> request.topics().add(new MetadataRequestData.MetadataRequestTopic().setName(name)));
+        List<InetSocketAddress> bootstrap = connector.settings().bootstrap();
+        SourceConnection any = connection(bootstrap.get(Math.floorMod(nextAddress, bootstrap.size())));
+        var response = (MetadataResponseData) SourceCalls.await("describe the topics", any.send(request));
+        if (!source.clusterId().equals(response.clusterId())) {
+            throw new SyncException("the source's address now belongs to another cluster than " + source.clusterId());
+        }
+        response.topics().forEach(topic -> topic.partitions()
+                .sort(Comparator.comparingInt(MetadataResponsePartition::partitionIndex)));
+        return response;
+    }
+
+    private Optional<Route> route(Partition partition) {
+        var topic = metadata.topics().find(partition.topic().name());
+        Errors error = topic == null ? Errors.UNKNOWN_SERVER_ERROR : Errors.forCode(topic.errorCode());
+        if (error != Errors.NONE && error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+            throw new SyncException("cannot describe " + partition.topic().name() + " at the source: " + error.name());
+        }
+        Uuid id = partition.topic().sourceId();
+        if (partition.index() >= topic.partitions().size()
+                || !(id.equals(Uuid.ZERO_UUID) || id.equals(topic.topicId()))) {
+            return Optional.empty();
+        }
+        MetadataResponsePartition found = topic.partitions().get(partition.index());
+        var leader = metadata.brokers().find(found.leaderId());
+        if (leader == null) {
+            throw new SyncException(partition.label() + " has no leader at the source");
+        }
+        return Optional.of(
+                new Route(InetSocketAddress.createUnresolved(leader.host(), leader.port()), found.leaderEpoch()));
+    }
+
+    SourceConnection connection(InetSocketAddress address) {
+        SourceConnection connection = connections.get(address);
+        if (connection == null || !connection.isOpen()) {
+            connection = SourceCalls.await(
+                    "connect to " + SourceSettings.format(address),
+                    connector.connect(address.getHostString(), address.getPort(), SourceConnector.LOG_APIS));
+            connections.put(address, connection);
+        }
+        return connection;
+    }
+
+    /** Makes the next lookup query the next bootstrap server. */
+    void forgetMetadata() {
+        metadata = new MetadataResponseData();
+        nextAddress++;
+    }
+
+    @Override
+    public void close() {
+        connections.values().forEach(SourceConnection::close);
+        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        connector.close();
+    }
+}
