@@ -314,7 +314,8 @@ final class NodeHandlers implements AutoCloseable {
                 .addTo(builder);
         new VoterChanges(metadata, authorizer, metadata::alterQuorum).addTo(builder);
         mirroring = new Mirroring(
-                new Mirroring.Node(config, metadata, authorizer, shards, groups.coordinator(), peers, background));
+                new Mirroring.Node(config, metadata, authorizer, shards, groups.coordinator(), peers, background),
+                memory.mirrorBytes());
         mirroring.addTo(builder);
         watch = new WatchHandler(metadata, authorizer, background);
         builder.vendor(

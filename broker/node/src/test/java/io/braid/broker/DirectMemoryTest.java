@@ -16,6 +16,13 @@ class DirectMemoryTest {
         DirectMemory most = DirectMemory.of(total, Long.MAX_VALUE, Long.MAX_VALUE);
         assertThat(most.maxBytes()).isLessThanOrEqualTo(total / 5 * 4);
         assertThat(most.requestBytes()).isPositive();
+        assertThat(most.followedBytes()).isGreaterThan(total / 16);
+    }
+
+    @Test
+    void mirrorLinksHaveACappedShare() {
+        assertThat(DirectMemory.of(1024 * MIB, MIB, MIB).mirrorBytes()).isEqualTo(32 * MIB);
+        assertThat(DirectMemory.of(8192 * MIB, MIB, MIB).mirrorBytes()).isEqualTo(64 * MIB);
     }
 
     @Test

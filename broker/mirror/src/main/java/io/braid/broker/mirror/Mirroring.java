@@ -34,7 +34,6 @@ import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
-import io.netty.util.internal.PlatformDependent;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +70,8 @@ public final class Mirroring implements AutoCloseable {
     private final Drivers drivers;
     private final Fetchers fetchers;
 
-    public Mirroring(Node node) {
+    /** @param fetchBytes the direct memory for the fetch responses of all links */
+    public Mirroring(Node node, long fetchBytes) {
         this.node = node;
         syncs = syncs(node);
         fetchers = new Fetchers(new Fetchers.Node(
@@ -80,7 +80,7 @@ public final class Mirroring implements AutoCloseable {
                 new ShardCopies(node.shards()),
                 new TopicSettingsCache(new TopicConfigs(node.config().values()), node.id()),
                 BraidChanges::open,
-                FetchLimits.of(PlatformDependent.maxDirectMemory())));
+                FetchLimits.of(fetchBytes)));
         copyEnds =
                 new CopyEnds(node.id(), node.metadata(), new LedCopies(new ShardCopies(node.shards())), node.peers());
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);

@@ -6,6 +6,7 @@ import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.fetch.FetchLimits;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.controller.MetadataVersion;
+import io.braid.image.TopicScope;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,6 +117,30 @@ class MirrorFetchTest extends MirrorFixture {
     }
 
     @Test
+    void promotionChecksEmptyAndFilledPartitionsAcrossPages() throws Exception {
+        createAtSource("pages.a", 4_100, Map.of());
+        createAtSource("pages.b", 1, Map.of());
+        createLink("pages");
+        awaitTopics("pages", 2);
+        TopicPartition filled = new TopicPartition("pages.a", 2_500);
+        sourceAdmin.deleteTopics(List.of("pages.b")).all().get();
+        try (KafkaProducer<String, String> producer = producer(Map.of())) {
+            send(producer, filled, 3);
+        }
+
+        long id = alter(AlterMirrorRequest.promote("pages", TopicScope.ALL, false))
+                .promotionId();
+
+        Waits.await("the promotion reaches the deleted topic").until(() -> status("pages").activity().driver().stream()
+                .anyMatch(driver -> driver.waitingFor().getOrDefault(id, "").contains("pages.b-0 cannot catch up")));
+        assertThat(offset(targetAdmin, filled, OffsetSpec.latest())).isEqualTo(3);
+        targetAdmin.deleteTopics(List.of("pages.b")).all().get();
+        Waits.await("the promotion is done")
+                .until(() -> status("pages").promotion(id).orElseThrow().done());
+        alter(AlterMirrorRequest.delete("pages"));
+    }
+
+    @Test
     void pausedLinkReportsItsLagAndResumes() throws Exception {
         TopicPartition partition = new TopicPartition("pause.a", 0);
         createAtSource(partition.topic(), 1, Map.of());
@@ -141,7 +166,7 @@ class MirrorFetchTest extends MirrorFixture {
             error = "The partitions take turns")
     @Limit(
             kind = Limit.Kind.SHARED,
-            of = "Responses from the sources of all links, up to 1/16 of the direct memory",
+            of = "Responses from the sources of all links, up to 1/32 of the direct memory",
             value = FetchLimits.MAX_MEMORY_BYTES,
             unit = "bytes",
             error = "Fetches wait")

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.link.MirrorStatus;
+import io.braid.broker.mirror.source.AdminResponses;
+import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.mirror.sync.SyncStatus;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.AlterMirrorResponse;
@@ -16,10 +18,13 @@ import io.braid.broker.operator.MirrorTopicsRequest;
 import io.braid.broker.operator.MirrorTopicsResponse;
 import io.braid.controller.Limits;
 import io.braid.image.TopicScope;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -217,6 +222,36 @@ class MirrorLinksTest extends MirrorFixture {
                 .filter(driver -> driver.omittedNotes() == 1)
                 .isPresent());
         assertThat(promote("noted", false)).hasSize(Limits.MAX_REPORT_LINES).endsWith("further lines are omitted");
+    }
+
+    @Test
+    @Limit(
+            kind = INPUT,
+            of = "A response with the topics, groups or ACLs of a mirror link's source",
+            value = AdminResponses.HEAP_PERCENT,
+            unit = "% of the heap",
+            error = "The link's status reports it, and existing copies continue")
+    void adminResponsesAreBounded() throws Exception {
+        createAtSource("bounded.narrow", 100, Map.of());
+        createAtSource("bounded.wide", 1_000, Map.of());
+        AdminResponses responses = new AdminResponses(8_192);
+        Admin admin = SourceSettings.of(source.bootstrap(), Map.of()).newAdmin("bounded", responses);
+        try {
+            for (int i = 0; i < 10; i++) { // together above the limit
+                admin.describeTopics(List.of("bounded.narrow")).allTopicNames().get();
+            }
+            assertThat(responses.takeRejection()).isEmpty();
+
+            admin.describeTopics(List.of("bounded.wide"));
+
+            assertThat(Waits.await("the rejection")
+                            .until(responses::takeRejection, Optional::isPresent)
+                            .orElseThrow())
+                    .contains("the limit is 8192", "BRAID_HEAP");
+        } finally {
+            admin.close(Duration.ZERO);
+        }
+        Waits.await("the memory is free").until(() -> responses.availableMemory() == responses.size());
     }
 
     private static Errors create(String link) {

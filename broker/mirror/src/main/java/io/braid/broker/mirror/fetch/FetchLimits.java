@@ -11,9 +11,18 @@ public record FetchLimits(long memoryBytes, int activePartitions) {
     public static final long MAX_MEMORY_BYTES = 64 << 20;
     public static final int ACTIVE_PARTITIONS = 20_000;
 
-    /** Returns the limits for a JVM with this much direct memory. */
-    public static FetchLimits of(long directMemoryBytes) {
-        return new FetchLimits(Math.min(MAX_MEMORY_BYTES, directMemoryBytes / 16), ACTIVE_PARTITIONS);
+    public static FetchLimits of(long memoryBytes) {
+        return new FetchLimits(memoryBytes, ACTIVE_PARTITIONS);
+    }
+
+    /** Returns the additional memory for responses that exceed their fetch's size because of one large batch. */
+    long largeResponseBytes() {
+        return memoryBytes / 2;
+    }
+
+    /** Returns the direct memory to reserve for all fetchers. */
+    public long maxBytes() {
+        return memoryBytes + largeResponseBytes();
     }
 
     FetchLimits sharedBy(int links) {

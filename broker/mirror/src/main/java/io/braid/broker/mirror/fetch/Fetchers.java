@@ -35,7 +35,7 @@ public final class Fetchers implements AutoCloseable {
 
     public Fetchers(Node node) {
         this.node = node;
-        this.largeResponses = new LargeFrames(node.limits().memoryBytes() / 2);
+        this.largeResponses = new LargeFrames(node.limits().largeResponseBytes());
     }
 
     /** Starts and stops the threads of links. Does not block. */

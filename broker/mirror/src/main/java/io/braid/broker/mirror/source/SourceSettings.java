@@ -121,6 +121,15 @@ public final class SourceSettings {
      * @throws org.apache.kafka.common.KafkaException if no address resolves, or a key or certificate is invalid
      */
     public Admin newAdmin(String link) {
+        return Admin.create(adminConfigs(link));
+    }
+
+    /** Like {@link #newAdmin(String)} for a broker, whose heap the source must not exhaust. */
+    public Admin newAdmin(String link, AdminResponses responses) {
+        return BoundedAdmin.create(new AdminClientConfig(adminConfigs(link)), responses);
+    }
+
+    private Map<String, Object> adminConfigs(String link) {
         Map<String, Object> configs = new HashMap<>(accepted);
         configs.put(
                 AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -129,7 +138,7 @@ public final class SourceSettings {
         configs.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, requestTimeoutMs());
         configs.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
         configs.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
-        return Admin.create(configs);
+        return configs;
     }
 
     /** Returns an address as {@code HOST:PORT}. */

@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.sync;
 
+import io.braid.broker.mirror.source.AdminResponses;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
@@ -49,6 +50,7 @@ final class SyncRounds implements AutoCloseable {
     private final Schedule offsetRounds;
     private final Schedule accessRounds;
     private final List<Schedule> schedules;
+    private final AdminResponses responses = AdminResponses.ofHeap();
     private Source source;
     private boolean released;
     private volatile SyncStatus status = SyncStatus.STARTING;
@@ -135,7 +137,7 @@ final class SyncRounds implements AutoCloseable {
             disconnect();
             SourceSettings settings = SourceSettings.of(
                     link.source().bootstrapServers(), link.source().settings().reveal());
-            Admin admin = settings.newAdmin(link.name());
+            Admin admin = settings.newAdmin(link.name(), responses);
             try {
                 source = new Source(link.source(), link.prefixes(), admin, catalogs.open(link, settings, admin));
             } catch (RuntimeException e) {
@@ -207,7 +209,11 @@ final class SyncRounds implements AutoCloseable {
     }
 
     /** Converts a failure to one whose message can be shown. Other messages of Kafka's client may quote a setting. */
-    static SyncException explained(RuntimeException failure) {
+    SyncException explained(RuntimeException failure) {
+        Optional<String> rejection = responses.takeRejection();
+        if (rejection.isPresent()) {
+            return new SyncException(rejection.get(), failure);
+        }
         if (failure instanceof SyncException explained) {
             return explained;
         }

@@ -14,13 +14,13 @@ final class SyncThread implements LinkSync {
     private static final int MAX_REQUESTS = 1_024;
 
     private record Request<T>(Supplier<T> work, CompletableFuture<T> result) {
-        void run() {
+        void run(SyncRounds rounds) {
             try {
                 if (!result.isDone()) {
                     result.complete(work.get());
                 }
             } catch (RuntimeException e) {
-                result.completeExceptionally(SyncRounds.explained(e));
+                result.completeExceptionally(rounds.explained(e));
             }
         }
     }
@@ -83,7 +83,7 @@ final class SyncThread implements LinkSync {
                 // One periodic round runs between two requests, so that neither starves the other.
                 Request<?> request = requests.poll(rounds.poll(), TimeUnit.MILLISECONDS);
                 if (request != null) {
-                    request.run();
+                    request.run(rounds);
                 }
             }
         } catch (InterruptedException e) {
