@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -84,6 +85,8 @@ final class LinkedClusters implements AutoCloseable {
         source = TestNode.start(
                 data.resolve("source"),
                 settings(
+                        // Otherwise the shared producer could create a topic again that a test has deleted.
+                        "auto.create.topics.enable", "false",
                         "listeners", "PLAINTEXT://127.0.0.1:0,LOGIN://127.0.0.1:" + ThreeNodes.freePort(),
                         "listener.name.login.plain.sasl.jaas.config", PLAIN + "user_link=\"" + PASSWORD + "\";"));
         target = TestCluster.inThisJvm(
@@ -94,6 +97,7 @@ final class LinkedClusters implements AutoCloseable {
                         "listener.name.login.gateway", "true",
                         "listener.name.login.plain.sasl.jaas.config",
                                 PLAIN + "user_app=\"app\" user_admin=\"admin\";"));
+        target.awaitLatestMetadata();
         sourceAdmin = source.admin();
         sourceProducer = source.producer();
     }
@@ -208,6 +212,7 @@ final class LinkedClusters implements AutoCloseable {
     AlterMirrorResponse alter(AlterMirrorRequest request) {
         AlterMirrorResponse response = attempt(request);
         assertThat(response.error()).as(response.message()).isEqualTo(Errors.NONE);
+        target.awaitLatestMetadata();
         return response;
     }
 
@@ -219,9 +224,11 @@ final class LinkedClusters implements AutoCloseable {
 
     /** Waits until a promotion is done, and returns its report. */
     List<String> awaitPromotion(long id) {
-        return Waits.await("the promotion is done")
-                .until(() -> status().promotion(id).orElseThrow(), Promotion::done)
-                .report();
+        Promotion done = Waits.await("the promotion is done")
+                .until(() -> status().promotion(id).filter(Promotion::done), Optional::isPresent)
+                .orElseThrow();
+        target.awaitLatestMetadata();
+        return done.report();
     }
 
     private ApiMessage call(ApiMessage request) {

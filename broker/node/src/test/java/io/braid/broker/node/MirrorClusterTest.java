@@ -135,7 +135,9 @@ class MirrorClusterTest {
         }
         clusters.alter(AlterMirrorRequest.create(
                 LINK, clusters.source.bootstrap(1), LinkedClusters.login("link", PASSWORD), List.of("m."), 0));
-        clusters.target.awaitInSync("m.wide", 3);
+        for (String topic : source.listTopics().names().get()) {
+            clusters.target.awaitInSync(topic, 3);
+        }
     }
 
     @AfterAll
@@ -204,7 +206,8 @@ class MirrorClusterTest {
     void viewReadsCopiesAtBothIsolationLevels() throws Exception {
         List<Stored> aborted;
         List<Stored> committed;
-        try (var producer = clusters.source.producer("transactional.id", "viewed")) {
+        try (var producer =
+                clusters.source.producer("transactional.id", "viewed", "transaction.timeout.ms", "600000")) {
             producer.initTransactions();
             producer.beginTransaction();
             aborted = LinkedClusters.write(producer, "m.viewed.a", 3, "aborted");
@@ -321,7 +324,7 @@ class MirrorClusterTest {
         TopicPartition consumed = new TopicPartition("m.moved.a", 0);
         List<Stored> copied = clusters.write("m.moved.a", 3, "copied");
         long promotion;
-        try (var producer = clusters.source.producer("transactional.id", "moved")) {
+        try (var producer = clusters.source.producer("transactional.id", "moved", "transaction.timeout.ms", "600000")) {
             // The group's first offset is pending while the promotion reads the offsets for the last time.
             producer.initTransactions();
             producer.beginTransaction();
@@ -359,7 +362,7 @@ class MirrorClusterTest {
         int leader = clusters.target.leader("m.failover");
 
         for (int node : Stream.of(leader, driver).distinct().toList()) {
-            clusters.target.awaitInSync("m.failover", 3);
+            clusters.target.awaitInSync("m.wide", 3); // covers every shard of the pool
             clusters.target.take(node).close();
             written = concat(written, clusters.write("m.failover", 3, "without node " + node));
             clusters.awaitRecords("m.failover", written);
@@ -367,6 +370,7 @@ class MirrorClusterTest {
             Waits.await("a running broker drives the link")
                     .until(() -> retention("m.failover").equals("10000000" + node));
             clusters.target.start(node);
+            clusters.target.awaitLatestMetadata();
         }
 
         clusters.target.awaitInSync("m.failover", 3);
