@@ -78,6 +78,8 @@ public final class PartitionFetcher {
 
     /** The mode of the current leader's connection. */
     private FetchMode mode = FetchMode.KAFKA;
+    /** Whether that connection's fetch version has a field for the last fetched epoch. */
+    private boolean sendsEpoch;
     /** Whether a Braid source has returned a gap, as it does for a topic that was compacted in the past. */
     private boolean sawGap;
 
@@ -125,7 +127,7 @@ public final class PartitionFetcher {
 
     /** Returns the epoch with which the source checks for truncation, or -1. */
     public int lastFetchedEpoch() {
-        return skipOffset > 0 ? -1 : last.epoch();
+        return skipOffset > 0 || !sendsEpoch ? -1 : last.epoch();
     }
 
     /** Returns the mode that the partition's leader must be connected in. */
@@ -192,6 +194,7 @@ public final class PartitionFetcher {
         if (step == Step.LEADER && nowMs >= retryAtMs) {
             boolean checked = leader.checksEpochs() && leader.checksIds() && last.epoch() >= 0;
             comparing = !checked && last.known() && skipOffset == 0 && startOffset < endOffset;
+            sendsEpoch = leader.checksEpochs();
             mode = leader.mode();
             heard = false;
             step = Step.FETCH;

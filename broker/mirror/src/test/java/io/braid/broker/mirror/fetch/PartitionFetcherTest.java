@@ -259,6 +259,13 @@ class PartitionFetcherTest {
     }
 
     @Test
+    void fetchFromAnOldSourceHasNoLastFetchedEpoch() {
+        start(PLAIN, new SourceLeader(false, false, FetchMode.KAFKA), stored(0));
+
+        assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
+    }
+
+    @Test
     void promotionAsksARecentSourceForADivergingEpoch() {
         EndCheck check = new EndCheck(copyEnd(), true);
 
