@@ -112,13 +112,15 @@ final class Tenants {
         }
     }
 
+    /** Returns the number of ready ranges that one tenant may have. */
     private int share() {
-        return Math.max(MIN_SHARE, Math.min(MAX_SHARE, SHARED_RANGES / (1 + trailing.size())));
+        int sharing = rotation.size() > SHARED_RANGES / MIN_SHARE ? rotation.size() : 1 + trailing.size();
+        return Math.max(MIN_SHARE, Math.min(MAX_SHARE, SHARED_RANGES / sharing));
     }
 
     private boolean isFull(Tenant tenant) {
-        int limit = rotation.size() > SHARED_RANGES / MIN_SHARE ? MIN_SHARE : share();
-        return tenant.ready.size() >= limit || tenant.waitingRanges >= MAX_WAITING_RANGES;
+
+        return tenant.ready.size() >= share() || tenant.waitingRanges >= MAX_WAITING_RANGES;
     }
 
     /** Adds an item to the trail of its tenant. Returns false if the tenant has no trail and room for the item. */
