@@ -49,6 +49,7 @@ import io.braid.broker.operate.OperatorHandlers;
 import io.braid.broker.operate.VoterChanges;
 import io.braid.broker.produce.ConfiguredTopicRules;
 import io.braid.broker.produce.ProduceHandler;
+import io.braid.broker.queue.admin.QueueOperations;
 import io.braid.broker.queue.deadletter.DeadLetterPolicy;
 import io.braid.broker.queue.deadletter.DeadLetterProducer;
 import io.braid.broker.queue.offsets.ShareOffsetHandlers;
@@ -284,6 +285,7 @@ final class NodeHandlers implements AutoCloseable {
                 quotas,
                 fetch);
         queues.shares().addTo(builder);
+        new QueueOperations(metadata, authorizer, queues.cluster(), background).addTo(builder);
         new ShareOffsetHandlers(groups.coordinator(), queues.cluster(), queueState, metadata, authorizer, background)
                 .addTo(builder);
         MeteredTopicCreation creation = new MeteredTopicCreation(builder.responding(ApiKeys.CREATE_TOPICS), quotas);
@@ -377,7 +379,7 @@ final class NodeHandlers implements AutoCloseable {
 
     /** Returns the handler chain for clients: response limits, listing queue, audit, quotas, and the handler table. */
     RequestHandler clientHandler() {
-        return responses.before(new ListingQueue(new ChangeAudit(throttle)));
+        return responses.before(new ListingQueue(QueueOperations.limit(new ChangeAudit(throttle))));
     }
 
     ClientMemory clients() {

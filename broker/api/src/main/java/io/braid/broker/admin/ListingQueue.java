@@ -4,11 +4,12 @@ import io.braid.broker.handler.ResponseMemory;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
 import java.util.ArrayDeque;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Limits how many ListGroups, ListTransactions and DescribeLogDirs responses are built concurrently, because they are
+ * Limits how many responses of some APIs are built concurrently, because they are
  * collected from many shards and their memory can be charged only once they are complete. Further requests wait in
  * arrival order; the request limits bound the queue. Requests must have passed {@link ResponseLimits}. Thread-safe.
  */
@@ -16,21 +17,25 @@ public final class ListingQueue implements RequestHandler {
     static final int MAX_RUNNING = 2;
 
     private final RequestHandler next;
+    private final Set<Short> apiKeys;
 
     // Guarded by this.
     private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
     private int running;
 
+    /** Limits ListGroups, ListTransactions and DescribeLogDirs. */
     public ListingQueue(RequestHandler next) {
+        this(next, Set.of(ApiKeys.LIST_GROUPS.id, ApiKeys.LIST_TRANSACTIONS.id, ApiKeys.DESCRIBE_LOG_DIRS.id));
+    }
+
+    public ListingQueue(RequestHandler next, Set<Short> apiKeys) {
+        this.apiKeys = Set.copyOf(apiKeys);
         this.next = next;
     }
 
     @Override
     public void handle(RequestContext request) {
-        short key = request.apiKey();
-        if (key != ApiKeys.LIST_GROUPS.id
-                && key != ApiKeys.LIST_TRANSACTIONS.id
-                && key != ApiKeys.DESCRIBE_LOG_DIRS.id) {
+        if (!apiKeys.contains(request.apiKey())) {
             next.handle(request);
         } else if (startsOrWaits(request)) {
             start(request);

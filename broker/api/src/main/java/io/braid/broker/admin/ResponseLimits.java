@@ -6,6 +6,7 @@ import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.metadata.MetadataHandler;
+import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.page.PageApis;
@@ -66,6 +67,9 @@ public final class ResponseLimits {
             FeedApis.OFFSET_CHANGES,
             FeedApis.TOPIC_CHANGES,
             FeedApis.RULES,
+            OperatorApis.LIST_QUEUES,
+            OperatorApis.DESCRIBE_QUEUES,
+            OperatorApis.REDRIVE_QUEUES,
             PageApis.TOPIC_SUMS,
             PageApis.ACLS,
             PageApis.QUOTAS);

@@ -23,6 +23,11 @@ public record QueueSettings(
     public static final long LATEST = -1;
     public static final long EARLIEST = -2;
 
+    /** Returns whether a group setting applies to share groups. */
+    public static boolean isShareGroupKey(String key) {
+        return key.startsWith("share.") || key.startsWith("errors.deadletterqueue.");
+    }
+
     /**
      * The wait before a released record is delivered again.
      *

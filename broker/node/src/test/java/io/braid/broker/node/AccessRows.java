@@ -27,9 +27,12 @@ import io.braid.broker.node.AccessRow.Permission;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.DescribeMirrorsRequest;
+import io.braid.broker.operator.DescribeQueuesRequest;
 import io.braid.broker.operator.DescribeShardsRequest;
+import io.braid.broker.operator.ListQueuesRequest;
 import io.braid.broker.operator.MirrorTopicsRequest;
 import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.broker.operator.RestartCheckRequest;
 import io.braid.broker.operator.ShardStatsRequest;
 import io.braid.controller.Command;
@@ -627,6 +630,17 @@ final class AccessRows {
         add(OperatorApis.SHARD_STATS, names -> new ShardStatsRequest(), cluster(DESCRIBE));
         add(OperatorApis.DESCRIBE_HEALTH, names -> new DescribeHealthRequest(), cluster(DESCRIBE));
         add(OperatorApis.DESCRIBE_MIRRORS, names -> new DescribeMirrorsRequest(), cluster(DESCRIBE));
+        add(OperatorApis.LIST_QUEUES, names -> new ListQueuesRequest("", "", 1));
+        add(
+                OperatorApis.DESCRIBE_QUEUES,
+                names -> new DescribeQueuesRequest(names.group(), names.topic(), 1),
+                group(DESCRIBE),
+                topic(DESCRIBE));
+        add(
+                OperatorApis.REDRIVE_QUEUES,
+                names -> new RedriveQueuesRequest(names.group(), names.topic()),
+                group(READ),
+                topic(READ));
         add(
                 OperatorApis.MIRROR_TOPICS,
                 names -> new MirrorTopicsRequest("none", TopicScope.ALL, ""),

@@ -15,6 +15,9 @@ public final class OperatorApis {
     public static final short DESCRIBE_MIRRORS = 10_044;
     public static final short ALTER_MIRROR = 10_045;
     public static final short MIRROR_TOPICS = 10_046;
+    public static final short LIST_QUEUES = 10_091;
+    public static final short DESCRIBE_QUEUES = 10_092;
+    public static final short REDRIVE_QUEUES = 10_093;
     /** The same API as on the controller listener, restricted to operator commands. The broker forwards it. */
     public static final short SUBMIT_COMMAND = VendorApis.SUBMIT_COMMAND;
 
@@ -56,6 +59,15 @@ public final class OperatorApis {
                         "DescribeMirrors")
                 .vendor(ALTER_MIRROR, v0, v0, AlterMirrorRequest::new, AlterMirrorResponse::new, "AlterMirror")
                 .vendor(MIRROR_TOPICS, v0, v0, MirrorTopicsRequest::new, MirrorTopicsResponse::new, "MirrorTopics")
+                .vendor(LIST_QUEUES, v0, v0, ListQueuesRequest::new, ListQueuesResponse::new, "ListQueues")
+                .vendor(
+                        DESCRIBE_QUEUES,
+                        v0,
+                        v0,
+                        DescribeQueuesRequest::new,
+                        DescribeQueuesResponse::new,
+                        "DescribeQueues")
+                .vendor(REDRIVE_QUEUES, v0, v0, RedriveQueuesRequest::new, RedriveQueuesResponse::new, "RedriveQueues")
                 .vendor(SUBMIT_COMMAND, v0, v0, SubmitCommandRequest::new, SubmitCommandResponse::new, "SubmitCommand")
                 .build();
     }

@@ -2,6 +2,8 @@ package io.braid.broker.share;
 
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
@@ -23,6 +25,16 @@ public record QueueTotals(
         long deadLetters,
         long problems) {
     public static final QueueTotals NONE = new QueueTotals(0, 0, 0, 0, 0, -1, 0, 0, 0, 0);
+
+    /** Sorts by problems, then by backlog, then by dead letters, each in descending order. */
+    public static final Comparator<QueueTotals> URGENT_FIRST = Comparator.comparingLong(QueueTotals::problems)
+            .thenComparingLong(QueueTotals::backlog)
+            .thenComparingLong(QueueTotals::deadLetters)
+            .reversed();
+
+    public static QueueTotals sum(List<QueueStatus> queues) {
+        return queues.stream().map(QueueTotals::of).reduce(NONE, QueueTotals::plus);
+    }
 
     public static QueueTotals of(QueueStatus queue) {
         return new QueueTotals(

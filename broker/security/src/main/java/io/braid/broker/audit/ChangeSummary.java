@@ -1,7 +1,8 @@
 package io.braid.broker.audit;
 
 import io.braid.broker.operator.AlterMirrorRequest;
-import io.braid.broker.operator.AlterMirrorResponse;
+import io.braid.broker.operator.OperatorResponse;
+import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.controller.CommandCodec;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.page.DeletePrefixRequest;
@@ -130,6 +131,9 @@ final class ChangeSummary {
                             acl.patternTypeFilter(),
                             acl.resourceNameFilter(),
                             acl.hostFilter()));
+        }
+        if (request instanceof RedriveQueuesRequest redrive) {
+            return redrive.group() + ": " + (redrive.topic().isEmpty() ? "all topics" : redrive.topic());
         }
         return ofSettings(request);
     }
@@ -311,7 +315,7 @@ final class ChangeSummary {
                     ? Map.of(Errors.NONE, deleted.deleted(), Errors.TOPIC_AUTHORIZATION_FAILED, deleted.denied())
                     : Map.of(deleted.error(), 1);
         }
-        if (response instanceof AlterMirrorResponse altered) {
+        if (response instanceof OperatorResponse altered) {
             return Map.of(altered.error(), 1);
         }
         return response instanceof SubmitCommandResponse submitted

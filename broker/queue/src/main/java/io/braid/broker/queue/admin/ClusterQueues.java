@@ -71,6 +71,16 @@ public final class ClusterQueues {
             return failedShards.values().stream().findFirst().orElse(ApiError.NONE);
         }
 
+        /** Describes the failed shards for an operator, or returns "" if there are none. */
+        String failure() {
+            return failedShards.keySet().stream()
+                    .findFirst()
+                    .map(shard -> "shard " + shard
+                            + (failedShards.size() > 1 ? " and " + (failedShards.size() - 1) + " more" : "")
+                            + " failed: " + error().messageWithFallback())
+                    .orElse("");
+        }
+
         /** Returns the error of any shard of a topic. */
         public ApiError error(TopicImage topic) {
             return topic.shardIds().stream()
@@ -127,7 +137,22 @@ public final class ClusterQueues {
                 details ? Operation.DESCRIBE_WITH_DETAILS : Operation.DESCRIBE,
                 group,
                 shardsOf(topics),
-                all -> all.flatMap(one -> one.queues().stream()).toList());
+                ClusterQueues::queuesOf);
+    }
+
+    /** Describes all of a group's queues, except in shards that have just failed, so that a listing waits for them only once. */
+    CompletableFuture<Result<List<QueueStatus>>> describeExcept(String group, Set<Integer> failedShards) {
+        return run(
+                Operation.DESCRIBE_WITH_DETAILS,
+                group,
+                shardsOf(Set.of()).stream()
+                        .filter(shard -> !failedShards.contains(shard.id()))
+                        .toList(),
+                ClusterQueues::queuesOf);
+    }
+
+    private static List<QueueStatus> queuesOf(Stream<LedQueuesResponse> responses) {
+        return responses.flatMap(one -> one.queues().stream()).toList();
     }
 
     /** Sets the start offsets of one group's queues, and returns the outcome for each. The state topic must exist. */
