@@ -21,6 +21,7 @@ import io.braid.cli.node.StartArguments;
 import io.braid.cli.node.StartCommand;
 import io.braid.cli.produce.ProduceCommand;
 import io.braid.cli.profiles.ProfilesCommand;
+import io.braid.cli.queues.QueuesCommand;
 import io.braid.cli.quorum.QuorumCommand;
 import io.braid.cli.quotas.QuotasCommand;
 import io.braid.cli.rehearse.RehearseCommand;
@@ -134,6 +135,7 @@ final class BraidCommand {
         commands.put("start", () -> new StartCommand(console, launcher));
         commands.put("topics", () -> TopicsCommand.line(console));
         commands.put("groups", () -> GroupsCommand.line(console));
+        commands.put("queues", () -> QueuesCommand.line(console));
         commands.put("transactions", () -> TransactionsCommand.line(console));
         commands.put("users", () -> UsersCommand.line(console));
         commands.put("acls", () -> AclsCommand.line(console));

@@ -81,6 +81,43 @@ class AdminCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"direct", "gateway", "kafka"})
+    void queueIsConfiguredResetDescribedAndDeleted(String route) throws Exception {
+        String name = "queue-" + route;
+        String group = name + " --bootstrap " + node.bootstrap(route.equals("gateway") ? 1 : 0);
+        String client = route.equals("kafka") ? " --property retries=100" : "";
+        createWithRecords(name);
+        assertThat(failed("queues describe " + group)).contains("has no queues");
+
+        done("queues configure " + group + " --config share.retry.backoff.ms=5s");
+        assertThat(done("queues configure " + group))
+                .contains("source=group share.retry.backoff.ms=5000")
+                .doesNotContain("consumer.");
+        assertThat(failed("queues configure " + group + " --config share.ordering=random"))
+                .contains("share.ordering", "random");
+
+        done("queues reset " + group + client + " --to earliest --topic " + name);
+        assertThat(done("queues reset " + group + client + " --shift 2")).contains("partition=0 from=0 to=2");
+        assertThat(done("queues list --prefix " + group))
+                .startsWith("group=" + name + " partitions=2 backlog=3 inFlight=0 oldestAgeMs=259");
+        assertThat(done("queues describe --limit 1 " + group))
+                .contains("partitions (1 of 2):", "partition=0 start=2 backlog=3");
+        assertThat(done("queues redrive --json " + group)).contains("\"records\":0");
+        assertThat(done("groups list --prefix " + group + client)).contains("type=share", "lag=-");
+        assertThat(done("groups describe " + group + client)).contains("braid queues describe");
+        assertThat(failed("groups reset --to latest " + group + client)).contains("use 'braid queues reset'");
+
+        done("queues delete --dry-run " + group + client);
+        done("queues delete " + group + client + " --topic " + name);
+        assertThat(done("queues list --prefix " + group)).isEmpty();
+        done("queues delete " + group + client);
+        assertThat(done("queues delete --if-exists " + group + client)).startsWith("missing");
+
+        done("groups reset " + group + " --to earliest --topic " + name);
+        assertThat(failed("queues delete " + group + client)).contains("use 'braid groups delete'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"direct", "gateway", "kafka"})
     void offsetsSizesAndLagFollowTrimming(String topic) throws Exception {
         String via = Map.of(
                         "direct",

@@ -1,5 +1,6 @@
 package io.braid.cli.groups;
 
+import io.braid.broker.group.consumer.Membership;
 import io.braid.broker.peer.HighWatermarksRequest.Partition;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.ExitCode;
@@ -19,9 +20,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * A catalog based on Kafka's admin client, for properties that only that client supports and for brokers without the
@@ -57,7 +61,13 @@ final class AdminGroupCatalog implements GroupCatalog {
 
     @Override
     public void describe(String id, Visitor visitor) {
-        ConsumerGroupDescription group = description(id);
+        ConsumerGroupDescription group;
+        try {
+            group = description(id);
+        } catch (GroupIdNotFoundException e) {
+            visit(shareGroup(id, e), visitor);
+            return;
+        }
         GroupPartitionTable partitions = GroupPartitionTable.of(client, group);
         visitor.onGroup(new Summary(
                 id,
@@ -84,8 +94,43 @@ final class AdminGroupCatalog implements GroupCatalog {
     }
 
     @Override
-    public int countMembers(String id) {
-        return description(id).members().size();
+    public Membership membership(String id) {
+        try {
+            ConsumerGroupDescription group = description(id);
+            return new Membership(name(group.type()), group.members().size());
+        } catch (GroupIdNotFoundException e) {
+            return new Membership(
+                    name(GroupType.SHARE), shareGroup(id, e).members().size());
+        }
+    }
+
+    private static void visit(ShareGroupDescription group, Visitor visitor) {
+        visitor.onGroup(new Summary(
+                group.groupId(),
+                name(GroupType.SHARE),
+                group.groupState().toString(),
+                "",
+                group.coordinator().id(),
+                group.members().size(),
+                0));
+        for (var member : group.members()) {
+            visitor.onMember(
+                    new GroupMember(member.consumerId(), "", member.clientId(), member.host()),
+                    OptionalInt.of(member.assignment().topicPartitions().size()));
+        }
+        visitor.onEnd();
+    }
+
+    /** Describes a group that is not a consumer group. Throws {@code notFound} if the cluster has no share groups. */
+    private ShareGroupDescription shareGroup(String id, GroupIdNotFoundException notFound) {
+        try {
+            return KafkaFutures.await(client.admin()
+                    .describeShareGroups(List.of(id))
+                    .describedGroups()
+                    .get(id));
+        } catch (UnsupportedVersionException e) {
+            throw notFound;
+        }
     }
 
     private ConsumerGroupDescription description(String id) {

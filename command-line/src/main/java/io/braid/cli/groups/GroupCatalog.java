@@ -1,21 +1,39 @@
 package io.braid.cli.groups;
 
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Streams the groups of a cluster, independently of the client library. Confined to one thread. Every method may block,
  * and throws the cause of a failed request, such as a GroupIdNotFoundException.
  */
-interface GroupCatalog extends AutoCloseable {
+public interface GroupCatalog extends AutoCloseable {
+    /** A group's type and its number of members. */
+    record Membership(String type, int members) {
+        /** Rejects a group that belongs to the other of {@code braid groups} and {@code braid queues}. */
+        public void checkType(String group, boolean share, String command) {
+            if (isShare(type) != share) {
+                throw CliException.failed("group " + group + " is a " + type.toLowerCase(Locale.ROOT)
+                        + " group; use 'braid " + (share ? "groups " : "queues ") + command + "'");
+            }
+        }
+    }
+
+    static boolean isShare(String type) {
+        return GroupType.parse(type) == GroupType.SHARE;
+    }
+
     /** The group-level fields, which are reported first. */
     record Summary(String id, String type, String state, String assignor, int coordinator, int members, long lag) {}
 
@@ -51,7 +69,7 @@ interface GroupCatalog extends AutoCloseable {
 
     void describe(String group, Visitor visitor);
 
-    int countMembers(String group);
+    Membership membership(String group);
 
     /** Passes the committed offsets of a group to {@code some} in chunks, in partition order. A chunk may be empty. */
     void committed(String group, Consumer<Map<TopicPartition, Long>> some);

@@ -47,6 +47,11 @@ final class GroupLags implements AutoCloseable {
     }
 
     void add(Group group) {
+        if (GroupCatalog.isShare(group.type())) { // only the shard leaders know its backlog
+            flush();
+            each.accept(group, Optional.empty());
+            return;
+        }
         if (inFlight.size() == MAX_IN_FLIGHT) {
             passOn();
         }

@@ -21,7 +21,7 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 
 /** An admin client that reports per-group failures and derives the exit code from them. */
-final class GroupsClient implements AutoCloseable {
+public final class GroupsClient implements AutoCloseable {
 
     /** The timeouts are long because all offsets of a group, possibly a million, arrive in one response. */
     private static final Map<String, Object> DEFAULTS = Map.of(
@@ -42,11 +42,16 @@ final class GroupsClient implements AutoCloseable {
         this.options = options;
     }
 
-    static GroupsClient connect(Console console, ClientOptions options) {
+    public static GroupsClient connect(Console console, ClientOptions options) {
         return new GroupsClient(console, Admin.create(options.connected(DEFAULTS)), options);
     }
 
-    Admin admin() {
+    /** Opens a catalog of the same cluster, which the caller closes. */
+    public GroupCatalog openCatalog() {
+        return GroupCatalog.open(console, options);
+    }
+
+    public Admin admin() {
         return admin;
     }
 
@@ -102,7 +107,7 @@ final class GroupsClient implements AutoCloseable {
         return logs;
     }
 
-    void onFailure(String description, Throwable error) {
+    public void onFailure(String description, Throwable error) {
         failed = true;
         console.error(failure(description, error));
     }
@@ -121,7 +126,7 @@ final class GroupsClient implements AutoCloseable {
         return description + ": " + Failure.oneLine(error);
     }
 
-    int exitCode() {
+    public int exitCode() {
         return failed ? ExitCode.FAILED : ExitCode.DONE;
     }
 

@@ -7,7 +7,10 @@ import picocli.CommandLine.Command;
 /** The {@code braid groups} command group. */
 @Command(
         name = "groups",
-        description = "List, describe and delete consumer groups, and reset or delete their offsets.",
+        description = {
+            "List, describe and delete consumer groups, and reset or delete their offsets.",
+            "For the backlog and offsets of share groups, use 'braid queues'."
+        },
         synopsisSubcommandLabel = "COMMAND")
 public final class GroupsCommand {
     private GroupsCommand() {}

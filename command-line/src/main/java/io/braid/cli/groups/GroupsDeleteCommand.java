@@ -67,7 +67,7 @@ final class GroupsDeleteCommand implements Callable<Integer> {
         try (GroupCatalog catalog = GroupCatalog.open(console, options)) {
             for (String group : groups) {
                 try {
-                    if (catalog.countMembers(group) > 0) {
+                    if (catalog.membership(group).members() > 0) {
                         throw Errors.NON_EMPTY_GROUP.exception();
                     }
                     print(group, "planned", "would delete");

@@ -73,6 +73,10 @@ final class GroupsDescribeCommand implements Callable<Integer> {
         }
     }
 
+    private static Optional<Long> lagOf(GroupCatalog.Summary group) {
+        return GroupCatalog.isShare(group.type()) ? Optional.empty() : Optional.of(group.lag());
+    }
+
     private static String text(Optional<?> value) {
         return value.map(Object::toString).filter(text -> !text.isEmpty()).orElse("-");
     }
@@ -80,6 +84,7 @@ final class GroupsDescribeCommand implements Callable<Integer> {
     /** Streams its output, because a group can have very many partitions and members. */
     private final class TextPrinter implements GroupCatalog.Visitor {
         private final Progress progress;
+        private boolean share;
 
         TextPrinter(Progress progress) {
             this.progress = progress;
@@ -89,11 +94,19 @@ final class GroupsDescribeCommand implements Callable<Integer> {
         public void onGroup(GroupCatalog.Summary group) {
             console.line("group=" + group.id() + " type=" + group.type() + " state=" + group.state() + " assignor="
                     + text(Optional.of(group.assignor())) + " coordinator=" + group.coordinator() + " members="
-                    + group.members() + " lag=" + group.lag());
+                    + group.members() + " lag=" + text(lagOf(group)));
+            share = GroupCatalog.isShare(group.type());
+            if (share) {
+                console.line("  'braid queues describe' shows the backlog of this share group");
+            }
         }
 
         @Override
-        public void onMember(GroupMember member, OptionalInt partitions) {}
+        public void onMember(GroupMember member, OptionalInt partitions) {
+            if (share) {
+                console.line("  member=" + member.id() + " client=" + member.client() + " host=" + member.host());
+            }
+        }
 
         @Override
         public void onPartition(GroupCatalog.Partition partition) {
@@ -129,7 +142,7 @@ final class GroupsDescribeCommand implements Callable<Integer> {
             line.put("state", group.state());
             line.put("assignor", group.assignor());
             line.put("coordinator", group.coordinator());
-            line.put("lag", group.lag());
+            line.put("lag", lagOf(group).orElse(null));
             String object = Json.of(line);
             console.text(object.substring(0, object.length() - 1) + ",\"members\":[");
             first = true;

@@ -37,7 +37,7 @@ final class GroupsListCommand implements Callable<Integer> {
             names = "--type",
             paramLabel = "TYPE",
             split = ",",
-            description = "Only groups of these comma-separated types: classic, consumer or streams.")
+            description = "Only groups of these comma-separated types: classic, consumer, share or streams.")
     private Set<String> types = new LinkedHashSet<>();
 
     @Option(names = "--no-lag", description = "Omit the lag, which takes requests for each group.")

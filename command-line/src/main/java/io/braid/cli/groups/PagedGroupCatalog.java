@@ -1,5 +1,6 @@
 package io.braid.cli.groups;
 
+import io.braid.broker.group.consumer.Membership;
 import io.braid.broker.peer.HighWatermarksRequest.Partition;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.MergedPages;
@@ -137,8 +138,10 @@ final class PagedGroupCatalog implements GroupCatalog {
     }
 
     @Override
-    public int countMembers(String id) {
-        return new CoordinatorClient(id).members(0).group().members();
+    public Membership membership(String id) {
+        GroupMembersResponse.Summary group =
+                new CoordinatorClient(id).members(0).group();
+        return new Membership(group.type(), group.members());
     }
 
     private static void visitPartitions(GroupPartitionsResponse page, Visitor visitor) {

@@ -138,8 +138,7 @@ final class LinkTopics {
 
     private MirrorTopicsResponse page(TopicScope within, String after) {
         try {
-            return client.mirrorRequest(
-                    new MirrorTopicsRequest(link.name(), within, after), MirrorTopicsResponse.class);
+            return client.send(new MirrorTopicsRequest(link.name(), within, after), MirrorTopicsResponse.class);
         } catch (IOException e) {
             throw CliException.failed(e.getMessage(), e);
         } catch (InterruptedException e) {

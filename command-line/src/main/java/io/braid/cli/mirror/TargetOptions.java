@@ -92,7 +92,7 @@ abstract class TargetOptions {
     /** Sends a change, and prints the broker's warnings. */
     static AlterMirrorResponse alter(Console console, OperatorClient client, AlterMirrorRequest request)
             throws IOException, InterruptedException {
-        AlterMirrorResponse response = client.mirrorRequest(request, AlterMirrorResponse.class);
+        AlterMirrorResponse response = client.send(request, AlterMirrorResponse.class);
         response.warnings().forEach(console::error);
         return response;
     }

@@ -249,19 +249,18 @@ public final class OperatorClient implements AutoCloseable {
 
     /** Returns the status of all mirror links, without partitions. */
     public List<MirrorStatus> mirrors() throws IOException, InterruptedException {
-        return mirrorRequest(new DescribeMirrorsRequest(), DescribeMirrorsResponse.class)
-                .links();
+        return send(new DescribeMirrorsRequest(), DescribeMirrorsResponse.class).links();
     }
 
     /** Returns the status of a mirror link with its most urgent partitions. */
     public MirrorStatus mirror(String link, int maxPartitions) throws IOException, InterruptedException {
-        return mirrorRequest(new DescribeMirrorsRequest(link, 0, maxPartitions), DescribeMirrorsResponse.class)
+        return send(new DescribeMirrorsRequest(link, 0, maxPartitions), DescribeMirrorsResponse.class)
                 .links()
                 .get(0);
     }
 
-    /** Sends a request about mirror links, and throws its error. */
-    public <T extends OperatorResponse> T mirrorRequest(ApiMessage request, Class<T> type)
+    /** Sends a request to any broker, and throws its error. */
+    public <T extends OperatorResponse> T send(ApiMessage request, Class<T> type)
             throws IOException, InterruptedException {
         return checked(request(request.apiKey(), request, type));
     }

@@ -1,0 +1,108 @@
+package io.braid.cli.queues;
+
+import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.DryRun;
+import io.braid.cli.console.Fields;
+import io.braid.cli.groups.GroupCatalog;
+import io.braid.cli.groups.GroupsClient;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.protocol.Errors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "delete",
+        description = {
+            "Delete share groups that have no members, including their queues.",
+            "The records and the groups' settings remain."
+        },
+        sortOptions = false)
+final class QueuesDeleteCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The group ids.")
+    private Set<String> groups = new LinkedHashSet<>();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "Keep the groups, and delete only their queues in this topic.")
+    private Optional<String> topic = Optional.empty();
+
+    @Option(names = "--if-exists", description = "Do not fail if a group does not exist.")
+    private boolean ifExists;
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    @Mixin
+    private ClientOptions options = new ClientOptions();
+
+    private final Console console;
+
+    QueuesDeleteCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+        try (GroupsClient client = GroupsClient.connect(console, options);
+                GroupCatalog catalog = client.openCatalog()) {
+            for (String group : groups) {
+                try {
+                    check(catalog, group);
+                    delete(client.admin(), group);
+                    print(group, dryRun.outcome("deleted"), dryRun.verb("delete", "deleted"));
+                } catch (ApiException e) {
+                    if (ifExists && e instanceof GroupIdNotFoundException) {
+                        print(group, "missing", "missing");
+                    } else {
+                        client.onFailure("group " + group, e);
+                    }
+                }
+            }
+            return client.exitCode();
+        }
+    }
+
+    /** Checks the type here, because DeleteGroups deletes a group of any type. */
+    private void check(GroupCatalog catalog, String group) {
+        try {
+            GroupCatalog.Membership found = catalog.membership(group);
+            found.checkType(group, true, "delete");
+            if (found.members() > 0) {
+                throw Errors.NON_EMPTY_GROUP.exception();
+            }
+        } catch (GroupIdNotFoundException e) {
+            if (dryRun.isSet()) { // otherwise the broker decides, because queues can exist without their group
+                throw e;
+            }
+        }
+    }
+
+    private void delete(Admin admin, String group) {
+        if (!dryRun.isSet()) {
+            KafkaFutures.await(
+                    topic.isPresent()
+                            ? admin.deleteShareGroupOffsets(group, Set.of(topic.get()))
+                                    .all()
+                            : admin.deleteShareGroups(List.of(group)).all());
+        }
+    }
+
+    private void print(String group, String outcome, String verb) {
+        options.print(
+                console,
+                Fields.of("group", group, "topic", topic.orElse(null), "outcome", outcome),
+                verb + " " + group + topic.map(name -> " topic=" + name).orElse(""));
+    }
+}

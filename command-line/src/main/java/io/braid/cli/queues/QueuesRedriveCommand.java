@@ -1,0 +1,58 @@
+package io.braid.cli.queues;
+
+import io.braid.broker.operator.RedriveQueuesRequest;
+import io.braid.broker.operator.RedriveQueuesResponse;
+import io.braid.broker.share.QueueReport;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.DryRun;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "redrive",
+        description = {
+            "Offer a share group's dead-lettered records to it again.",
+            "The records must still be in their topics. The dead-letter topic and other groups are not affected."
+        },
+        sortOptions = false)
+final class QueuesRedriveCommand extends ReportCommand {
+    @Parameters(paramLabel = "GROUP", description = "The group id.")
+    private String group = "";
+
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only the records that came from this topic.")
+    private Optional<String> topic = Optional.empty();
+
+    @Mixin
+    private DryRun dryRun = new DryRun();
+
+    QueuesRedriveCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        if (dryRun.isSet()) {
+            QueueReport report = report(client, group, topic, 1);
+            printOutcome(report.totals().deadLetters());
+            return finish(report.incomplete());
+        }
+        printOutcome(client.send(new RedriveQueuesRequest(group, selection(topic)), RedriveQueuesResponse.class)
+                .records());
+        return ExitCode.DONE;
+    }
+
+    private void printOutcome(long records) {
+        if (json()) {
+            print(Fields.of("group", group, "records", records, "outcome", dryRun.outcome("redriven")));
+        } else {
+            text(dryRun.verb("redrive", "redrove") + " " + group + " records=" + records);
+        }
+    }
+}

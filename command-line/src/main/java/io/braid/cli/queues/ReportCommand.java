@@ -1,0 +1,60 @@
+package io.braid.cli.queues;
+
+import io.braid.broker.operator.DescribeQueuesRequest;
+import io.braid.broker.operator.DescribeQueuesResponse;
+import io.braid.broker.share.QueueReport;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Base class of the commands that print the figures of queues. */
+abstract class ReportCommand extends OperatorCommand {
+    /** The fields that a line of text omits while they are zero. */
+    private static final List<String> USUALLY_ZERO =
+            List.of("retrying", "delayed", "stuckKeys", "pendingDeadLetters", "deadLetters", "problems");
+
+    ReportCommand(Console console) {
+        super(console);
+    }
+
+    /** Returns a group's report, or fails if the group has no queues. */
+    static QueueReport report(OperatorClient client, String group, Optional<String> topic, int limit)
+            throws IOException, InterruptedException {
+        QueueReport report = client.send(
+                        new DescribeQueuesRequest(group, selection(topic), limit), DescribeQueuesResponse.class)
+                .report();
+        if (report.isEmpty()) {
+            throw CliException.failed(QueueReport.notFound(group, selection(topic)));
+        }
+        return report;
+    }
+
+    /** Converts {@code --topic} for a request. An empty value, such as an unset shell variable, must not select all topics. */
+    static String selection(Optional<String> topic) {
+        if (topic.filter(String::isEmpty).isPresent()) {
+            throw CliException.usage("--topic is empty; omit it to select all topics");
+        }
+        return topic.orElse("");
+    }
+
+    static String line(Map<String, Object> fields) {
+        USUALLY_ZERO.forEach(name -> fields.remove(name, 0L));
+        return Fields.text(fields);
+    }
+
+    /** Reports the shards that the figures omit, if any, and returns the exit code. */
+    int finish(String incomplete) {
+        if (incomplete.isEmpty()) {
+            return ExitCode.DONE;
+        }
+        problem("the figures are incomplete, because " + incomplete);
+        return ExitCode.FAILED;
+    }
+}
