@@ -24,6 +24,8 @@ import io.braid.broker.http.api.Router;
 import io.braid.broker.http.cluster.ClusterRoutes;
 import io.braid.broker.http.group.GroupRoutes;
 import io.braid.broker.http.mirror.MirrorRoutes;
+import io.braid.broker.http.queue.QueueRoutes;
+import io.braid.broker.http.queue.WorkerRoutes;
 import io.braid.broker.http.record.RecordRoutes;
 import io.braid.broker.http.topic.RuleRoutes;
 import io.braid.broker.http.topic.TopicRoutes;
@@ -98,6 +100,8 @@ final class HttpInterface {
         routes.add(OpenApiFile.route());
         routes.addAll(new ClusterRoutes(cluster, history, version()).routes());
         routes.addAll(new GroupRoutes(cluster).routes());
+        routes.addAll(new QueueRoutes(cluster).routes());
+        routes.addAll(new WorkerRoutes(cluster, registry).routes());
         routes.addAll(new TopicRoutes(cluster).routes());
         routes.addAll(new RecordRoutes(cluster, registry).routes());
         routes.addAll(new RuleRoutes(cluster).routes());

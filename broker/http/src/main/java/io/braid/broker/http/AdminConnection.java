@@ -128,6 +128,9 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext context) {
         deadline.cancel(false);
         discardInput();
+        if (current != null) {
+            current.abandoned.complete(true);
+        }
     }
 
     private void closeAfter(Duration time) {
@@ -164,7 +167,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         if (wantsInput()) {
             gate.resume();
         } else {
-            gate.pause();
+            gate.pause(current.watched);
         }
     }
 
@@ -272,6 +275,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         private final HttpRequest head;
         private final Request request;
         private final boolean forApi;
+        private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
         private RequestBody body; // non-null while the service waits for the body
         private long receivedBytes;
         private boolean awaitsContinue;
@@ -279,6 +283,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         private boolean received;
         private boolean responded;
         private boolean sent;
+        private boolean watched;
 
         Current(HttpRequest head, Request request) {
             this.head = head;
@@ -374,6 +379,16 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             channel.closeFuture().addListener(closed -> action.run());
         }
 
+        @Override
+        public void onAbandoned(Runnable action) {
+            abandoned.thenAccept(lost -> {
+                if (lost) {
+                    action.run();
+                }
+            });
+            onLoop(() -> watched = true);
+        }
+
         private void send(Response reply, Runnable done) {
             // After a final response, a client that waited for 100 Continue may or may not send its body.
             boolean keepAlive = HttpUtil.isKeepAlive(head) && !awaitsContinue;
@@ -391,6 +406,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
                 connections.onPublicResponse(channel, reply.bodyBytes());
             }
             write.addListener(written -> {
+                abandoned.complete(!written.isSuccess());
                 done.run();
                 if (!written.isSuccess()) {
                     channel.close();

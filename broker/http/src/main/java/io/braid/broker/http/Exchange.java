@@ -29,6 +29,12 @@ public interface Exchange {
     /** Runs an action when the connection closes. Intended for event streams, which end with their connection. */
     void onClose(Runnable action);
 
+    /**
+     * Runs an action if the client disconnects before the response is written. Call it at most once, after reading the
+     * body and before responding.
+     */
+    void onAbandoned(Runnable action);
+
     default void respond(Response response) {
         respond(response, () -> {});
     }

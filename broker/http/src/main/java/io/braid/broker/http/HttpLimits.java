@@ -46,6 +46,14 @@ public final class HttpLimits {
     /** The limit for event streams, across all users. */
     public static final int MAX_STREAMS = 200;
 
+    /** The limit for requests that wait for the records of a queue, across all users. They do not count as in flight. */
+    public static final int MAX_LONG_POLLS = 500;
+
+    /** The limit for records in one receive, and for receipts in one acknowledgement. */
+    public static final int MAX_RECEIPTS = 500;
+
+    public static final int MAX_RECEIVE_PARTITIONS = 1000;
+
     /** The minimum memory budget on any heap. It fits the largest response plus the reserve for other users. */
     public static final int MIN_MEMORY_BYTES = 32 << 20;
 

@@ -16,6 +16,7 @@ final class ReadGate extends ChannelDuplexHandler {
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
     private ChannelHandlerContext context;
     private boolean paused;
+    private boolean watching;
     private boolean draining;
 
     @Override
@@ -23,9 +24,11 @@ final class ReadGate extends ChannelDuplexHandler {
         context = added;
     }
 
-    void pause() {
+    /** @param watch whether to keep reading until the next input arrives, because only a read detects a disconnect */
+    void pause(boolean watch) {
         paused = true;
-        context.channel().config().setAutoRead(false);
+        watching = watch && waiting.isEmpty();
+        context.channel().config().setAutoRead(watching);
     }
 
     void resume() {
@@ -36,13 +39,16 @@ final class ReadGate extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext ignored, Object message) {
         waiting.add((ByteBuf) message);
+        if (paused) {
+            pause(false);
+        }
         drain();
     }
 
     /** Drops the reads that the decoder requests on its own while the gate is paused. */
     @Override
     public void read(ChannelHandlerContext ignored) {
-        if (!paused) {
+        if (!paused || watching) {
             context.read();
         }
     }

@@ -23,6 +23,31 @@ class HttpClusterTest {
     @TempDir
     Path data;
 
+    /** Receives at one node, acknowledges at the next, and checks the totals at the third. */
+    private static void consumeAsQueue(List<TestHttpClient> nodes, int records) throws Exception {
+        String queue = "/v1/queues/workers";
+        for (TestHttpClient node : nodes) { // a node responds once it has applied the change
+            node.send("PATCH", queue + "/settings", "{'settings': {'share.auto.offset.reset': 'earliest'}}");
+        }
+        for (int done = 0, turn = 0; done < records; turn++) {
+            Reply received =
+                    nodes.get(turn % 3).post(queue + "/receive", "{'topic': 't', 'maxRecords': 4, 'waitMs': 20000}");
+            assertThat(received.json().findValuesAsText("deliveryCount"))
+                    .as(received.text())
+                    .hasSizeBetween(1, 4)
+                    .containsOnly("1");
+            Reply acknowledged = nodes.get((turn + 1) % 3)
+                    .post(
+                            queue + "/acknowledge",
+                            "{'receipts': " + received.json().findValues("receipt") + "}");
+            assertThat(acknowledged.status()).as(acknowledged.text()).isEqualTo(200);
+            done += acknowledged.json().get("succeeded").asInt();
+        }
+        assertThat(nodes.get(2).get("/v1/queues").text()).contains("\"partitions\":" + PARTITIONS + ",\"backlog\":0,");
+        assertThat(nodes.get(1).send("DELETE", queue, "").status()).isEqualTo(204);
+        assertThat(nodes.get(0).get("/v1/queues").json().get("queues")).isEmpty();
+    }
+
     @Test
     void everyNodeWritesAndReadsPartitionsThatOthersLead() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
@@ -49,6 +74,7 @@ class HttpClusterTest {
                     assertThat(late.json().at("/error/end").asInt()).isEqualTo(3);
                 }
             }
+            consumeAsQueue(nodes, 3 * PARTITIONS);
             for (TestHttpClient node : nodes) {
                 assertThat(node.get("/v1/topics/t/records").json().get("records"))
                         .hasSize(3 * PARTITIONS);

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
  * @param client sends Kafka requests on behalf of the caller
  * @param memory the request's share of the memory budget; an event stream keeps it until it ends
  * @param content reads the body from the connection
+ * @param longPoll moves the request to the limit for long polls; its future completes if the route's response does not reach the client
  */
 public record Call(
         Request request,
@@ -29,7 +30,8 @@ public record Call(
         Query query,
         Client client,
         SharedCapacity.Lease memory,
-        Supplier<CompletableFuture<ByteArrayInputStream>> content) {
+        Supplier<CompletableFuture<ByteArrayInputStream>> content,
+        Supplier<CompletableFuture<Void>> longPoll) {
 
     public String path(String variable) {
         return path.get(variable);
@@ -77,6 +79,18 @@ public record Call(
             throw HttpError.invalid(field + " must be a string");
         }
         return Optional.ofNullable(value.textValue());
+    }
+
+    /** Returns an integer field of an object, between inclusive bounds. */
+    public static int integer(JsonNode object, String field, int defaultValue, int min, int max) {
+        if (!object.hasNonNull(field)) {
+            return defaultValue;
+        }
+        JsonNode value = object.get(field);
+        if (!value.isInt() || value.intValue() < min || value.intValue() > max) {
+            throw HttpError.invalid(field + " must be an integer from " + min + " to " + max + ", not " + value);
+        }
+        return value.intValue();
     }
 
     /** Rejects an object with unknown fields, which would otherwise be ignored silently. */

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -139,7 +140,9 @@ public final class Client implements AutoCloseable {
         @Override
         public void reply(RequestContext request, ApiMessage response) {
             throttleMs.accumulateAndGet(request.muteMs(), Math::max);
-            if (connection.closed() || !future.complete(response)) {
+            // The sender of a share fetch always needs the response, to unlock its records.
+            boolean unwanted = connection.closed() && !(response instanceof ShareFetchResponseData);
+            if (unwanted || !future.complete(response)) {
                 release(response);
             }
         }

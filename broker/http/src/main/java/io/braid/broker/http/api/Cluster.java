@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Gives routes access to this broker's cluster metadata. Routes must consult the authorizer before they expose any of
@@ -61,6 +62,15 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
         if (!authorizer.allowsOnTopic(call.caller(), operation, topic)) {
             throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no " + operation + " permission on topic " + topic);
         }
+    }
+
+    /** Returns the group named in the path. Rejects a caller who may not perform an operation on it. */
+    public String group(Call call, AclOperation operation) {
+        String group = call.path("group");
+        if (!authorizer.allows(call.caller(), operation, ResourceType.GROUP, group)) {
+            throw HttpError.of(Errors.GROUP_AUTHORIZATION_FAILED, "no " + operation + " permission on group " + group);
+        }
+        return group;
     }
 
     /** Rejects a partition that the topic does not have. */

@@ -44,6 +44,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
     private final SharedCapacity requestSlots =
             new SharedCapacity("HTTP requests in flight", HttpLimits.MAX_REQUESTS, 0);
     private final SharedCapacity streamSlots = new SharedCapacity("event streams", HttpLimits.MAX_STREAMS, 0);
+    private final SharedCapacity pollSlots = new SharedCapacity("waiting receives", HttpLimits.MAX_LONG_POLLS, 0);
     private final SharedCapacity memory;
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
 
@@ -108,12 +109,15 @@ public final class HttpApi implements HttpService, AutoCloseable {
         private final Lease slot;
         private final Lease bytes;
         private final Client client;
+        private final Lease pollSlot;
+        private final CompletableFuture<Void> undelivered = new CompletableFuture<>();
 
         Admitted(Exchange exchange, Identity identity, Lease slot) {
             this.exchange = exchange;
             this.request = exchange.request();
             this.identity = identity;
             this.slot = slot;
+            this.pollSlot = pollSlots.lease(identity.principal());
             this.bytes = memory.lease(identity.principal());
             this.client = new Client(gateway, threads, request.peer(), identity.principal());
         }
@@ -132,7 +136,15 @@ public final class HttpApi implements HttpService, AutoCloseable {
             Query query = Query.parse(request.query(), match.route().parameters());
             return match.route()
                     .handler()
-                    .handle(new Call(request, match.path(), query, client, bytes, this::readBody));
+                    .handle(new Call(request, match.path(), query, client, bytes, this::readBody, this::startLongPoll));
+        }
+
+        /** Frees the request's slot, so that idle workers cannot lock out acknowledgements and other requests. */
+        private CompletableFuture<Void> startLongPoll() {
+            pollSlot.add(1);
+            slot.close();
+            exchange.onAbandoned(() -> undelivered.complete(null));
+            return undelivered;
         }
 
         /** Reads the body and then rechecks the credentials, because a client can delay its body. */
@@ -163,6 +175,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
         }
 
         private Response failed(Throwable failure) {
+            undelivered.complete(null);
             Response response = errorResponse(failure);
             bytes.force(response.bodyBytes());
             return response;
@@ -184,6 +197,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
 
         private void send(Response response) {
             exchange.respond(response, () -> {
+                pollSlot.close();
                 slot.close();
                 bytes.close();
             });

@@ -23,6 +23,8 @@ public final class HttpError extends RuntimeException {
             Map.entry(Errors.RESOURCE_NOT_FOUND, HttpResponseStatus.NOT_FOUND),
             Map.entry(Errors.TOPIC_ALREADY_EXISTS, HttpResponseStatus.CONFLICT),
             Map.entry(Errors.NON_EMPTY_GROUP, HttpResponseStatus.CONFLICT),
+            Map.entry(Errors.INVALID_RECORD_STATE, HttpResponseStatus.CONFLICT),
+            Map.entry(Errors.INCONSISTENT_GROUP_PROTOCOL, HttpResponseStatus.CONFLICT),
             Map.entry(Errors.GROUP_SUBSCRIBED_TO_TOPIC, HttpResponseStatus.CONFLICT),
             Map.entry(Errors.REASSIGNMENT_IN_PROGRESS, HttpResponseStatus.CONFLICT),
             Map.entry(Errors.TOPIC_AUTHORIZATION_FAILED, HttpResponseStatus.FORBIDDEN),

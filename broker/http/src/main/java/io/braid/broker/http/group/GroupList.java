@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Lists groups in id order: all of them, or the consumers of one topic. Stateless. */
@@ -38,7 +39,7 @@ final class GroupList {
                 new GroupsPageRequest(call.query().text("prefix", ""), paging.after(), List.of(), List.of());
         return groups(client, request).thenCompose(all -> all.filter(group -> search.occursIn(group.id()))
                 .limit(paging.limit(), Group::id)
-                .lookUp(Group::id, group -> (withLag
+                .lookUp(Group::id, group -> (withLag && GroupType.parse(group.type()) != GroupType.SHARE
                                 ? GroupLag.total(client, group.id()).handle((lag, failure) -> Optional.ofNullable(lag))
                                 : CompletableFuture.completedFuture(Optional.<GroupLag>empty()))
                         .thenCompose(lag -> row(client, group, lag)))

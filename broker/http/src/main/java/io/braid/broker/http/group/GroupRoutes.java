@@ -30,7 +30,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitReque
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 
 /** The routes that list, describe and delete groups and reset their offsets. Thread-safe. */
 public final class GroupRoutes {
@@ -69,10 +68,11 @@ public final class GroupRoutes {
         }
     }
 
-    private CompletableFuture<Response> delete(Call call) {
+    /** Deletes the group that the path names, whatever its type. */
+    public CompletableFuture<Response> delete(Call call) {
         checkOffsetsTopicExists(call);
         DeleteGroupsRequestData request = new DeleteGroupsRequestData().setGroupsNames(List.of(call.path("group")));
-        authorize(call, AclOperation.DELETE);
+        cluster.group(call, AclOperation.DELETE);
         CompletableFuture<Void> checked = call.preconditions().isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : exists(call).thenAccept(exists -> {
@@ -97,13 +97,6 @@ public final class GroupRoutes {
         HttpError.check(error.code(), "group " + group + ": " + error.message());
     }
 
-    private void authorize(Call call, AclOperation operation) {
-        String group = call.path("group");
-        if (!cluster.authorizer().allows(call.caller(), operation, ResourceType.GROUP, group)) {
-            throw HttpError.of(Errors.GROUP_AUTHORIZATION_FAILED, "no " + operation + " permission on group " + group);
-        }
-    }
-
     private CompletableFuture<Boolean> exists(Call call) {
         if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
             return CompletableFuture.completedFuture(false);
@@ -120,7 +113,7 @@ public final class GroupRoutes {
     }
 
     private CompletableFuture<Response> reset(Call call) {
-        authorize(call, AclOperation.READ);
+        cluster.group(call, AclOperation.READ);
         return call.body()
                 .thenCompose(body -> call.preconditions().isEmpty()
                         ? reset(call, body)

@@ -11,6 +11,11 @@ final class RecordJson {
 
     static void write(JsonGenerator out, StoredRecord record, ValueFormat format) throws IOException {
         out.writeStartObject();
+        writeFields(out, record, format);
+        out.writeEndObject();
+    }
+
+    static void writeFields(JsonGenerator out, StoredRecord record, ValueFormat format) throws IOException {
         out.writeNumberField("partition", record.partition());
         out.writeNumberField("offset", record.offset());
         out.writeNumberField("timestamp", record.timestampMs());
@@ -34,7 +39,6 @@ final class RecordJson {
         if (record.isTruncated()) {
             out.writeBooleanField("truncated", true);
         }
-        out.writeEndObject();
     }
 
     private static void writeDecoded(JsonGenerator out, String field, Optional<Decoded> decoded, ValueFormat format)

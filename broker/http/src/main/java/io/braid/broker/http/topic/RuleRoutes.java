@@ -70,7 +70,7 @@ public final class RuleRoutes {
         String prefix = authorizedPrefix(call);
         return call.body().thenCompose(body -> {
             Call.expect(body, "settings");
-            Iterable<Map.Entry<String, JsonNode>> settings = TopicChanges.settings(body);
+            Iterable<Map.Entry<String, JsonNode>> settings = Settings.parse(body);
             if (!settings.iterator().hasNext()) {
                 throw HttpError.invalid("settings must have at least one key; a null value deletes the key");
             }
@@ -92,7 +92,7 @@ public final class RuleRoutes {
     }
 
     private static CompletableFuture<Response> set(Call call, Iterable<Map.Entry<String, JsonNode>> settings) {
-        return TopicChanges.set(call, call.path("rule"), settings)
+        return Settings.alter(call, ConfigResource.Type.TOPIC, call.path("rule"), settings)
                 .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
     }
 

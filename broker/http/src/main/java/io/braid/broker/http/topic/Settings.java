@@ -1,23 +1,31 @@
 package io.braid.broker.http.topic;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.config.RuleName;
+import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
-/** Describes the configuration of a resource, including the source of each value. Stateless. */
+/** Alters and describes the configuration of a resource, including the source of each value. Stateless. */
 public final class Settings {
     private static final int VERSION = 4;
+    private static final int ALTER_VERSION = 1;
 
     private static final Map<ConfigSource, String> SOURCES = Map.of(
             ConfigSource.TOPIC_CONFIG, "topic",
@@ -74,5 +82,43 @@ public final class Settings {
             out.writeEndObject();
         }
         out.writeEndArray();
+    }
+
+    /** Returns the {@code settings} field of a request. */
+    public static Iterable<Map.Entry<String, JsonNode>> parse(JsonNode body) {
+        JsonNode settings = body.get("settings");
+        if (settings == null || settings.isNull()) {
+            return List.of();
+        }
+        if (!settings.isObject()) {
+            throw HttpError.invalid("settings must be an object of keys and values");
+        }
+        for (Map.Entry<String, JsonNode> setting : settings.properties()) {
+            if (setting.getValue().isContainerNode()) {
+                throw HttpError.invalid("settings." + setting.getKey() + " must be a string or a number");
+            }
+        }
+        return settings.properties();
+    }
+
+    /** Alters the configuration. A null value deletes the override. */
+    public static CompletableFuture<Void> alter(
+            Call call, ConfigResource.Type type, String name, Iterable<Map.Entry<String, JsonNode>> settings) {
+        AlterConfigsResource resource =
+                new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
+        for (Map.Entry<String, JsonNode> setting : settings) {
+            boolean delete = setting.getValue().isNull();
+            resource.configs()
+                    .add(new AlterableConfig()
+                            .setName(setting.getKey())
+                            .setConfigOperation((delete ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET).id())
+                            .setValue(delete ? null : setting.getValue().asText()));
+        }
+        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+        request.resources().add(resource);
+        return call.client()
+                .request(request, ALTER_VERSION, IncrementalAlterConfigsResponseData.class)
+                .thenAccept(response -> response.responses()
+                        .forEach(result -> HttpError.check(result.errorCode(), result.errorMessage())));
     }
 }

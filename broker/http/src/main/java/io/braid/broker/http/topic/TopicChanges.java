@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -28,10 +27,6 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicRe
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -40,7 +35,6 @@ final class TopicChanges {
     private static final int CREATE_VERSION = 7;
     private static final int DELETE_VERSION = 6;
     private static final int PARTITIONS_VERSION = 3;
-    private static final int CONFIGS_VERSION = 1;
     private static final int TIMEOUT_MS = 30_000;
     /** Selects the cluster's default. */
     private static final int USE_DEFAULT = -1;
@@ -72,7 +66,7 @@ final class TopicChanges {
                 .setName(body.get("name").textValue())
                 .setNumPartitions(count(body, "partitions"))
                 .setReplicationFactor((short) Math.min(Short.MAX_VALUE, count(body, "replicationFactor")));
-        for (Map.Entry<String, JsonNode> setting : settings(body)) {
+        for (Map.Entry<String, JsonNode> setting : Settings.parse(body)) {
             topic.configs()
                     .add(new CreatableTopicConfig()
                             .setName(setting.getKey())
@@ -118,22 +112,6 @@ final class TopicChanges {
         return number.intValue();
     }
 
-    static Iterable<Map.Entry<String, JsonNode>> settings(JsonNode body) {
-        JsonNode settings = body.get("settings");
-        if (settings == null || settings.isNull()) {
-            return List.of();
-        }
-        if (!settings.isObject()) {
-            throw HttpError.invalid("settings must be an object of keys and values");
-        }
-        for (Map.Entry<String, JsonNode> setting : settings.properties()) {
-            if (setting.getValue().isContainerNode()) {
-                throw HttpError.invalid("settings." + setting.getKey() + " must be a string or a number");
-            }
-        }
-        return settings.properties();
-    }
-
     CompletableFuture<Response> alter(Call call) {
         String name = cluster.topic(call).name();
         if (!cluster.authorizer().quietly().allowsOnTopic(call.caller(), AclOperation.ALTER_CONFIGS, name)) {
@@ -171,12 +149,12 @@ final class TopicChanges {
     private static CompletableFuture<Response> alter(Call call, TopicImage topic, ObjectNode body) {
         Call.expect(body, "partitions", "settings");
         int partitions = count(body, "partitions");
-        Iterable<Map.Entry<String, JsonNode>> settings = settings(body);
+        Iterable<Map.Entry<String, JsonNode>> settings = Settings.parse(body);
         CompletableFuture<?> grown = partitions == USE_DEFAULT || partitions == topic.partitionCount()
                 ? CompletableFuture.completedFuture(null)
                 : grow(call, topic.name(), partitions);
         return grown.thenCompose(done -> settings.iterator().hasNext()
-                        ? set(call, topic.name(), settings)
+                        ? Settings.alter(call, ConfigResource.Type.TOPIC, topic.name(), settings)
                         : CompletableFuture.completedFuture(null))
                 .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
     }
@@ -191,27 +169,6 @@ final class TopicChanges {
         return call.client()
                 .request(request, PARTITIONS_VERSION, CreatePartitionsResponseData.class)
                 .thenAccept(response -> response.results()
-                        .forEach(result -> HttpError.check(result.errorCode(), result.errorMessage())));
-    }
-
-    /** Alters the configuration. A null value deletes the override. */
-    static CompletableFuture<Void> set(Call call, String topic, Iterable<Map.Entry<String, JsonNode>> settings) {
-        AlterConfigsResource resource = new AlterConfigsResource()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName(topic);
-        for (Map.Entry<String, JsonNode> setting : settings) {
-            boolean delete = setting.getValue().isNull();
-            resource.configs()
-                    .add(new AlterableConfig()
-                            .setName(setting.getKey())
-                            .setConfigOperation((delete ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET).id())
-                            .setValue(delete ? null : setting.getValue().asText()));
-        }
-        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-        request.resources().add(resource);
-        return call.client()
-                .request(request, CONFIGS_VERSION, IncrementalAlterConfigsResponseData.class)
-                .thenAccept(response -> response.responses()
                         .forEach(result -> HttpError.check(result.errorCode(), result.errorMessage())));
     }
 

@@ -1,0 +1,157 @@
+package io.braid.broker.http.queue;
+
+import io.braid.broker.config.QueueSettings;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.Paging;
+import io.braid.broker.http.api.Route;
+import io.braid.broker.http.group.GroupRoutes;
+import io.braid.broker.http.topic.Settings;
+import io.braid.broker.operator.DescribeQueuesRequest;
+import io.braid.broker.operator.DescribeQueuesResponse;
+import io.braid.broker.operator.ListQueuesRequest;
+import io.braid.broker.operator.ListQueuesResponse;
+import io.braid.broker.operator.OperatorResponse;
+import io.braid.broker.operator.RedriveQueuesRequest;
+import io.braid.broker.operator.RedriveQueuesResponse;
+import io.braid.broker.share.QueueFields;
+import io.braid.broker.share.QueueReport;
+import io.braid.protocol.json.Json;
+import io.braid.protocol.page.GroupMembersResponse.Summary;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The routes that list, describe, configure, redrive and delete share groups. Thread-safe. */
+public final class QueueRoutes {
+    private static final int VERSION = 0;
+
+    private final Cluster cluster;
+    private final ShareGroups groups;
+
+    public QueueRoutes(Cluster cluster) {
+        this.cluster = cluster;
+        this.groups = new ShareGroups(cluster);
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/v1/queues", QueueRoutes::list, "prefix", "after", "limit"),
+                Route.get("/v1/queues/{group}", this::describe, "topic", "limit"),
+                Route.delete("/v1/queues/{group}", this::delete),
+                Route.get("/v1/queues/{group}/settings", QueueRoutes::settings),
+                Route.patch("/v1/queues/{group}/settings", this::configure),
+                Route.post("/v1/queues/{group}/redrive", this::redrive));
+    }
+
+    private static CompletableFuture<Response> list(Call call) {
+        Paging paging = Paging.of(call.query());
+        ListQueuesRequest request =
+                new ListQueuesRequest(call.query().text("prefix", ""), paging.after(), paging.limit());
+        return send(call, request, ListQueuesResponse.class).thenApply(page -> {
+            QueueFields fields = new QueueFields(System.currentTimeMillis());
+            Map<String, Object> body = new LinkedHashMap<>();
+            body.put("queues", page.groups().stream().map(fields::group).toList());
+            body.put("next", page.next());
+            body.put("incomplete", page.incomplete());
+            body.values().removeIf(""::equals);
+            return json(body);
+        });
+    }
+
+    private CompletableFuture<Response> describe(Call call) {
+        DescribeQueuesRequest request = new DescribeQueuesRequest(
+                cluster.group(call, AclOperation.DESCRIBE),
+                call.query().text("topic", ""),
+                Paging.of(call.query()).limit());
+        // The figures matter most during an outage, so they do not wait for an unavailable coordinator.
+        CompletableFuture<Optional<Summary>> summary = groups.find(call)
+                .exceptionally(failure -> Optional.empty())
+                .completeOnTimeout(Optional.empty(), HttpLimits.MAX_LOOKUP_SECONDS, TimeUnit.SECONDS);
+        return send(call, request, DescribeQueuesResponse.class)
+                .thenCombineAsync(
+                        summary,
+                        (response, group) -> toResponse(request, response.report(), group),
+                        call.client().executor());
+    }
+
+    private static Response toResponse(DescribeQueuesRequest request, QueueReport report, Optional<Summary> group) {
+        if (report.isEmpty() && group.isEmpty()) {
+            throw HttpError.of(Errors.GROUP_ID_NOT_FOUND, QueueReport.notFound(request.group(), request.topic()));
+        }
+        Map<String, Object> body = new QueueFields(System.currentTimeMillis()).report(request.group(), report);
+        group.ifPresent(found -> {
+            body.put("state", found.state());
+            body.put("members", found.members());
+        });
+        return json(body);
+    }
+
+    /** Checks the type first, because DeleteGroups deletes a group of any type. */
+    private CompletableFuture<Response> delete(Call call) {
+        cluster.group(call, AclOperation.DELETE);
+        return groups.find(call).thenCompose(found -> new GroupRoutes(cluster).delete(call));
+    }
+
+    private static CompletableFuture<Response> settings(Call call) {
+        return Settings.of(call.client(), ConfigResource.Type.GROUP, call.path("group"))
+                .thenApply(all -> Response.json(out -> {
+                    out.writeStartObject();
+                    Settings.write(
+                            out,
+                            all.stream()
+                                    .filter(one -> QueueSettings.isShareGroupKey(one.name()))
+                                    .toList());
+                    out.writeEndObject();
+                }));
+    }
+
+    private CompletableFuture<Response> configure(Call call) {
+        String group = cluster.group(call, AclOperation.ALTER_CONFIGS);
+        call.checkPreconditions("the configuration of group " + group, true);
+        return call.body()
+                .thenCompose(body -> {
+                    Call.expect(body, "settings");
+                    return Settings.alter(call, ConfigResource.Type.GROUP, group, Settings.parse(body));
+                })
+                .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
+    }
+
+    private CompletableFuture<Response> redrive(Call call) {
+        String group = cluster.group(call, AclOperation.READ);
+        call.checkPreconditions("this route", true);
+        return call.body()
+                .thenCompose(body -> {
+                    Call.expect(body, "topic");
+                    Optional<String> topic = Call.string(body, "topic");
+                    if (topic.filter(String::isEmpty).isPresent()) {
+                        throw HttpError.invalid("topic is empty; omit it to select all topics");
+                    }
+                    return send(call, new RedriveQueuesRequest(group, topic.orElse("")), RedriveQueuesResponse.class);
+                })
+                .thenApply(response -> json(Map.of("records", response.records())));
+    }
+
+    private static <R extends OperatorResponse> CompletableFuture<R> send(
+            Call call, ApiMessage request, Class<R> type) {
+        return call.client().request(request, VERSION, type).thenApply(response -> {
+            HttpError.check(response.error().code(), response.message());
+            return response;
+        });
+    }
+
+    private static Response json(Map<String, Object> body) {
+        return Response.json(out -> out.writeRawValue(Json.of(body)));
+    }
+}

@@ -1,0 +1,75 @@
+package io.braid.broker.http.queue;
+
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Client;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.HttpError;
+import io.braid.protocol.page.GroupMembersRequest;
+import io.braid.protocol.page.GroupMembersResponse;
+import io.braid.protocol.page.GroupMembersResponse.Summary;
+import io.braid.protocol.page.PageApis;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Finds and creates the share group that a request's path names, at its coordinator. */
+record ShareGroups(Cluster cluster) {
+    private static final int FIND_VERSION = 4;
+    private static final int ALTER_VERSION = 0;
+
+    /** Returns the group, or empty if it does not exist. Rejects a group of another type. */
+    CompletableFuture<Optional<Summary>> find(Call call) {
+        String group = call.path("group");
+        if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return call.client()
+                .request(
+                        new GroupMembersRequest(group, Integer.MAX_VALUE), PageApis.VERSION, GroupMembersResponse.class)
+                .thenApply(response -> {
+                    if (response.error() == Errors.GROUP_ID_NOT_FOUND) {
+                        return Optional.empty();
+                    }
+                    HttpError.check(response.error().code(), "");
+                    if (GroupType.parse(response.group().type()) != GroupType.SHARE) {
+                        throw HttpError.of(
+                                Errors.INCONSISTENT_GROUP_PROTOCOL,
+                                "group " + group + " has the type "
+                                        + response.group().type() + "; use another id for the share group");
+                    }
+                    return Optional.of(response.group());
+                });
+    }
+
+    /** Creates the group if it is missing, so that Kafka's tools can list and delete it. */
+    CompletableFuture<Void> ensure(Call call) {
+        return find(call)
+                .thenCompose(found -> found.isPresent()
+                        ? CompletableFuture.completedFuture(null)
+                        : create(call.client(), call.path("group")));
+    }
+
+    private static CompletableFuture<Void> create(Client client, String group) {
+        // The first FindCoordinator request creates the offsets topic.
+        return client.request(
+                        new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)),
+                        FIND_VERSION,
+                        FindCoordinatorResponseData.class)
+                .thenCompose(found -> client.request(
+                        new AlterShareGroupOffsetsRequestData().setGroupId(group),
+                        ALTER_VERSION,
+                        AlterShareGroupOffsetsResponseData.class))
+                .thenAccept(response -> {
+                    if (response.errorCode() != Errors.NON_EMPTY_GROUP.code()) { // a member has just created the group
+                        HttpError.check(response.errorCode(), response.errorMessage());
+                    }
+                });
+    }
+}

@@ -1,0 +1,121 @@
+package io.braid.broker.http.queue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.Route;
+import io.braid.broker.schema.SchemaRegistry;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.TopicImage;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The routes through which a worker receives records and reports their outcomes. Thread-safe. */
+public final class WorkerRoutes {
+    private final Cluster cluster;
+    private final Optional<SchemaRegistry> registry;
+    private final ShareGroups groups;
+
+    public WorkerRoutes(Cluster cluster, Optional<SchemaRegistry> registry) {
+        this.cluster = cluster;
+        this.registry = registry;
+        this.groups = new ShareGroups(cluster);
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.post("/v1/queues/{group}/receive", this::receive, "as", "decode"),
+                Route.post("/v1/queues/{group}/acknowledge", call -> acknowledge(call, AcknowledgeType.ACCEPT)),
+                Route.post("/v1/queues/{group}/release", call -> acknowledge(call, AcknowledgeType.RELEASE)),
+                Route.post("/v1/queues/{group}/reject", call -> acknowledge(call, AcknowledgeType.REJECT)),
+                Route.post("/v1/queues/{group}/extend", call -> acknowledge(call, AcknowledgeType.RENEW)));
+    }
+
+    private CompletableFuture<Response> receive(Call call) {
+        admit(call);
+        return call.body().thenCompose(body -> {
+            Call.expect(body, "topic", "maxRecords", "waitMs");
+            String name =
+                    Call.string(body, "topic").orElseThrow(() -> HttpError.invalid("the field topic is required"));
+            cluster.authorize(call, AclOperation.READ, name);
+            TopicImage topic = cluster.image().topic(name).orElseThrow(() -> Cluster.missing(name));
+            Receive receive = new Receive(call, body, topic, registry);
+            return groups.ensure(call).thenCompose(exists -> receive.run());
+        });
+    }
+
+    private CompletableFuture<Response> acknowledge(Call call, AcknowledgeType type) {
+        String group = admit(call);
+        return call.body().thenCompose(body -> {
+            Set<Receipt> receipts = receipts(group, body);
+            return Acknowledger.send(call.client(), group, type.id, receipts)
+                    .thenApply(failures -> toResponse(group, receipts, failures));
+        });
+    }
+
+    /** Checks a request before its body is read, and returns its group. */
+    private String admit(Call call) {
+        String group = cluster.group(call, AclOperation.READ);
+        if (cluster.image().metadataVersion() < MetadataVersion.SHARE_GROUPS) {
+            throw HttpError.of(
+                    Errors.UNSUPPORTED_VERSION,
+                    "queues require metadata.version " + MetadataVersion.SHARE_GROUPS + "; run braid features upgrade");
+        }
+        call.checkPreconditions("this route", true);
+        return group;
+    }
+
+    private static Set<Receipt> receipts(String group, JsonNode body) {
+        Call.expect(body, "receipts");
+        JsonNode given = body.path("receipts");
+        if (!given.isArray() || given.size() > HttpLimits.MAX_RECEIPTS) {
+            throw HttpError.invalid("receipts must be an array of at most " + HttpLimits.MAX_RECEIPTS + " strings");
+        }
+        Set<Receipt> receipts = new LinkedHashSet<>();
+        for (int i = 0; i < given.size(); i++) {
+            Optional<Receipt> receipt = Receipt.decode(group, given.get(i).asText());
+            if (receipt.isEmpty()) {
+                throw HttpError.invalid("receipts[" + i + "] is not a receipt of group " + group
+                        + "; send the receipt of a received record unchanged");
+            }
+            receipts.add(receipt.get());
+        }
+        return receipts;
+    }
+
+    /** The status is that of a failed receipt, preferably a retriable one, so that a worker need not read the list. */
+    private static Response toResponse(String group, Set<Receipt> receipts, Map<Receipt, HttpError> failures) {
+        List<Receipt> failed = receipts.stream().filter(failures::containsKey).toList();
+        Optional<HttpError> error =
+                failed.stream().map(failures::get).max(Comparator.comparing(HttpError::isRetriable));
+        return Response.json(error.map(HttpError::status).orElse(HttpResponseStatus.OK), out -> {
+            out.writeStartObject();
+            out.writeNumberField("succeeded", receipts.size() - failed.size());
+            out.writeArrayFieldStart("failed");
+            for (Receipt receipt : failed) {
+                out.writeStartObject();
+                out.writeStringField("receipt", receipt.encode(group));
+                out.writeStringField("code", failures.get(receipt).code());
+                out.writeEndObject();
+            }
+            out.writeEndArray();
+            if (error.isPresent()) {
+                out.writeFieldName("error");
+                error.get().writeTo(out);
+            }
+            out.writeEndObject();
+        });
+    }
+}
