@@ -79,6 +79,37 @@ declare namespace Api {
     omittedNotes: number;
   }
 
+  interface QueueCounts {
+    backlog: number;
+    inFlight: number;
+    retrying: number;
+    delayed: number;
+    oldestAgeMs?: number;
+    stuckKeys: number;
+    pendingDeadLetters: number;
+    deadLetters: number;
+  }
+
+  interface QueueTotals extends QueueCounts {
+    partitions: number;
+    problems: number;
+  }
+
+  interface QueuePage extends Page {
+    queues: (QueueTotals & { group: string })[];
+    incomplete?: string;
+  }
+
+  interface Queue extends QueueTotals {
+    group: string;
+    state?: string;
+    members?: number;
+    topics: (QueueTotals & { topic: string })[];
+    partitionStates: (QueueCounts & { topic: string; partition: number; start: number; problem?: string })[];
+    stuck: { topic: string; partition: number; offset: number; deliveryCount: number; waiting: number; retryInMs?: number; sourceTopic?: string; key: string }[];
+    incomplete?: string;
+  }
+
   interface Broker {
     id: number;
     host: string;

@@ -11,6 +11,7 @@ import { Topics } from './pages/topics.js';
 import { Topic } from './pages/topic.js';
 import { Groups } from './pages/groups.js';
 import { Group } from './pages/group.js';
+import { Queue, Queues } from './pages/queues.js';
 import { Transaction, Transactions } from './pages/transactions.js';
 import { Rules } from './pages/rules.js';
 import { Mirror, Mirrors } from './pages/mirrors.js';
@@ -24,6 +25,7 @@ const SECTIONS = [
   ['Overview', []],
   ['Topics', ['topics']],
   ['Consumer groups', ['groups']],
+  ['Queues', ['queues']],
   ['Transactions', ['transactions']],
   ['Rules', ['rules']],
   ['Mirrors', ['mirrors']],
@@ -42,6 +44,8 @@ function page({ parts, query }) {
       return name === undefined ? Topics({ query }) : Topic({ key: name, name, tab: parts[2], query });
     case 'groups':
       return name === undefined ? Groups({ query }) : Group({ key: name, id: name, query });
+    case 'queues':
+      return name === undefined ? Queues({ query }) : Queue({ key: name, id: name, tab: parts[2], query });
     case 'transactions':
       return name === undefined ? Transactions({ query }) : Transaction({ key: name, id: name });
     case 'rules':

@@ -38,6 +38,9 @@ export function queryString(query) {
 /** @type {(parts: string[], query?: Ui.Params) => string} */
 export const link = (parts, query = {}) => `#/${parts.map(encodeURIComponent).join('/')}${queryString(query)}`;
 
+/** @type {(id: string, type: string) => string} */
+export const groupLink = (id, type) => link([type === 'share' ? 'queues' : 'groups', id]);
+
 export const currentQuery = () => parse(location.hash).query;
 
 /**

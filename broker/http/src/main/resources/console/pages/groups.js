@@ -1,6 +1,6 @@
 /** The lists of consumer groups: all groups, and the consumers of one topic. */
 import { a, component, h1, p } from '../core/elements.js';
-import { link } from '../core/router.js';
+import { groupLink, link } from '../core/router.js';
 import { count } from '../core/format.js';
 import { ClientCommand } from '../parts/client-command.js';
 import { FilterBar, FilterField, List, useList } from '../parts/list.js';
@@ -30,7 +30,7 @@ const GroupList = (page, lagTitle, empty) =>
     rows: page.groups,
     keyOf: ({ id }) => id,
     columns: [
-      { title: 'Group ID', kind: 'name', sort: ({ id }) => id, cell: ({ id }) => a({ href: link(['groups', id]), dir: 'auto' }, id || '(empty)') },
+      { title: 'Group ID', kind: 'name', sort: ({ id }) => id, cell: ({ id, type }) => a({ href: groupLink(id, type), dir: 'auto' }, id || '(empty)') },
       { title: 'State', sort: stateOf, cell: stateOf },
       { title: 'Members', kind: 'number wide', sort: ({ members }) => members, cell: ({ members }) => count(members) },
       { title: lagTitle, kind: 'number', sort: ({ lag }) => lag, cell: lagOf },

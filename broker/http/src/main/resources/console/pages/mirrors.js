@@ -5,6 +5,7 @@ import { url } from '../core/api.js';
 import { bytes, count, duration, plural, rate, sentence } from '../core/format.js';
 import { useLoad } from '../core/load.js';
 import { ClientCommand } from '../parts/client-command.js';
+import { fact, figure } from '../parts/figures.js';
 import { useList } from '../parts/list.js';
 import { Command, Empty, loaded } from '../parts/states.js';
 import { Pager, Table } from '../parts/table.js';
@@ -53,12 +54,6 @@ export const Mirrors = component(() => {
     ),
   ];
 });
-
-/** @type {(name: string, value: Ui.Child) => Ui.Node} */
-const fact = (name, value) => span({ class: 'fact' }, name, ' ', strong(value));
-
-/** @type {(name: string, value: Ui.Child) => Ui.Node} */
-const figure = (name, value) => div({ class: 'figure' }, span({ class: 'value' }, value), name);
 
 /** @param {Api.MirrorDetails} mirror */
 const Summary = (mirror) => [

@@ -24,6 +24,8 @@ function IssueLink({ alert = '', subject }) {
       BraidTransactionOpenTooLong: ['Show open transactions', link(['transactions'], { open: 1, sort: '-Open for' })],
       BraidOpenTransactionsNearLimit: ['Show open transactions', link(['transactions'], { open: 1, sort: '-Partitions' })],
       BraidGroupLagGrows: ['Show the group', link(['groups', subject.replace(/^group /, '')])],
+      BraidQueueBacklogGrows: ['Show the queue', link(['queues', subject.replace(/^group /, '')])],
+      BraidDeadLettersBlocked: ['Show the queue', link(['queues', subject.replace(/^group /, '')])],
       BraidPrefixNearlyFull: ['Show quotas', link(['access', 'quotas'])],
       BraidShardsOffline: ['Show shards', link(['shards'])],
       BraidShardsUnderReplicated: ['Show shards', link(['shards'])],

@@ -1,6 +1,6 @@
 /** The search box in the page header, which finds topics and groups by a part of their names. */
 import { a, component, div, input, label, span, useEffect, useRef, useState } from '../core/elements.js';
-import { go, link } from '../core/router.js';
+import { go, groupLink, link } from '../core/router.js';
 import { get, url } from '../core/api.js';
 
 /** @typedef {{ name: string, kind: string, href: string }} Result */
@@ -26,7 +26,7 @@ async function search(text, signal) {
   const more = (shown, kind, section) => (shown ? [{ name: `…${text}…`, kind, href: link([section], { contains: text }) }] : []);
   return [
     ...topics.slice(0, MAX_TOPICS).map(({ name, view }) => ({ name, kind: view === undefined ? 'topic' : 'view', href: link(['topics', name]) })),
-    ...(groupPage?.groups ?? []).map(({ id }) => ({ name: id, kind: 'group', href: link(['groups', id]) })),
+    ...(groupPage?.groups ?? []).map(({ id, type }) => ({ name: id, kind: 'group', href: groupLink(id, type) })),
     ...more(containing.next !== undefined, 'search more topics', 'topics'),
     ...more(groupPage?.next !== undefined, 'search more groups', 'groups'),
   ];

@@ -13,6 +13,7 @@ const GLOBAL_SHORTCUTS = [
   ['g o', 'Overview', () => go(link([]))],
   ['g t', 'Topics', () => go(link(['topics']))],
   ['g g', 'Consumer groups', () => go(link(['groups']))],
+  ['g q', 'Queues', () => go(link(['queues']))],
   ['g x', 'Transactions', () => go(link(['transactions']))],
   ['g r', 'Rules', () => go(link(['rules']))],
   ['g m', 'Mirrors', () => go(link(['mirrors']))],

@@ -65,6 +65,7 @@ class ConsoleTest {
                 "{'entity': {'topic-prefix': 'shop.'}, 'limits': {'topics': 2, 'stored_bytes': 1073741824}}");
         send("PUT", "users/admin", "{'password': 'secret'}");
         openTransaction("checkout-1", "carts");
+        createQueue("mailers", "jobs");
     }
 
     private BraidServer startServer(String adminAddress) throws Exception {
@@ -119,7 +120,29 @@ class ConsoleTest {
         send("POST", path, "{'to': 'earliest', 'topic': '" + topic + "'}");
     }
 
-    private void send(String method, String path, String json) throws Exception {
+    /** Creates a queue with one dead letter and one stuck key, which is markup. */
+    private void createQueue(String group, String topic) throws Exception {
+        send(
+                "POST",
+                "topics",
+                "{'name': 'dlq." + topic + "', 'settings': {'errors.deadletterqueue.group.enable': true}}");
+        write(topic, MARKUP, "rejected", "released", "waiting");
+        String queue = "queues/" + group;
+        send(
+                "PATCH",
+                queue + "/settings",
+                "{'settings': {'share.auto.offset.reset': 'earliest', 'share.ordering': 'key', 'share.retry.backoff.ms': 600000, 'errors.deadletterqueue.topic.name': 'dlq."
+                        + topic + "'}}");
+        for (String outcome : List.of("reject", "release")) {
+            String received = send("POST", queue + "/receive", "{'topic': '" + topic + "', 'waitMs': 30000}");
+            send(
+                    "POST",
+                    queue + "/" + outcome,
+                    received.replaceAll("(?s).*\"receipt\":(\"[^\"]+\").*", "{'receipts': [$1]}"));
+        }
+    }
+
+    private String send(String method, String path, String json) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.adminAddress() + "/v1/" + path))
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
@@ -129,6 +152,7 @@ class ConsoleTest {
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> HTTP.send(request, HttpResponse.BodyHandlers.ofString()), one -> one.statusCode() != 503);
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
+        return response.body();
     }
 
     /** Leaves a transaction open, as a producer that crashes does. */
@@ -168,6 +192,9 @@ class ConsoleTest {
                     topics?internal=1             | __consumer_offsets Internal
                     groups                        | billing Empty
                     groups/billing                | shop.orders:0
+                    queues                        | mailers
+                    queues/mailers                | jobs:0 at 1
+                    queues/mailers/settings       | Group override
                     transactions                  | checkout-1
                     transactions/checkout-1       | carts
                     rules                         | 7 days
@@ -190,6 +217,20 @@ class ConsoleTest {
         }
         assertThat(browser.unnamedControls()).isEmpty();
         assertThat(browser.warnings()).isEmpty();
+    }
+
+    @Test
+    void queueShowsItsStuckKeyAndRedrivesItsDeadLetter() throws Exception {
+        createQueue("redriven", "tasks");
+        browser.go("groups");
+        browser.click("redriven");
+        browser.awaitText(MARKUP);
+        browser.awaitTexts("main :is(img, b)");
+
+        browser.click("Redrive dead letters");
+        browser.click("Redrive");
+
+        browser.awaitText("Redrove 1 record.");
     }
 
     @Test
