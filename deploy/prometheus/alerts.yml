@@ -67,6 +67,24 @@ groups:
           summary: 'Group {{ $labels.group }} has a growing lag of {{ $value }} records on topic {{ $labels.topic }}.'
           runbook: docs/guides/troubleshoot.md#braidgrouplaggrows
 
+      - alert: BraidQueueBacklogGrows
+        expr: braid_queue_backlog - braid_queue_delayed > 10000 and deriv(braid_queue_backlog[10m]) > deriv(braid_queue_delayed[10m])
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The backlog of share group {{ $labels.group }} on {{ $labels.instance }} has grown to {{ $value }} records.'
+          runbook: docs/guides/troubleshoot.md#braidqueuebackloggrows
+
+      - alert: BraidDeadLettersBlocked
+        expr: sum by (group) (braid_queue_dead_letters_pending and braid_queue_problems > 0) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Share group {{ $labels.group }} cannot write {{ $value }} records to its dead-letter topic.'
+          runbook: docs/guides/troubleshoot.md#braiddeadlettersblocked
+
       - alert: BraidTransactionOpenTooLong
         expr: braid_transactions_oldest_seconds{job="braid"} > 300
         for: 0s

@@ -107,6 +107,30 @@ tests:
           - exp_labels: {severity: warning, job: braid, instance: a}
             exp_annotations: {summary: 'Unflushed changes on a use 70% of the state budget; writes wait at 75%.', runbook: docs/guides/troubleshoot.md#braidstateflushbehind}
 
+  - name: a growing backlog and blocked dead letters fire alerts, but delayed records and dead letters in flight do not
+    interval: 1m
+    input_series:
+      - {series: 'braid_queue_backlog{instance="a", group="slow"}', values: '20000+100x30'}
+      - {series: 'braid_queue_delayed{instance="a", group="slow"}', values: '0x30'}
+      - {series: 'braid_queue_dead_letters_pending{instance="a", group="slow"}', values: '3x30'}
+      - {series: 'braid_queue_problems{instance="a", group="slow"}', values: '1x30'}
+      - {series: 'braid_queue_backlog{instance="a", group="reminders"}', values: '20000+100x30'}
+      - {series: 'braid_queue_delayed{instance="a", group="reminders"}', values: '20000+100x30'}
+      - {series: 'braid_queue_dead_letters_pending{instance="a", group="reminders"}', values: '3x30'}
+      - {series: 'braid_queue_problems{instance="a", group="reminders"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: BraidQueueBacklogGrows, exp_alerts: []}
+      - eval_time: 20m
+        alertname: BraidQueueBacklogGrows
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, group: slow}
+            exp_annotations: {summary: The backlog of share group slow on a has grown to 22000 records., runbook: docs/guides/troubleshoot.md#braidqueuebackloggrows}
+      - eval_time: 10m
+        alertname: BraidDeadLettersBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, group: slow}
+            exp_annotations: {summary: Share group slow cannot write 3 records to its dead-letter topic., runbook: docs/guides/troubleshoot.md#braiddeadlettersblocked}
+
   - name: a lagging link and stopped partitions fire alerts, but a paused link does not
     interval: 1m
     input_series:

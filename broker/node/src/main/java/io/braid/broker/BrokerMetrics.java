@@ -9,6 +9,7 @@ import io.braid.broker.metrics.MirrorMetrics;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.queue.admin.QueueCensus;
 import io.braid.broker.quota.QuotaLevel;
 import io.braid.broker.shard.Shards;
 import io.braid.image.MirrorLink;
@@ -25,6 +26,7 @@ final class BrokerMetrics {
     private final NodeMetrics metrics;
     private final MetadataSource metadata;
     private final NodeHandlers handlers;
+    private final QueueCensus queues;
     private long publishedNs = System.nanoTime(); // owned by the timer thread
 
     BrokerMetrics(
@@ -32,6 +34,8 @@ final class BrokerMetrics {
         this.metrics = metrics;
         this.metadata = metadata;
         this.handlers = handlers;
+        this.queues = new QueueCensus(
+                config.node().nodeId(), metadata, handlers.queues().service(), handlers.background());
         NodeGauges gauges = metrics.gauges();
         for (int i = 0; i < shards.threadCount(); i++) {
             int thread = i;
@@ -43,6 +47,7 @@ final class BrokerMetrics {
         gauges.bind(NodeGauges.Level.FETCH_BYTES_HELD, handlers::fetchBytesHeld);
         gauges.bind(NodeGauges.Level.READER_QUEUE, handlers::readerQueue);
         gauges.bind(NodeGauges.Level.FETCH_SESSIONS, handlers::fetchSessions);
+        metrics.queues().watchSessions(handlers.queues().shares()::sessions);
         gauges.bind(NodeGauges.Level.SHARDS, () -> shards.ids().size());
         gauges.bind(NodeGauges.Level.METADATA_VERSION, () -> metadata.image().version());
         gauges.bind(NodeGauges.Level.TOPICS, () -> metadata.image().topicCount());
@@ -58,6 +63,7 @@ final class BrokerMetrics {
         scheduler.every(MIRROR_INTERVAL_MS, this::publishMirrors);
         scheduler.every(RecentTraffic.STEP_MS, () -> metrics.history().sample(System.currentTimeMillis()));
         scheduler.every(HealthChecks.SAMPLE_INTERVAL_MS, handlers.health()::sample);
+        queues.schedule(scheduler, metrics.queues()::onCensus);
         scheduler.every(CENSUS_INTERVAL_MS, () -> {
             var unused = handlers.groups().stats().thenAccept(metrics.groups()::onCensus);
         });

@@ -24,7 +24,6 @@ import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
-import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.SharedBudget;
@@ -78,8 +77,8 @@ final class QueueRole implements AutoCloseable {
                 settings::of,
                 this::retentionMs,
                 deadLetters,
-                QueueEvents.NONE,
-                (records, millis) -> {}));
+                node.metrics().queues(),
+                node.metrics().queues()));
         cluster = new ClusterQueues(nodeId, metadata, node.peers(), service);
         SharedBudget slots = new SharedBudget(
                 ShareGroupKeys.MAX_SHARE_SESSIONS.name(),

@@ -11,6 +11,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -65,6 +66,7 @@ public final class HealthChecks {
         Evaluation checks = new Evaluation();
         history.evaluate(clockMs.getAsLong(), sample, () -> {
             checks.consumers();
+            checks.queues();
             checks.requests();
             checks.disks();
             checks.logs();
@@ -122,6 +124,37 @@ public final class HealthChecks {
                                 + " minutes, and read_committed consumers cannot read past it",
                         "find it with braid transactions list --state Ongoing, and abort it if its producer is stuck");
             }
+        }
+
+        void queues() {
+            Map<String, Double> delayed = byGroup(Metric.QUEUE_DELAYED);
+            byGroup(Metric.QUEUE_BACKLOG).forEach((group, backlog) -> {
+                double due = backlog - delayed.getOrDefault(group, 0.0);
+                boolean grows = due > 10_000 && history.slope("backlog " + group, due, 10 * MINUTE_MS) > 0;
+                if (history.lasts("growing backlog " + group, grows, TREND_MS)) {
+                    report(
+                            Alert.QUEUE_BACKLOG_GROWS,
+                            "group " + group,
+                            "the backlog on " + broker + " has grown for 15 minutes, to " + count(due) + " records",
+                            "look for stuck keys with braid queues describe, and add workers");
+                }
+            });
+            Map<String, Double> problems = byGroup(Metric.QUEUE_PROBLEMS);
+            byGroup(Metric.QUEUE_PENDING_DEAD_LETTERS).forEach((group, pending) -> {
+                if (pending > 0 && problems.getOrDefault(group, 0.0) > 0) {
+                    report(
+                            Alert.DEAD_LETTERS_BLOCKED,
+                            "group " + group,
+                            "records that " + broker + " cannot write to the dead-letter topic: " + count(pending),
+                            "find the reason and the fix with braid queues describe");
+                }
+            });
+        }
+
+        private Map<String, Double> byGroup(Metric gauge) {
+            Map<String, Double> values = new TreeMap<>();
+            meters.all(gauge).forEach(meter -> values.put(meter.getId().getTag("group"), MeterValues.value(meter)));
+            return values;
         }
 
         void requests() {

@@ -38,6 +38,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final TrafficMetrics traffic;
     private final QuotaMetrics quotas;
     private final MirrorMetrics mirrors = new MirrorMetrics(registry);
+    private final QueueMetrics queues = new QueueMetrics(meters, registry);
     private final TelemetryMetrics telemetry = new TelemetryMetrics(meters);
     private final RatisMetrics ratis;
     private final TrafficHistory history;
@@ -105,6 +106,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     public MirrorMetrics mirrors() {
         return mirrors;
+    }
+
+    public QueueMetrics queues() {
+        return queues;
     }
 
     public TelemetryMetrics telemetry() {

@@ -93,6 +93,15 @@ class HealthChecksTest {
             }
             case "BraidTransactionOpenTooLong" -> new TransactionMetrics(meters).oldest(12 * 60_000);
             case "BraidPrefixNearlyFull" -> use(Metric.QUOTA_USE, 91, Metric.QUOTA_LIMIT, "topic-prefix=a.", "topics");
+            case "BraidQueueBacklogGrows" -> {
+                meters.gauge(Metric.QUEUE_BACKLOG, () -> 20_000 + 100L * minute, "workers");
+                meters.gauge(Metric.QUEUE_DELAYED, () -> 0, "workers");
+                pass(17);
+            }
+            case "BraidDeadLettersBlocked" -> {
+                meters.gauge(Metric.QUEUE_PENDING_DEAD_LETTERS, () -> 3, "workers");
+                meters.gauge(Metric.QUEUE_PROBLEMS, () -> 1, "workers");
+            }
             case "BraidMirrorLags" -> meters.gauge(Metric.MIRROR_LAG_SECONDS, () -> 301, "east");
             case "BraidMirrorStopped" -> meters.gauge(Metric.MIRROR_STOPPED, () -> 1, "east");
             case "BraidInternalErrors" ->

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.GeneratedPage;
 import io.braid.broker.group.GroupStats;
+import io.braid.broker.queue.admin.QueueCensus;
 import io.braid.broker.shard.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
+import io.braid.broker.share.NamedTotals;
+import io.braid.broker.share.QueueTotals;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
@@ -35,6 +38,7 @@ class MetricsPageTest {
             1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
 
     private static void useEverything(NodeMetrics metrics) {
+        metrics.queues().onCensus(new QueueCensus.Counts(1, List.of(new NamedTotals("workers", QueueTotals.NONE))));
         metrics.mirrors().report("east", new MirrorMetrics.Values(1, 0, 0, 5, 1_000, 10, 100, false, false));
         var produce = ApiCatalog.builder()
                 .kafka(ApiKeys.PRODUCE)

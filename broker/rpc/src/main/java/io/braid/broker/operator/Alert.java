@@ -9,6 +9,8 @@ public enum Alert {
     BROKER_FENCED("BraidBrokerFenced", true),
     METADATA_BEHIND("BraidMetadataBehind", false),
     GROUP_LAG_GROWS("BraidGroupLagGrows", false),
+    QUEUE_BACKLOG_GROWS("BraidQueueBacklogGrows", false),
+    DEAD_LETTERS_BLOCKED("BraidDeadLettersBlocked", false),
     TRANSACTION_OPEN("BraidTransactionOpenTooLong", false),
     PREFIX_NEARLY_FULL("BraidPrefixNearlyFull", false),
     INTERNAL_ERRORS("BraidInternalErrors", false),

@@ -1,0 +1,84 @@
+package io.braid.broker.metrics;
+
+import io.braid.broker.coordinator.CoordinatorEvents;
+import io.braid.broker.queue.admin.QueueCensus;
+import io.braid.broker.share.NamedTotals;
+import io.braid.broker.share.QueueEvents;
+import io.braid.broker.share.QueueTotals;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/** Metrics for queues: event counters, and gauges from a periodic {@link QueueCensus}. Thread-safe. */
+public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
+    private static final Map<Metric, ToLongFunction<QueueTotals>> GAUGES = Map.of(
+            Metric.QUEUE_BACKLOG, QueueTotals::backlog,
+            Metric.QUEUE_IN_FLIGHT, QueueTotals::inFlight,
+            Metric.QUEUE_RETRYING, QueueTotals::retrying,
+            Metric.QUEUE_DELAYED, QueueTotals::delayed,
+            Metric.QUEUE_OLDEST_AGE, QueueMetrics::oldestSeconds,
+            Metric.QUEUE_STUCK_KEYS, QueueTotals::stuckKeys,
+            Metric.QUEUE_PENDING_DEAD_LETTERS, QueueTotals::pendingDeadLetters,
+            Metric.QUEUE_DEAD_LETTERS, QueueTotals::deadLetters,
+            Metric.QUEUE_PROBLEMS, QueueTotals::problems);
+
+    private final Map<QueueEvents.Kind, Counter> events = new EnumMap<>(QueueEvents.Kind.class);
+    private final Map<Metric, MultiGauge> gauges = new EnumMap<>(Metric.class);
+    private final Timer loads;
+    private volatile LongSupplier sessions = () -> 0;
+    private volatile long partitions;
+
+    QueueMetrics(Meters meters, MeterRegistry registry) {
+        for (QueueEvents.Kind kind : QueueEvents.Kind.values()) {
+            events.put(kind, meters.counter(Metric.QUEUE_RECORDS, kind.name().toLowerCase(Locale.ROOT)));
+        }
+        for (Metric metric : GAUGES.keySet()) {
+            gauges.put(
+                    metric,
+                    MultiGauge.builder(metric.meter()).description(metric.doc()).register(registry));
+        }
+        meters.gauge(Metric.QUEUE_PARTITIONS, () -> partitions);
+        meters.gauge(Metric.QUEUE_SESSIONS, () -> sessions.getAsLong());
+        loads = meters.timer(Metric.QUEUE_LOAD_SECONDS);
+    }
+
+    /** Reports the number of share sessions from now on. */
+    public void watchSessions(LongSupplier source) {
+        sessions = source;
+    }
+
+    @Override
+    public void loaded(long records, long millis) {
+        loads.record(millis, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void count(QueueEvents.Kind kind, long records) {
+        events.get(kind).increment((double) records);
+    }
+
+    /** Replaces the series of all groups. */
+    public void onCensus(QueueCensus.Counts census) {
+        partitions = census.partitions();
+        gauges.forEach((metric, gauge) -> gauge.register(
+                census.groups().stream().map(group -> row(metric, group)).toList(), true));
+    }
+
+    private static MultiGauge.Row<Number> row(Metric metric, NamedTotals group) {
+        return MultiGauge.Row.of(
+                Tags.of("group", group.name()), GAUGES.get(metric).applyAsLong(group.totals()));
+    }
+
+    private static long oldestSeconds(QueueTotals totals) {
+        return TimeUnit.MILLISECONDS.toSeconds(
+                totals.oldestAgeMs(System.currentTimeMillis()).orElse(0L));
+    }
+}
