@@ -194,7 +194,7 @@ class ConsoleTest {
                     groups/billing                | shop.orders:0
                     queues                        | mailers
                     queues/mailers                | jobs:0 at 1
-                    queues/mailers/settings       | Group override
+                    queues/mailers/settings       | dlq.jobs
                     transactions                  | checkout-1
                     transactions/checkout-1       | carts
                     rules                         | 7 days

@@ -78,7 +78,7 @@ class HttpQueuesTest {
         JsonNode second = receive("jobs", 10);
         assertThat(second.findValuesAsText("value")).containsExactly("v0", "v2");
         assertThat(second.findValuesAsText("deliveryCount")).containsExactly("2", "1");
-        assertThat(http.get("/metrics").text()).containsPattern("braid_queue_records_total\\{event=\"renewed\"} 2");
+        assertThat(http.get("/metrics").text()).containsPattern("braid_queue_records_total\\{event=\"renewed\",?} 2");
     }
 
     @Test
