@@ -169,8 +169,8 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         for (ShareQueue queue : queues.all()) {
             if (image.topic(queue.id().topicId()).isEmpty()) {
                 delete(queue);
-            } else if (queue.hasOutdatedSettings()) {
-                queue.begin().settle();
+            } else {
+                queue.onMetadataChanged();
             }
         }
     }

@@ -162,6 +162,14 @@ final class ShareQueue {
         }
     }
 
+    /** No commit announces new settings, or the deletion of a topic whose open transaction has stopped a view's cursor. */
+    void onMetadataChanged() {
+        if (view || !core.settings(id.group()).equals(settings)) {
+            intake.onNewRecords();
+            begin().settle();
+        }
+    }
+
     long redrive() {
         long records = unfinished().history.redrive();
         mustWrite |= records > 0;
@@ -375,10 +383,6 @@ final class ShareQueue {
 
     boolean isView() {
         return view;
-    }
-
-    boolean hasOutdatedSettings() {
-        return !core.settings(id.group()).equals(settings);
     }
 
     QueueId id() {

@@ -93,6 +93,18 @@ class QueueCoreTest {
     }
 
     @Test
+    void aViewScansAgainAfterAMetadataChange() {
+        open(true, 1 << 28);
+        a.fetch(1);
+        queue.log.add(new Job(0, 1, 0)); // becomes visible without a commit
+
+        queue.run(QueueCore::followMetadata);
+        queue.completeIo();
+
+        assertThat(a.wakes).isOne();
+    }
+
+    @Test
     void onlyTheHolderCanAcknowledgeAndOnlyUntilItsRenewedLockExpires() {
         queue.ordering = QueueOrdering.KEY;
         queue.produce(2, i -> new Job(1, 0, 0));
