@@ -192,6 +192,25 @@ class QueueDeliveryTest {
     }
 
     @Test
+    void aReleasedAbortedRecordIsDroppedAfterASwitchToReadCommitted() throws Exception {
+        queue("switched", false);
+        try (var producer = node.producer("transactional.id", "switched")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(record("switched", "k", 0)).get();
+            work("switched", 1, value -> AcknowledgeType.RELEASE);
+            producer.abortTransaction();
+            producer.beginTransaction();
+            send(producer, record("switched", "k", 1));
+            producer.commitTransaction();
+        }
+
+        configure("switched", "share.isolation.level", "read_committed");
+
+        assertThat(work("switched", 1)).containsExactly(1);
+    }
+
+    @Test
     void onlyTheSurvivorsOfCompactionAreDelivered() throws Exception {
         create("compacted", Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0"));
         configure("compacted");

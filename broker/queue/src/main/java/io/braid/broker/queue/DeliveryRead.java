@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -27,11 +28,18 @@ final class DeliveryRead {
 
     private final QueueReads reads;
     private final BiConsumer<QueueId, List<Acknowledgement>> corrector;
+    private final Predicate<String> readsCommitted;
     private final int maxBytes;
     private int readBytes;
 
-    DeliveryRead(QueueReads reads, int maxBytes, BiConsumer<QueueId, List<Acknowledgement>> corrector) {
+    /** @param readsCommitted tests a group, whose isolation level may have changed since its records were scanned */
+    DeliveryRead(
+            QueueReads reads,
+            Predicate<String> readsCommitted,
+            int maxBytes,
+            BiConsumer<QueueId, List<Acknowledgement>> corrector) {
         this.reads = reads;
+        this.readsCommitted = readsCommitted;
         this.maxBytes = maxBytes;
         this.corrector = corrector;
     }
@@ -61,7 +69,7 @@ final class DeliveryRead {
         long first = ranges.get(0).firstOffset();
         boolean quick = ranges.get(ranges.size() - 1).lastOffset() - first < QUICK_OFFSETS;
         return reads.read(
-                        QueueReads.Request.of(id, first, quick),
+                        new QueueReads.Request(id, first, readsCommitted.test(id.group()), quick, null),
                         (log, mayBlock) -> log.select(selection, maxBytes - readBytes, mayBlock))
                 .handle((records, thrown) ->
                         thrown == null ? onRead(id, selection, records) : onFailed(id, selection, thrown));

@@ -134,6 +134,7 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
     public CompletableFuture<List<Delivery>> fetch(int shardId, Demand demand, List<? extends QueueWaiter> waiters) {
         DeliveryRead read = new DeliveryRead(
                 reads,
+                group -> node.settings().apply(node.image().get(), group).readCommitted(),
                 demand.maxBytes(),
                 (id, corrections) -> post(shardId, core -> core.correct(id, demand.member(), corrections)));
         return call(shardId, core -> core.acquire(demand, waiters))

@@ -3,7 +3,6 @@ package io.braid.broker.queue.core;
 import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.config.QueueOrdering;
-import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.store.Row;
 import java.util.concurrent.CompletableFuture;
@@ -249,9 +248,7 @@ final class Intake {
         long ageMs = queue.settings().startAgeMs();
         await(queue.io().findOffset(ageMs < 0 ? ageMs : Math.max(0, queue.nowMs() - ageMs)), offset -> {
             cursor = offset;
-            if (ageMs != QueueSettings.EARLIEST) {
-                queue.requireWrite(); // another leader would find a later offset
-            }
+            queue.requireWrite(); // another leader could find a later offset
         });
     }
 

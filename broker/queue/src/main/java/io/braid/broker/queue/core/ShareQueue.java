@@ -119,7 +119,7 @@ final class ShareQueue {
         Locks locks = unfinished().locks;
         List<AcquiredRange> acquired = locks.acquire(allowance);
         if (!acquired.isEmpty() || locks.canAcquire()) {
-            mustWrite |= !isStored();
+
             if (intake.isOrdered() && !mustWrite) {
                 // A deposed leader cannot commit this record, so it cannot deliver a record that its key has already
                 // passed.
@@ -216,7 +216,7 @@ final class ShareQueue {
             unfinished = null;
         }
         memory.charge(heapBytes());
-        if (!active && !isStored() && unfinished == null && !intake.isScanning()) {
+        if (!active && !isStored() && !intake.isScanning()) {
             core.forget(this);
         }
     }

@@ -52,15 +52,13 @@ class QueueCoreTest {
     }
 
     @Test
-    void anIdleQueueHasNoRecordAndNoTimerAndLeavesWithItsLastWaiter() {
+    void anIdleQueueStoresOnlyItsStartAndHasNoTimer() {
         assertThat(a.fetch(10)).isEmpty();
         queue.advance(60_000);
         assertThat(queue.core.nextDeadlineMs()).isEqualTo(DeadlineHeap.NEVER);
 
-        queue.run(core -> core.leave("a", a, true));
-
-        assertThat(queue.stateLog).isEmpty();
-        assertThat(queue.memory.usedBytes()).isZero();
+        assertThat(queue.stateLog).hasSize(1);
+        assertThat(queue.memory.usedBytes()).isLessThan(800);
     }
 
     @Test
