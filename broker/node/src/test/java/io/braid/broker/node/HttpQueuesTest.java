@@ -171,7 +171,7 @@ class HttpQueuesTest {
             error = "HTTP 503 or 429")
     void waitingWorkersDoNotBlockOtherRequests() throws Exception {
         create("busy", "");
-        Callable<Reply> probe = () -> as("admin", "POST", "queues/busy/receive", "{'topic': 'busy'}");
+        Callable<Reply> probe = () -> as("admin", "POST", "queues/busy/receive", "{'topic': 'busy', 'waitMs': 0}");
         List<Socket> workers = new ArrayList<>();
         try {
             while (!probe.call().text().contains("waiting receives")) {

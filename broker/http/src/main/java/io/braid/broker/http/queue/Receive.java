@@ -41,6 +41,9 @@ final class Receive {
     private static final int MAX_FETCH_BYTES = 1 << 20;
     private static final int MAX_WAIT_MS = 30_000;
 
+    /** Gives a new queue the time to load and to read its log. */
+    private static final int DEFAULT_WAIT_MS = 1_000;
+
     /** The time beyond its wait for which a receive skips offsets without records, such as transaction markers. */
     private static final int SKIP_MS = 1_000;
 
@@ -62,8 +65,8 @@ final class Receive {
         this.group = call.path("group");
         this.topic = topic;
         this.maxRecords = Call.integer(body, "maxRecords", 1, 1, HttpLimits.MAX_RECEIPTS);
-        this.deadlineNs =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Call.integer(body, "waitMs", 0, 0, MAX_WAIT_MS));
+        this.deadlineNs = System.nanoTime()
+                + TimeUnit.MILLISECONDS.toNanos(Call.integer(body, "waitMs", DEFAULT_WAIT_MS, 0, MAX_WAIT_MS));
         this.records = new AcquiredRecords(call, registry, maxRecords);
     }
 
