@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.TestNode;
 import io.braid.broker.schema.MockRegistry;
+import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.TestConsole;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.OffsetReset;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +74,68 @@ class ProduceAndConsumeTest {
                 },
                 arguments.toArray(String[]::new));
         return new Run(code, console.out(), console.err());
+    }
+
+    @Test
+    void shareGroupAcceptsExactlyThePrintedRecords() {
+        run("", "topics create shared --partitions 1");
+        run(
+                "",
+                "queues configure printers --config share.auto.offset.reset=earliest --config share.delivery.count.limit=2");
+        run(LINES, "produce shared");
+        OutputStream closed = new ByteArrayOutputStream() {
+            @Override
+            public void flush() throws IOException {
+                throw new IOException("Broken pipe");
+            }
+        };
+        String consume = "consume shared --share-group printers --max ";
+
+        BraidCommand.run(
+                new Console(InputStream.nullInputStream(), closed, System.err),
+                config -> {
+                    throw new AssertionError("unexpected attempt to start a node");
+                },
+                (consume + "1 --bootstrap " + node.bootstrap()).split(" "));
+        Run first = run("", consume + 300);
+        Run rest = run("", consume + 700);
+
+        assertThat(first.out()).hasLineCount(300);
+        assertThat((first.out() + rest.out()).lines())
+                .containsExactlyInAnyOrderElementsOf(LINES.lines().toList());
+        assertThat(first.err() + rest.err()).isEmpty();
+    }
+
+    @Test
+    void delayOptionsSetTheHeaders() {
+        run("", "topics create later --partitions 1");
+        run("a", "produce later --delay 1m30s");
+        run("b", "produce later --deliver-at 2027-01-31T10:00:00Z");
+
+        assertThat(run("", "consume later --from-beginning --max 2 --format %h;")
+                        .out())
+                .isEqualTo("braid.deliver.after=90000;braid.deliver.at=1801389600000;");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "consume absent --share-group g, 1, topic absent does not exist",
+        "consume t --share-group g --group g, 2, --group cannot be combined with --share-group",
+        "consume t --share-group g --from-beginning, 2, braid queues reset",
+        "consume t --share-group g --partition 0, 2, --partition cannot be combined",
+        "consume t --share-group g --exit-at-end, 2, use --max",
+        "consume t --share-group g --isolation read_committed, 2, share.isolation.level",
+        "produce t --delay soon, 2, --delay must be a duration",
+        "produce t --delay=-5s, 2, --delay must be a duration",
+        "produce t --deliver-at 15m, 2, use --delay",
+        "produce t --deliver-at 1801389600, 2, --deliver-at must be a time",
+        "produce t --delay 1s --deliver-at 2027-01-31, 2, cannot be combined",
+    })
+    void invalidQueueOptionsAreExplained(String command, int code, String message) {
+        Run run = run("", command);
+
+        assertThat(run.err()).contains(message);
+        assertThat(run.code()).isEqualTo(code);
     }
 
     @ParameterizedTest
