@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartitionCollection;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -95,7 +96,9 @@ final class ShareSession implements BrokerLink.Listener {
                 .setShareAcquireMode(RECORD_LIMIT_MODE);
         if (!wanted.equals(partitions)) {
             difference(wanted, partitions).forEach((id, indexes) -> {
-                FetchTopic topic = new FetchTopic().setTopicId(id);
+                // Growing this collection takes quadratic time for consecutive partitions.
+                FetchTopic topic =
+                        new FetchTopic().setTopicId(id).setPartitions(new FetchPartitionCollection(indexes.size() + 1));
                 indexes.forEach(index -> topic.partitions().add(new FetchPartition().setPartitionIndex(index)));
                 request.topics().add(topic);
             });
