@@ -10,7 +10,7 @@ public interface HeapMeter {
     /** The estimate for an array element, including the corresponding element of the response. */
     int ELEMENT_BYTES = 48;
 
-    /** The estimate for a topic or partition in Produce and Fetch, whose handlers keep more state for each. */
+    /** The estimate for a topic or partition in Produce, Fetch and share requests, whose handlers keep more state for each. */
     int PARTITION_BYTES = 160;
 
     /** The estimate for a string or byte array, in addition to its length. */

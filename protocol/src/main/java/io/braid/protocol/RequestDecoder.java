@@ -76,10 +76,13 @@ public final class RequestDecoder {
             if (key == ApiKeys.PRODUCE.id && version < LegacyProduce.FIRST_DECODABLE_VERSION) {
                 return LegacyProduce.reject(api, version, correlationId, clientId, frame, maxPlainBytes, meter);
             }
-            boolean dataPath = key == ApiKeys.PRODUCE.id || key == ApiKeys.FETCH.id;
+            boolean dataPath = key == ApiKeys.PRODUCE.id
+                    || key == ApiKeys.FETCH.id
+                    || key == ApiKeys.SHARE_FETCH.id
+                    || key == ApiKeys.SHARE_ACKNOWLEDGE.id;
             readable.start(frame, maxPlainBytes, dataPath ? HeapMeter.PARTITION_BYTES : HeapMeter.ELEMENT_BYTES);
             ApiMessage body = api.newRequest();
-            body.read(readable, version);
+            MessageReader.read(body, readable, version);
             return new DecodedRequest(api, version, correlationId, clientId, body, readable.viewed(), Optional.empty());
         } catch (HeapMeter.ExhaustedException e) {
             throw e;

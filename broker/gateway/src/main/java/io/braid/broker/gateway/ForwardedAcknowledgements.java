@@ -3,6 +3,7 @@ package io.braid.broker.gateway;
 import io.braid.broker.queue.session.ShareRequest;
 import io.braid.broker.queue.session.ShareResponse;
 import io.braid.broker.share.QueueId;
+import io.braid.protocol.MessageReader;
 import io.braid.protocol.message.ShareExtensions;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
@@ -38,7 +40,17 @@ record ForwardedAcknowledgements(ShareLeaders leaders, ShareRequest request) {
         }
         ShareAcknowledgeRequestData part = newPart(ShareExtensions.SESSIONLESS_EPOCH)
                 .setIsRenewAck(request.data().isRenewAck());
-        acknowledgements.forEach((id, batches) -> add(part, id, batches));
+        acknowledgements.keySet().stream()
+                .collect(Collectors.groupingBy(QueueId::topicId))
+                .forEach((topicId, ids) -> {
+                    var partitions = new ShareAcknowledgeRequestData.AcknowledgePartitionCollection(
+                            MessageReader.capacityFor(ids.size()));
+                    ids.forEach(id -> partitions.add(partition(id, acknowledgements.get(id))));
+                    part.topics()
+                            .add(new ShareAcknowledgeRequestData.AcknowledgeTopic()
+                                    .setTopicId(topicId)
+                                    .setPartitions(partitions));
+                });
         leaders.sendTo(broker, request.context(), part, () -> true, served);
     }
 
@@ -70,12 +82,8 @@ record ForwardedAcknowledgements(ShareLeaders leaders, ShareRequest request) {
                 .setShareSessionEpoch(epoch);
     }
 
-    private static void add(ShareAcknowledgeRequestData part, QueueId id, List<AcknowledgementBatch> batches) {
-        var topic = part.topics().find(id.topicId());
-        if (topic == null) {
-            topic = new ShareAcknowledgeRequestData.AcknowledgeTopic().setTopicId(id.topicId());
-            part.topics().add(topic);
-        }
+    private static ShareAcknowledgeRequestData.AcknowledgePartition partition(
+            QueueId id, List<AcknowledgementBatch> batches) {
         var partition = new ShareAcknowledgeRequestData.AcknowledgePartition().setPartitionIndex(id.partition());
         for (AcknowledgementBatch batch : batches) {
             partition
@@ -85,6 +93,6 @@ record ForwardedAcknowledgements(ShareLeaders leaders, ShareRequest request) {
                             .setLastOffset(batch.lastOffset())
                             .setAcknowledgeTypes(batch.acknowledgeTypes()));
         }
-        topic.partitions().add(partition);
+        return partition;
     }
 }

@@ -67,6 +67,7 @@ final class ShareRound {
     private Future<?> timer; // null until the round parks
     private long maxWaitNs;
     private boolean interrupted;
+    private boolean visited;
     private boolean full;
 
     /** The shards whose acknowledgements are not committed yet, plus one until the fetch has ended. */
@@ -138,7 +139,7 @@ final class ShareRound {
             return;
         }
         long elapsedNs = System.nanoTime() - startNs;
-        while (!session.ready().isEmpty() && elapsedNs < maxWaitNs + READING_WAIT_NS) {
+        while (!session.ready().isEmpty() && (!visited || elapsedNs < maxWaitNs + READING_WAIT_NS)) {
             List<SessionPartition> turn = session.ready().take();
             turn.removeIf(partition -> !admit(partition));
             if (!turn.isEmpty()) {
@@ -218,6 +219,7 @@ final class ShareRound {
     }
 
     private void visit(List<SessionPartition> turn) {
+        visited = true;
         int granted =
                 budget.reserve(Math.min(Math.min(maxBytes - locked.bytes(), MAX_VISIT_BYTES), quota.allowedBytes()));
         QueueDelivery.Demand demand = new QueueDelivery.Demand(
