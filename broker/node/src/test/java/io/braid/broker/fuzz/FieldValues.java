@@ -3,6 +3,7 @@ package io.braid.broker.fuzz;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.message.ShareExtensions;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
@@ -44,6 +45,7 @@ final class FieldValues {
     private ApiKeys api = ApiKeys.METADATA;
     private int topicsNamed;
     private long lastEpoch;
+    private int shareRequests;
     private ConfigResource.Type resourceType = ConfigResource.Type.TOPIC;
     private ConfigKey<?> configKey = Settings.TOPIC.get(0);
     private String entityType = "user";
@@ -78,6 +80,7 @@ final class FieldValues {
                     resources.reported(transactionalId).put(name, value);
                 }
             }
+            case "first_offset" -> resources.reported(group).put("acquired", value);
             case "base_offset" -> resources.reported(topic + partition).put("offset", value);
             default -> {}
         }
@@ -110,6 +113,9 @@ final class FieldValues {
 
     /** Decides whether a plausible request has an empty array, as the heartbeat of a joining member does. */
     boolean isEmpty(String name) {
+        if (api == ApiKeys.SHARE_FETCH && name.equals("acknowledgement_batches")) {
+            return lastEpoch == 0 || choices.oneIn(2);
+        }
         if (api == ApiKeys.STREAMS_GROUP_HEARTBEAT) {
             return name.equals("warmup_tasks") || (name.endsWith("_tasks") && (lastEpoch == 0 || choices.oneIn(2)));
         }
@@ -122,8 +128,13 @@ final class FieldValues {
 
     boolean bool(String name) {
         return switch (name) {
-            case "validate_only", "enable2_pc", "keep_prepared_txn", "verify_only", "remove", "shutdown_application" ->
-                choices.oneIn(6);
+            case "validate_only",
+                    "enable2_pc",
+                    "keep_prepared_txn",
+                    "verify_only",
+                    "is_renew_ack",
+                    "remove",
+                    "shutdown_application" -> choices.oneIn(6);
             default -> choices.oneIn(2);
         };
     }
@@ -139,6 +150,10 @@ final class FieldValues {
             case "session_id" -> choices.oneIn(2) ? 0 : reported(group, name, 0);
             case "subscription_id" -> reported(group, name, 0);
             case "compression_type" -> choices.oneIn(3) ? choices.below(6) : 0;
+            case "share_session_epoch" -> shareSessionEpoch();
+            case "max_records" -> choices.pick(1, 3, 500);
+            case "first_offset", "last_offset" -> reported(group, "acquired", 0);
+            case "acknowledge_types" -> choices.oneIn(6) ? ShareExtensions.RETURN : choices.below(5);
             case "session_epoch" -> choices.between(-1, 1);
             case "session_timeout_ms", "transaction_timeout_ms", "timeout_ms" -> choices.pick(1000, 5000);
             case "rebalance_timeout_ms", "max_wait_ms", "max_ms" -> choices.between(1, 20);
@@ -150,7 +165,7 @@ final class FieldValues {
                     "last_fetched_epoch",
                     "retention_time_ms",
                     "duration_filter" -> -1;
-            case "fetch_offset", "offset", "committed_offset" ->
+            case "fetch_offset", "offset", "committed_offset", "start_offset" ->
                 choices.pick(0L, reported(topic + partition, "offset", 0));
             case "timestamp" -> choices.between(-6, 1);
             case "broker_id", "broker_ids", "replicas", "node_id", "endpoint_type" -> FuzzedNode.ID;
@@ -165,6 +180,15 @@ final class FieldValues {
             case "value" -> choices.size(1 << 30);
             default -> choices.below(2);
         };
+    }
+
+    private long shareSessionEpoch() {
+        if (choices.oneIn(4)) {
+            lastEpoch = choices.oneIn(4) ? -1 : ShareExtensions.SESSIONLESS_EPOCH;
+        } else {
+            lastEpoch = shareRequests++;
+        }
+        return lastEpoch;
     }
 
     private long epoch() {
@@ -202,7 +226,7 @@ final class FieldValues {
             case "subscribed_topic_regex", "transactional_id_pattern" ->
                 choices.pick("fuzz.*", "fuzz\\.t\\.(plain|c.+)", "");
             case "states_filter", "types_filter", "state_filters" ->
-                choices.pick("Stable", "Empty", "classic", "consumer", "streams", "Ongoing");
+                choices.pick("Stable", "Empty", "classic", "consumer", "streams", "share", "Ongoing");
             case "resource_name", "resource_name_filter" -> resourceName();
             case "configs.name", "configuration_keys" -> configName();
             case "configs.value" -> Settings.value(choices, configKey);
@@ -233,7 +257,12 @@ final class FieldValues {
     }
 
     private String memberId() {
-        String fresh = api == ApiKeys.CONSUMER_GROUP_HEARTBEAT || api == ApiKeys.STREAMS_GROUP_HEARTBEAT
+        if (api == ApiKeys.SHARE_FETCH || api == ApiKeys.SHARE_ACKNOWLEDGE) {
+            return choices.oneIn(12) ? "other" : "worker";
+        }
+        String fresh = api == ApiKeys.SHARE_GROUP_HEARTBEAT
+                        || api == ApiKeys.CONSUMER_GROUP_HEARTBEAT
+                        || api == ApiKeys.STREAMS_GROUP_HEARTBEAT
                 ? "member" + choices.below(3)
                 : "";
         return choices.oneIn(6) ? fresh : (String) resources.reported(group).getOrDefault("member_id", fresh);

@@ -58,14 +58,28 @@ final class KafkaCases implements AutoCloseable {
             ApiKeys.STREAMS_GROUP_HEARTBEAT,
             ApiKeys.STREAMS_GROUP_DESCRIBE);
 
+    private static final List<ApiKeys> SHARE_GROUP = List.of(
+            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+            ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_DESCRIBE);
+    private static final List<ApiKeys> QUEUE = List.of(
+            ApiKeys.SHARE_FETCH,
+            ApiKeys.PRODUCE,
+            ApiKeys.SHARE_FETCH,
+            ApiKeys.SHARE_ACKNOWLEDGE,
+            ApiKeys.SHARE_FETCH,
+            ApiKeys.SHARE_ACKNOWLEDGE);
     private static final List<ApiKeys> DELEGATION_TOKEN =
             List.of(ApiKeys.CREATE_DELEGATION_TOKEN, ApiKeys.RENEW_DELEGATION_TOKEN, ApiKeys.EXPIRE_DELEGATION_TOKEN);
 
     private static final List<ApiKeys> TELEMETRY = List.of(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, ApiKeys.PUSH_TELEMETRY);
 
     /** Requests that may legitimately wait for as long as they specify. The fuzzer abandons them after {@link #SHORT_WAIT}. */
-    private static final Set<Short> LONG_POLLS =
-            Set.of(ApiKeys.FETCH.id, ApiKeys.JOIN_GROUP.id, ApiKeys.SYNC_GROUP.id, WatchApi.KEY);
+    private static final Set<Short> LONG_POLLS = Set.of(
+            ApiKeys.FETCH.id, ApiKeys.SHARE_FETCH.id, ApiKeys.JOIN_GROUP.id, ApiKeys.SYNC_GROUP.id, WatchApi.KEY);
 
     /** The fuzzer never changes the quorum: a generated voter would make the node connect to a generated address. */
     private static final Set<Short> VOTER_CHANGES =
@@ -122,6 +136,8 @@ final class KafkaCases implements AutoCloseable {
                 CLASSIC_GROUP,
                 CONSUMER_GROUP,
                 STREAMS_GROUP,
+                SHARE_GROUP,
+                QUEUE,
                 DELEGATION_TOKEN,
                 TELEMETRY));
         FieldValues values = new FieldValues(choices, resources, steps.equals(TRANSACTION));

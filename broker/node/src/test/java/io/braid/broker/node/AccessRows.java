@@ -340,6 +340,19 @@ final class AccessRows {
                 group(READ),
                 topic(DESCRIBE));
         add(
+                ApiKeys.SHARE_FETCH,
+                2,
+                names -> RawShareMember.fetchOf(names.group(), names.topicId(), 1),
+                group(READ),
+                topic(READ));
+        add(
+                ApiKeys.SHARE_ACKNOWLEDGE,
+                2,
+                names -> RawShareMember.acknowledgementOf(
+                        names.group(), names.topicId(), new RawShareMember.Acquired(0, 0, 1), RawShareMember.ACCEPT),
+                group(READ),
+                topic(READ));
+        add(
                 ApiKeys.SHARE_GROUP_DESCRIBE,
                 1,
                 names -> new ShareGroupDescribeRequestData().setGroupIds(List.of(names.group())),
