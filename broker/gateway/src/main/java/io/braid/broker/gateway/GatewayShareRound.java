@@ -88,14 +88,14 @@ final class GatewayShareRound {
     }
 
     /** Responds as soon as the leaders have returned the records that are available now. */
-    void interrupt() {
+    void expire() {
         deadlineMs = GatewayClient.nowMs();
         endWaits();
     }
 
     void abandon() {
         deliveries.returnAll();
-        interrupt();
+        expire();
     }
 
     private int leftMs() {
@@ -130,7 +130,7 @@ final class GatewayShareRound {
                 boolean unprompted = parked.remove(leader.broker);
                 // A leader also responds early without records, when it needs the client's acknowledgements.
                 if ((complete && unprompted) || !deliveries.isEmpty()) {
-                    interrupt();
+                    expire();
                 } else if (!complete && !needsRetry) {
                     needsRetry = true;
                     leaders.onChange(GatewayClient.RETRY_MS, this::endWaits);

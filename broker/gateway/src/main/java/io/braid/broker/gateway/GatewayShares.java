@@ -59,7 +59,7 @@ final class GatewayShares {
             }
         }
         if (!waiting.isEmpty()) {
-            round.interrupt();
+            round.expire();
         }
     }
 
