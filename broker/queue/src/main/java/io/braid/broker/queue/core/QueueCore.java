@@ -38,6 +38,12 @@ import org.apache.kafka.common.protocol.Errors;
  * a response depends on them, so an unordered delivery costs no write. The public operations must run within a {@link QueueRequest}. Owned by the shard thread.
  */
 public final class QueueCore implements CoordinatorCore<QueueRecord, QueueRequest<?>> {
+    /** The memory that one queue may use, in percent of the coordinators' budget. */
+    public static final int QUEUE_PERCENT = 25;
+
+    /** The same limit for a queue's history of dead letters. */
+    public static final int HISTORY_PERCENT = 6;
+
     private static final long WARN_INTERVAL_MS = 10_000;
 
     /**

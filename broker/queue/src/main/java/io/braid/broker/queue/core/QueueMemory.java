@@ -17,11 +17,6 @@ final class QueueMemory {
                     + " Fix the failing records, give the broker a larger heap, or raise "
                     + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";
 
-    /** One queue may use this part of the node's budget. */
-    private static final int QUEUE_SHARE = 4;
-    /** The history of dead letters may use this part of a queue's limit. */
-    private static final int HISTORY_SHARE = 4;
-
     private static final int GUARANTEED_BYTES = 4096;
     private static final int GRANT_BYTES = 16 << 10;
 
@@ -42,7 +37,7 @@ final class QueueMemory {
     }
 
     private long limitBytes() {
-        return account.budgetBytes() / QUEUE_SHARE;
+        return account.budgetBytes() / 100 * QueueCore.QUEUE_PERCENT;
     }
 
     boolean mayGrow() {
@@ -77,7 +72,7 @@ final class QueueMemory {
     }
 
     long historyLimitBytes(long currentBytes) {
-        return account.isPlentiful() ? limitBytes() / HISTORY_SHARE : currentBytes;
+        return account.isPlentiful() ? account.budgetBytes() / 100 * QueueCore.HISTORY_PERCENT : currentBytes;
     }
 
     /** Ends a step. */
