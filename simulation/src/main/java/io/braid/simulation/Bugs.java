@@ -1,5 +1,13 @@
 package io.braid.simulation;
 
+import io.braid.broker.share.Acknowledgement;
+import org.apache.kafka.common.compress.Compression;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.QueueSettings;
+import io.braid.broker.share.QueueStateTopic;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.transaction.Joined;
@@ -30,8 +38,9 @@ final class Bugs {
     }
 
     /** Called when a coordinator loads its log. */
-    List<ByteBuffer> decisions(List<ByteBuffer> batches) {
-        return bug == Bug.DECISION_FORGOTTEN && !batches.isEmpty() ? batches.subList(0, batches.size() - 1) : batches;
+    List<ByteBuffer> decisions(String topic, List<ByteBuffer> batches) {
+boolean forgets = (bug == Bug.DECISION_FORGOTTEN && topic.equals(SimCluster.TRANSACTION_STATE_TOPIC)) || (bug == Bug.ACKNOWLEDGMENT_FORGOTTEN && topic.equals(QueueStateTopic.NAME));
+return forgets && !batches.isEmpty() ? batches.subList(0, batches.size() - 1) : batches;
     }
 
     /** Called when a coordinator responds to a shard's request to join a transaction. */
@@ -42,7 +51,26 @@ final class Bugs {
         return bug == Bug.LATE_WRITE_ACCEPTED && rejected ? new Joined(Errors.NONE, 0) : response;
     }
 
-    /** Called after a replica has applied an entry to its tables. */
+    /** Called when a broker resolves a share group's settings. */
+QueueSettings queueSettings(QueueSettings settings) {
+return new QueueSettings(settings.lockDurationMs(), settings.deliveryCountLimit(), settings.maxRecordLocks(), settings.maxTenantRecordLocks(), settings.renewals(), settings.startAgeMs(),
+settings.readCommitted() && bug != Bug.QUEUE_IGNORES_ISOLATION, bug == Bug.QUEUE_IGNORES_KEYS ? QueueOrdering.NONE : settings.ordering(), settings.delays() && bug != Bug.QUEUE_IGNORES_DELAYS, settings.backoff(), settings.deadLetters());
+}
+
+/** Called when a leader receives a worker's acknowledgment. */
+Acknowledgement acknowledgement(Acknowledgement sent) {
+return bug == Bug.RELEASE_DISCARDS_RECORD && sent.type() == Acknowledgement.Type.RELEASE ? new Acknowledgement(sent.firstOffset(), sent.lastOffset(), Acknowledgement.Type.GAP) : sent;
+}
+
+/** Called for each attempt to write dead letters. */
+ByteBuffer deadLetters(ByteBuffer batch, LongSupplier producerIds) {
+if (bug != Bug.DEAD_LETTERS_WITH_NEW_PRODUCER) { return batch; }
+List<SimpleRecord> letters = new ArrayList<>();
+MemoryRecords.readableRecords(batch).records().forEach(letter -> letters.add(new SimpleRecord(letter)));
+return MemoryRecords.withIdempotentRecords(Compression.NONE, producerIds.getAsLong(), (short) 0, 0, letters.toArray(SimpleRecord[]::new)).buffer();
+}
+
+/** Called after a replica has applied an entry to its tables. */
     void applied(LogEntry entry, SimTables tables) {
         if (bug == Bug.COPIED_PRODUCERS_REMEMBERED
                 && entry.isCopy()

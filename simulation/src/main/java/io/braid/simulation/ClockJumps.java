@@ -4,7 +4,7 @@ package io.braid.simulation;
  * Skews the brokers' wall clocks and steps them forward and backward. The checks of all other features must still hold.
  */
 final class ClockJumps implements Workload {
-    private static final long MAX_ERROR_MS = 10_000;
+    static final long MAX_ERROR_MS = 10_000;
 
     private final SimCluster cluster;
 

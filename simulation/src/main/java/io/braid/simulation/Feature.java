@@ -21,7 +21,8 @@ public enum Feature {
     STREAMS(StreamsWorkload::new),
     TOKENS(TokenWorkload::new),
     MIRRORING(MirrorWorkload::new),
-    CLOCK_JUMPS(ClockJumps::new);
+    QUEUES(QueueWorkload::new),
+CLOCK_JUMPS(ClockJumps::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
     private final Function<SimCluster, Workload> workload;

@@ -16,7 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 final class ModelProducer {
     private static final long BACKOFF_MS = 80;
 
-    private static final class Batch {
+    /** Builds a producer's batches. */
+interface BatchFactory { ByteBuffer build(long producerId, int firstSequence, int count, long timestampMs); }
+
+private static final class Batch {
         final int sequence;
         final ByteBuffer bytes;
         boolean acknowledged;
@@ -30,18 +33,18 @@ final class ModelProducer {
     private final SimCluster cluster;
     private final SimClient client;
     private final long producerId;
-    private final Partition partition;
+    private final Partition partition; private final BatchFactory batches;
     private final int maxInFlight;
     private final long paceMs;
     private final Deque<Batch> unacknowledged = new ArrayDeque<>();
     private int nextSequence;
     private int acknowledged;
 
-    ModelProducer(SimCluster cluster, SimClient client, long producerId, Partition partition) {
+    ModelProducer(SimCluster cluster, SimClient client, long producerId, Partition partition, BatchFactory batches) {
         this.cluster = cluster;
         this.client = client;
         this.producerId = producerId;
-        this.partition = partition;
+        this.partition = partition; this.batches = batches;
         this.maxInFlight = (int) cluster.chance.between(1, 5);
         this.paceMs = cluster.chance.between(150, 1_200);
     }
@@ -63,7 +66,7 @@ final class ModelProducer {
         if (unacknowledged.size() < allowed && cluster.writing()) {
             int records = (int) cluster.chance.between(1, 3);
             Batch batch =
-                    new Batch(nextSequence, SimBatches.build(producerId, nextSequence, records, client.clock.wallMs()));
+                    new Batch(nextSequence, batches.build(producerId, nextSequence, records, client.clock.wallMs()));
             nextSequence += records;
             unacknowledged.add(batch);
             send(batch);

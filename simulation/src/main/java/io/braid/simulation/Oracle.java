@@ -224,7 +224,9 @@ final class Oracle {
     }
 
     ShardOracle shardOf(Partition partition) {
-        return shard(topic(partition.topicId()).shardOf(partition.index()));
+        return shard(shardIdOf(partition)); }
+
+int shardIdOf(Partition partition) { return topic(partition.topicId()).shardOf(partition.index());
     }
 
     /** Returns the latest state of a topic, even if it was deleted since. */

@@ -42,7 +42,7 @@ final class SimClient extends SimProcess {
         for (int index = 0; index < cluster.settings.partitions(); index++) {
             Partition partition = cluster.partition(index);
             if (index % 2 == number % 2 || cluster.chance.percent(50)) {
-                producers.add(new ModelProducer(cluster, this, cluster.nextProducerId(), partition));
+                producers.add(new ModelProducer(cluster, this, cluster.nextProducerId(), partition, SimBatches::build));
             }
             if (index % 2 != number % 2) {
                 consumers.add(new ModelConsumer(cluster, this, partition, cluster.settings.has(Feature.TRANSACTIONS)));

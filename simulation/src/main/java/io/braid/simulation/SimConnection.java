@@ -89,7 +89,7 @@ final class SimConnection {
         }
     }
 
-    private void close() {
+    void close() {
         if (closed) {
             return;
         }

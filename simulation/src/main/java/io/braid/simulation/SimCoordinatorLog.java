@@ -1,5 +1,6 @@
 package io.braid.simulation;
 
+import java.util.function.LongSupplier;
 import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -14,12 +15,12 @@ import org.apache.kafka.common.protocol.Errors;
 final class SimCoordinatorLog implements CoordinatorLog {
     private final SimCluster cluster;
     private final SimBroker broker;
-    private final TopicImage topic;
+    private final TopicImage topic; private final LongSupplier clockMs;
 
-    SimCoordinatorLog(SimCluster cluster, SimBroker broker, TopicImage topic) {
+    SimCoordinatorLog(SimCluster cluster, SimBroker broker, TopicImage topic, LongSupplier clockMs) {
         this.cluster = cluster;
         this.broker = broker;
-        this.topic = topic;
+        this.topic = topic; this.clockMs = clockMs;
     }
 
     private SimShard shard(int partition) {
@@ -37,7 +38,7 @@ final class SimCoordinatorLog implements CoordinatorLog {
 
     @Override
     public void runUnconditionally(int partition, LongConsumer task) {
-        broker.submit(() -> task.accept(broker.clock.wallMs()));
+        broker.submit(() -> task.accept(clockMs.getAsLong()));
     }
 
     @Override
@@ -83,7 +84,7 @@ final class SimCoordinatorLog implements CoordinatorLog {
                 .map(LogEntry::payload)
                 .toList();
         List<ByteBuffer> batches =
-                topic.name().equals(SimCluster.TRANSACTION_STATE_TOPIC) ? cluster.bugs.decisions(stored) : stored;
+                cluster.bugs.decisions(topic.name(), stored);
         ByteBuffer all = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         batches.forEach(batch -> all.put(batch.duplicate()));

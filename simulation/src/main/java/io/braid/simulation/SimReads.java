@@ -1,5 +1,9 @@
 package io.braid.simulation;
 
+import io.braid.broker.shard.replica.CommitListener;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
@@ -29,10 +33,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Takes snapshots of a simulated shard for the production fetch and view code. Modeled on {@code ShardReads}. */
-final class SimReads implements Shards.Snapshots {
+final class SimReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final SimShard shard;
     private final ShardReplica replica;
-    private ViewMarks marks;
+    private final Map<FetchInterest, Predicate<LogEntry>> interests = new LinkedHashMap<>();
+private ViewMarks marks;
     private int marksEpoch = -2;
 
     SimReads(SimShard shard) {
@@ -49,8 +54,16 @@ final class SimReads implements Shards.Snapshots {
             FetchInterest interest,
             ColdPartitions cold,
             Consumer<PartitionSnapshot> receiver) {
-        receiver.accept(of(topicId, partition));
+        if (interest != null) { interests.put(interest, entry -> entry.isBatchOf(new Partition(topicId, partition))); }
+receiver.accept(of(topicId, partition));
     }
+
+@Override
+public void remove(Uuid topicId, int partition, FetchInterest interest) { interests.remove(interest); }
+
+/** Signals the readers that wait for an entry. */
+void onCommitted(LogEntry entry) { interests.forEach((interest, wanted) -> { if (wanted.test(entry)) { interest.onData(CommitListener.ENOUGH_BYTES); } }); }
+
 
     private PartitionSnapshot of(Uuid topicId, int partition) {
         int row = replica.find(topicId, partition);
@@ -61,8 +74,7 @@ final class SimReads implements Shards.Snapshots {
                 replica.logStartOffset(row),
                 replica.highWatermark(row),
                 replica.lastStableOffset(row),
-                shard.store().transactions().aborted(row),
-                Optional.empty());
+                shard.store().transactions().aborted(row), Optional.of(SimPartitionView.of(shard.store(), new Partition(topicId, partition), row)));
     }
 
     @Override
@@ -75,7 +87,8 @@ final class SimReads implements Shards.Snapshots {
         if (!replica.leads()) {
             return of(topicId, 0);
         }
-        SimStore store = shard.store();
+        if (interest != null) { interests.put(interest, LogEntry::isBatch); }
+SimStore store = shard.store();
         Entries entries = new Entries(List.copyOf(store.entries()));
         LogStarts starts = entries.offsets().lsn(fromOffset) >= replica.logStartsTakenBelow()
                 ? LogStarts.ZERO

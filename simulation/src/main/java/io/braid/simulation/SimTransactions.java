@@ -57,7 +57,7 @@ final class SimTransactions {
     private final SimCluster cluster;
     private final SimBroker broker;
     private final MetadataSource metadata = new Metadata();
-    private final Timer timer = new Timer();
+    private final SimTimer timer;
     private final CoordinatorMemory memory = CoordinatorMemory.of(CONFIG, HEAP_BYTES);
     private final TransactionService service;
     private final StreamsProtocol protocols;
@@ -66,7 +66,7 @@ final class SimTransactions {
 
     SimTransactions(SimCluster cluster, SimBroker broker) {
         this.cluster = cluster;
-        this.broker = broker;
+        this.broker = broker; this.timer = new SimTimer(broker);
 
         this.protocols = new StreamsProtocol(
                 new ServerAssignedProtocol(ConsumerGroupConfig.of(CONFIG, broker.id())), StreamsWorkload.CONFIG);
@@ -76,7 +76,7 @@ final class SimTransactions {
                         CONFIG,
                         PoolPolicy.DEFAULT,
                         metadata,
-                        topic -> new SimCoordinatorLog(cluster, broker, topic),
+                        topic -> new SimCoordinatorLog(cluster, broker, topic, broker.clock::wallMs),
                         joins(),
                         timer,
                         broker.clock::wallMs,
@@ -90,7 +90,7 @@ final class SimTransactions {
                 CONFIG,
                 PoolPolicy.DEFAULT,
                 metadata,
-                topic -> new SimCoordinatorLog(cluster, broker, topic),
+                topic -> new SimCoordinatorLog(cluster, broker, topic, broker.clock::wallMs),
                 new LocalShards(),
                 groups,
                 this::sendToPeer,
@@ -138,7 +138,7 @@ final class SimTransactions {
 
     /** Runs the periodic tasks. */
     void tick() {
-        timer.poll();
+        timer.poll(broker.clock.wallMs());
     }
 
     /** Handles another broker's request. Unsupported requests get no response. */
@@ -207,32 +207,6 @@ final class SimTransactions {
         @Override
         public void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> response) {
             throw new UnsupportedOperationException("operator requests are not simulated");
-        }
-    }
-
-    /** A timer whose periodic tasks run on every broker tick. */
-    private final class Timer implements CoordinatorTimer {
-        private final List<LongConsumer> repeated = new ArrayList<>();
-
-        @Override
-        public void every(long ms, LongConsumer task) {
-            repeated.add(task);
-        }
-
-        void poll() {
-            repeated.forEach(task -> task.accept(broker.clock.wallMs()));
-        }
-
-        @Override
-        public Runnable after(long ms, Runnable task) {
-            boolean[] over = new boolean[1];
-            broker.afterUnless(ms, () -> over[0], task);
-            return () -> over[0] = true;
-        }
-
-        @Override
-        public void close() {
-            repeated.clear();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.braid.simulation;
 
+import io.braid.image.ClusterImage;
 import io.braid.controller.Command;
 import io.braid.controller.NewTopic;
 import io.braid.image.MetadataRecord;
@@ -26,7 +27,10 @@ interface Workload {
     /** Runs on a broker about ten times per second. */
     default void tick(SimBroker broker) {}
 
-    /** Reports a committed metadata record and the command that caused it. */
+    /** Runs on a broker after its shards have applied a metadata image. */
+default void onImage(SimBroker broker, ClusterImage image) {}
+
+/** Reports a committed metadata record and the command that caused it. */
     default void onMetadata(Command command, MetadataRecord record) {}
 
     /** Reports a committed log entry, once and in log order. */

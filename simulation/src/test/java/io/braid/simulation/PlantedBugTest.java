@@ -20,7 +20,10 @@ class PlantedBugTest {
             Bug.DECISION_FORGOTTEN);
     private static final Set<Bug> ABOUT_MIRRORING = Set.of(Bug.COPIED_PRODUCERS_REMEMBERED, Bug.FOREIGN_LEADER_EPOCH);
 
-    /**
+    /** The bugs of queues, and the check that must detect each of them. */
+private static final Map<Bug, String> ABOUT_QUEUES = Map.of(Bug.RELEASE_DISCARDS_RECORD, QueueOracle.FINISHED, Bug.ACKNOWLEDGMENT_FORGOTTEN, QueueOracle.NEVER_UNDONE, Bug.QUEUE_IGNORES_KEYS, QueueOracle.ORDERED, Bug.QUEUE_IGNORES_DELAYS, QueueOracle.NEVER_EARLY, Bug.QUEUE_IGNORES_ISOLATION, QueueOracle.INTACT, Bug.DEAD_LETTERS_WITH_NEW_PRODUCER, QueueOracle.DEAD_LETTERED_ONCE);
+
+/**
      * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
      * have made them ineffective.
      */
@@ -36,11 +39,11 @@ class PlantedBugTest {
             names = {"NONE", "LEAD_WITHOUT_LOST_ENTRIES"})
     void plantedBugIsCaughtAndReplayed(Bug bug) {
         Optional<Simulation.Outcome> caught = Optional.of(run(CAUGHT.getOrDefault(bug, 0L), bug))
-                .filter(outcome -> outcome.violation() != null)
+                .filter(outcome -> detects(outcome, bug))
                 .or(() -> LongStream.range(0, SEEDS)
                         .parallel()
                         .mapToObj(seed -> run(seed, bug))
-                        .filter(outcome -> outcome.violation() != null)
+                        .filter(outcome -> detects(outcome, bug))
                         .findAny());
         assertThat(caught).as("%s in %d seeds", bug.description(), SEEDS).isPresent();
         System.out.println(bug + " is caught by seed " + caught.get().seed());
@@ -52,11 +55,13 @@ class PlantedBugTest {
                 .contains("--bug " + bug.option());
     }
 
-    private static Simulation.Outcome run(long seed, Bug bug) {
+    private static boolean detects(Simulation.Outcome outcome, Bug bug) { return outcome.violation() != null && outcome.violation().getMessage().contains(ABOUT_QUEUES.getOrDefault(bug, "")); }
+
+private static Simulation.Outcome run(long seed, Bug bug) {
         // Without the load of the other features, the same number of events holds more faults.
         Set<Feature> features = ABOUT_TRANSACTIONS.contains(bug)
                 ? Set.of(Feature.TRANSACTIONS)
-                : ABOUT_MIRRORING.contains(bug) ? Set.of(Feature.MIRRORING) : Set.of();
+                : ABOUT_MIRRORING.contains(bug) ? Set.of(Feature.MIRRORING) : ABOUT_QUEUES.containsKey(bug) ? Set.of(Feature.QUEUES, Feature.TRANSACTIONS) : Set.of();
         return new Simulation(seed, STEPS, features, bug, null).run();
     }
 }

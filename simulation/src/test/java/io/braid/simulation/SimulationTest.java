@@ -45,7 +45,7 @@ class SimulationTest {
                             "empty topics kept",
                             "log starts moved",
                             "packed log starts",
-                            "seeks in views",
+                            "queues restored", "queue events: invalid_delay", "queue events: lock_expired", "queue events: out_of_attempts", "queue events: redriven", "dead letters resent", "seeks in views",
                             "stable offsets checked",
                             "streams members fenced",
                             "tasks moved",
