@@ -48,6 +48,6 @@ for plant in ${PLANTS-unclean no-idempotence}; do
     echo "FAIL chaos: the planted bug $plant was not detected" >&2
     exit 1
   fi
-  grep -Eq '^VIOLATION (lost-write|duplicate)' "$work/$plant.out" || { cat "$work/$plant.out" >&2; echo "FAIL chaos: $plant" >&2; exit 1; }
+  grep -Eq '^VIOLATION (lost-write|duplicate|key-disorder)' "$work/$plant.out" || { cat "$work/$plant.out" >&2; echo "FAIL chaos: $plant" >&2; exit 1; }
   echo "ok: the planted bug $plant was detected: $(sed -n 's/^VIOLATION //p' "$work/$plant.out" | paste -sd, -)"
 done

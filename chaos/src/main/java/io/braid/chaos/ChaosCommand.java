@@ -102,8 +102,9 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--plant",
             paramLabel = "NAME",
             defaultValue = "none",
-            description = "Plants a bug that loses or duplicates records, to verify that the checker detects it; 'list'"
-                    + " prints the names.")
+            description =
+                    "Plants a bug that loses, duplicates or reorders records, to verify that the checker detects it; 'list'"
+                            + " prints the names.")
     private String plant;
 
     @Option(
@@ -118,8 +119,9 @@ public final class ChaosCommand implements Callable<Integer> {
 
     @Option(
             names = "--no-mix",
-            description = "Omits the feature mix: views, rules, retention, compaction, topic deletion and conditional"
-                    + " appends.")
+            description =
+                    "Omits the feature mix: queues, views, rules, retention, compaction, topic deletion and conditional"
+                            + " appends.")
     private boolean noMix;
 
     @Option(
@@ -336,13 +338,13 @@ public final class ChaosCommand implements Callable<Integer> {
                 rate,
                 !noTransactions && planted == PlantedBug.NONE,
                 gateways || planted == PlantedBug.SENT_TWICE,
-                !noMix && mixApplies(planted),
+                (!noMix || planted == PlantedBug.PLAIN_QUEUES) && mixApplies(planted),
                 settings);
     }
 
     /** The feature mix needs Braid, and it would distort the pauses that plans and scenarios measure. */
     private boolean mixApplies(PlantedBug planted) {
-        return planted == PlantedBug.NONE
+        return (planted == PlantedBug.NONE || planted == PlantedBug.PLAIN_QUEUES)
                 && scenarios.kafkaHome.isEmpty()
                 && scenarios.plans == null
                 && scenarios.scenario.equals(ScenarioOptions.CHAOS);

@@ -123,7 +123,7 @@ final class ChaosRun {
             }
             if (plan.mix()) {
                 admin.ignoreTopics(Mix.TRANSIENT_PREFIX);
-                mix.start(plan.seed(), plan.transactions());
+                mix.start(plan.seed(), plan.transactions(), plan.plant().queueSettings());
             }
             if (plan.plant() == PlantedBug.UNCLEAN) {
                 new UncleanElection(braid.orElseThrow(), admin, history, log).run(RunPlan.TOPIC);

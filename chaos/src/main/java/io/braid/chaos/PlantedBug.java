@@ -26,6 +26,11 @@ enum PlantedBug {
             Map.of("enable.idempotence", "false", "retries", 0),
             2,
             Set.of(Fault.PAUSE)),
+    PLAIN_QUEUES(
+            "share.ordering=none and share.delay.enable=false: queues ignore keys and delays",
+            Map.of(),
+            2,
+            Set.of(Fault.ELECT)),
     UNCLEAN("min.insync.replicas=1, and an out-of-sync replica is elected leader", Map.of(), 1, Set.of());
 
     private final String description;
@@ -46,6 +51,10 @@ enum PlantedBug {
 
     Map<String, Object> producerSettings() {
         return producerSettings;
+    }
+
+    Map<String, String> queueSettings() {
+        return this == PLAIN_QUEUES ? Map.of("share.ordering", "none", "share.delay.enable", "false") : Map.of();
     }
 
     int minInSync() {

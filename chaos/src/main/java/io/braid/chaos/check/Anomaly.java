@@ -57,7 +57,17 @@ public enum Anomaly {
     /** A conditional append was not stored at its required offset, or two appends won the same offset. */
     IGNORED_CONDITION,
     /** The final read returned a record of a deleted topic. */
-    DELETED_READ;
+    DELETED_READ,
+    /** A share group passed a record that no worker accepted and that has no dead letter. */
+    UNFINISHED_RECORD,
+    /** A queue still offered a record after it had confirmed that record's acknowledgment. */
+    LOST_ACKNOWLEDGMENT,
+    /** An ordered queue delivered a record before the previous record with that key was finished. */
+    KEY_DISORDER,
+    /** A queue delivered a record before the time in its delay header. */
+    EARLY_DELIVERY,
+    /** A record has several dead letters from one share group. */
+    DOUBLED_DEAD_LETTER;
 
     /** Returns the name used in reports, such as {@code lost-write}. */
     public String text() {

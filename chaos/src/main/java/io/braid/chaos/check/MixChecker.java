@@ -16,7 +16,8 @@ final class MixChecker {
             new CompactionCheck(),
             new ConditionCheck(),
             new DeletionCheck(),
-            new OffsetCheck());
+            new OffsetCheck(),
+            new QueueCheck());
 
     private final MixHistory history = new MixHistory();
 

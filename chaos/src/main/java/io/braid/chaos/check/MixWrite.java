@@ -12,6 +12,7 @@ import io.braid.chaos.history.Value;
  * @param key empty unless the topic is compacted
  * @param ifEnd the log end offset that a conditional append requires, or -1
  * @param keptMs the minimum retention time, or -1 for no limit; 0 for a tombstone
+ * @param dueMs the earliest time at which a queue may deliver the record, or -1
  */
 record MixWrite(
         long value,
@@ -25,7 +26,8 @@ record MixWrite(
         String transaction,
         String key,
         long ifEnd,
-        long keptMs) {
+        long keptMs,
+        long dueMs) {
 
     static MixWrite of(Op.Event event) {
         return new MixWrite(
@@ -40,7 +42,8 @@ record MixWrite(
                 event.has("transaction") ? event.string("transaction") : "",
                 event.has("key") ? event.string("key") : "",
                 event.has("if-end") ? event.number("if-end") : -1,
-                event.has("kept-ms") ? event.number("kept-ms") : -1);
+                event.has("kept-ms") ? event.number("kept-ms") : -1,
+                event.has("due") ? event.number("due") : -1);
     }
 
     String topicPartition() {

@@ -18,16 +18,28 @@ public final class Mix implements AutoCloseable {
     /** Prefix of the topics that are created and deleted throughout a run. */
     public static final String TRANSIENT_PREFIX = MixTopics.PREFIX;
 
-    /** Makes retention, compaction and segment merges run many times in a short run. */
+    /** Makes retention, compaction, segment merges and share group rebalances run many times in a short run. */
     public static final Map<String, String> NODE_SETTINGS = Map.of(
-            "log.retention.check.interval.ms", "300",
-            "log.cleaner.backoff.ms", "2000",
-            "log.rewrite.interval.ms", "5000");
+            "log.retention.check.interval.ms",
+            "300",
+            "log.cleaner.backoff.ms",
+            "2000",
+            "log.rewrite.interval.ms",
+            "5000",
+            "group.share.min.heartbeat.interval.ms",
+            "500",
+            "group.share.heartbeat.interval.ms",
+            "500",
+            "group.share.min.session.timeout.ms",
+            "4000",
+            "group.share.session.timeout.ms",
+            "4000");
 
     private static final String COMMITTED = "read_committed";
     private static final String UNCOMMITTED = "read_uncommitted";
 
     private final MixClients clients;
+    private final List<QueueGroup> queues;
     private final List<Workload> running = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
@@ -39,6 +51,10 @@ public final class Mix implements AutoCloseable {
      */
     public Mix(String direct, String gateways, HistoryFile history) {
         this.clients = new MixClients(direct, gateways, history);
+        List<String> topics = List.of(MixTopics.JOBS, MixTopics.KEPT_LOG, MixTopics.EXPIRING_LOG);
+        this.queues = List.of(
+                new QueueGroup(clients, "topic-queue", topics, topics),
+                new QueueGroup(clients, "view-queue", List.of(MixTopics.ALL_VIEW), List.of(MixTopics.PREFIX)));
     }
 
     private List<Workload> workloads(Random seeds, boolean transactions) {
@@ -57,11 +73,23 @@ public final class Mix implements AutoCloseable {
         for (int i = 0; i < readers.size(); i++) {
             all.add(new SeekingReader(clients, "seeker-" + (i + 1), readers.get(i), new Random(seeds.nextLong())));
         }
+        all.add(new Jobs(clients, new Random(seeds.nextLong())));
+        for (QueueGroup group : queues) {
+            all.add(new QueueWorker(clients, group, DIRECT, new Random(seeds.nextLong())));
+            all.add(new QueueWorker(clients, group, GATEWAY, new Random(seeds.nextLong())));
+        }
         return all;
     }
 
-    /** Creates the topics, views and prefix configuration rules, and starts the workloads. */
-    public void start(long seed, boolean transactions) throws InterruptedException {
+    /**
+     * Creates the topics, views and prefix configuration rules, and starts the workloads.
+     *
+     * @param queueSettings overrides the settings of the share groups
+     */
+    public void start(long seed, boolean transactions, Map<String, String> queueSettings) throws InterruptedException {
+        for (QueueGroup group : queues) {
+            group.create(queueSettings); // A leader that knows the topics then also knows these settings.
+        }
         MixTopics.create(clients.admin());
         for (Workload workload : workloads(new Random(seed), transactions)) {
             Thread thread = new Thread(() -> keepRunning(workload), "chaos-" + workload.name());

@@ -1,6 +1,7 @@
 package io.braid.chaos.mix;
 
 import io.braid.chaos.clock.NodeClocks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ final class MixTopics {
     static final String EXPIRING = PREFIX + "expiring.";
 
     static final String KEPT_LOG = PREFIX + "log";
+    static final String JOBS = PREFIX + "jobs";
     static final String EXPIRING_LOG = EXPIRING + "log";
     static final String ALL_VIEW = "mix-all";
     static final String EXPIRING_VIEW = "mix-expiring";
@@ -40,10 +42,13 @@ final class MixTopics {
     static final long RETENTION_MS = 5_000;
 
     /**
-     * The minimum time for which an expiring record is readable. Allows for drift between this process's wall clock and
+     * The furthest that a node's clock can be ahead. Allows for drift between this process's wall clock and
      * monotonic clock.
      */
-    static final long KEPT_MS = RETENTION_MS - NodeClocks.MAX_AHEAD_MS - 500;
+    static final long CLOCK_ERROR_MS = NodeClocks.MAX_AHEAD_MS + 500;
+
+    /** The minimum time for which an expiring record is readable. */
+    static final long KEPT_MS = RETENTION_MS - CLOCK_ERROR_MS;
 
     private static final int ATTEMPTS = 20;
 
@@ -59,6 +64,7 @@ final class MixTopics {
         rule(admin, EXPIRING_LOG, "empty.topic.retention.ms", -1);
         rule(admin, INPUT, "empty.topic.retention.ms", -1);
         create(admin, topic(INPUT, Optional.of(INPUT_PARTITIONS)));
+        create(admin, topic(JOBS, Optional.of(3)).configs(Map.of("empty.topic.retention.ms", "-1")));
         create(admin, topic(KEPT_LOG, Optional.of(4)));
         create(admin, topic(EXPIRING_LOG, Optional.of(16)));
         create(admin, topic(ALL_VIEW, Optional.empty()).configs(Map.of("view.of", PREFIX)));
@@ -83,9 +89,15 @@ final class MixTopics {
     }
 
     private static void rule(Admin admin, String prefix, String key, Object value) throws InterruptedException {
-        AlterConfigOp set = new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET);
-        ConfigResource rule = new ConfigResource(ConfigResource.Type.TOPIC, prefix + "*");
-        retry(() -> admin.incrementalAlterConfigs(Map.of(rule, List.of(set))).all());
+        configure(admin, new ConfigResource(ConfigResource.Type.TOPIC, prefix + "*"), Map.of(key, value.toString()));
+    }
+
+    static void configure(Admin admin, ConfigResource resource, Map<String, String> settings)
+            throws InterruptedException {
+        List<AlterConfigOp> changes = new ArrayList<>();
+        settings.forEach(
+                (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+        retry(() -> admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
     }
 
     private static void retry(Supplier<KafkaFuture<Void>> request) throws InterruptedException {

@@ -34,6 +34,7 @@ final class RecordWrite {
     private final CompletableFuture<Outcome> done = new CompletableFuture<>();
     private byte[] key;
     private boolean tombstone;
+    private long delayMs;
 
     RecordWrite(MixClients clients, String process, String topic, int partition) {
         this.history = clients.history();
@@ -60,6 +61,17 @@ final class RecordWrite {
         return (deletes ? with("kept-ms", 0) : this).with("key", name);
     }
 
+    /** Gives the record a key, for a topic that is not compacted. */
+    void orderBy(String name) {
+        key = name.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Delays the record's delivery in queues. */
+    void delayBy(long ms) {
+        delayMs = ms;
+        with("due", history.nowMs() + ms - MixTopics.CLOCK_ERROR_MS);
+    }
+
     byte[] payload() {
         return Payload.of(value, value % 4 == 0 ? LARGE_BYTES : SMALL_BYTES);
     }
@@ -70,6 +82,9 @@ final class RecordWrite {
                 new ProducerRecord<>(topic, partition, key, tombstone ? null : payload());
         if (tombstone) {
             record.headers().add(TOMBSTONE_HEADER, Payload.of(value, 0));
+        }
+        if (delayMs > 0) {
+            record.headers().add("braid.deliver.after", Long.toString(delayMs).getBytes(StandardCharsets.UTF_8));
         }
         try {
             var unused = producer.send(record, (metadata, error) -> {

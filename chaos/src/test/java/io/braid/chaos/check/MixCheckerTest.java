@@ -188,6 +188,48 @@ class MixCheckerTest {
                 invalid("aborted offset", Anomaly.ABORTED_READ, first, offsetCommit(6, "fail"), groupOffset(6)));
     }
 
+    static Stream<Arguments> queues() {
+        String write = write(1, "m.a", 10, "ok", 0);
+        String delayed = write(1, "m.a", 10, "ok", 0, "'due':60");
+        String inTransaction = write(1, "m.a", 10, "ok", 0, IN_TXN);
+        String accept = delivery(50, "accept");
+        String again = delivery(70, "reject-confirmed");
+        String passed = delivery(70, "reject-passed");
+        String none = deadLetters("", "");
+        String rejected = deadLetters("'1.1'", "");
+        return Stream.of(
+                valid("accepted", write, accept, none),
+                valid("rejected", write, delivery(50, "reject"), rejected),
+                valid("out of attempts before a late accept", write, accept, again, deadLetters("", "'1.1'")),
+                valid("expired before its delivery", write(1, "m.a", 10, "ok", 0, EXPIRES), none),
+                valid("perhaps never stored", write(1, "m.a", 10, "info", -1), none),
+                valid("not subscribed", write(1, "other", 10, "ok", 0), none),
+                invalid("never delivered", Anomaly.UNFINISHED_RECORD, write, none),
+                invalid("released and dropped", Anomaly.UNFINISHED_RECORD, write, delivery(50, "release"), none),
+                invalid("lost dead letter", Anomaly.UNFINISHED_RECORD, write, delivery(50, "reject"), none),
+                invalid(
+                        "accepted by another group",
+                        Anomaly.UNFINISHED_RECORD,
+                        write,
+                        accept.replace("'q'", "'r'"),
+                        none),
+                valid("delivered again by a deposed leader", write, accept, again, passed, none),
+                invalid("offered after its confirmation", Anomaly.LOST_ACKNOWLEDGMENT, write, accept, again, rejected),
+                invalid("offered after its successor", Anomaly.KEY_DISORDER, write, passed, rejected),
+                invalid("two dead letters", Anomaly.DOUBLED_DEAD_LETTER, write, deadLetters("", "'1.1','1.1'")),
+                invalid("rejected by nobody", Anomaly.FABRICATED, write, accept, rejected),
+                valid("delivered on time", delayed, delivery(60, "accept"), none),
+                invalid("delivered early", Anomaly.EARLY_DELIVERY, delayed, accept, none),
+                valid("aborted and skipped", inTransaction, transaction(-1, "fail"), none),
+                invalid("aborted and delivered", Anomaly.ABORTED_READ, inTransaction, transaction(-1, "fail"), accept),
+                invalid(
+                        "delivered before the commit",
+                        Anomaly.UNCOMMITTED_READ,
+                        inTransaction,
+                        transaction(30, "ok"),
+                        delivery(25, "accept")));
+    }
+
     @ParameterizedTest(name = "{0}")
     @MethodSource({
         "isolation",
@@ -197,7 +239,8 @@ class MixCheckerTest {
         "sendOrder",
         "compaction",
         "conditionsAndDeletion",
-        "offsets"
+        "offsets",
+        "queues"
     })
     void reportsExactlyTheExpectedAnomalies(String name, Set<Anomaly> expected, List<String> history) {
         CheckReport report = check(history);
@@ -247,6 +290,18 @@ class MixCheckerTest {
 
     private static String offsetCommit(long offset, String outcome) {
         return transaction(30, outcome).replace("}", ",'group':'g','k':[3],'o':" + offset + "}");
+    }
+
+    private static String delivery(long atMs, String action) {
+        return event(atMs, "worker", "deliver", "'group':'q','v':['1.1'],'actions':['" + action + "']");
+    }
+
+    private static String deadLetters(String rejected, String exhausted) {
+        return event(
+                1000,
+                "q",
+                "dead-letters",
+                "'group':'q','prefixes':['m.'],'rejected':[%s],'exhausted':[%s]".formatted(rejected, exhausted));
     }
 
     private static String groupOffset(long offset) {
