@@ -22,12 +22,12 @@ public enum Bug {
     COPIED_PRODUCERS_REMEMBERED("the producers of copied batches enter the producer table, where local ids collide"),
     FOREIGN_LEADER_EPOCH("a copied group offset keeps the source's leader epoch"),
     RELEASE_DISCARDS_RECORD("a queue discards a released record"),
-ACKNOWLEDGMENT_FORGOTTEN("a new leader loses the last write of its queues"),
-QUEUE_IGNORES_KEYS("an ordered queue delivers the records of a key concurrently"),
-QUEUE_IGNORES_DELAYS("a queue delivers delayed records immediately"),
-QUEUE_IGNORES_ISOLATION("a read_committed queue delivers open and aborted transactions"),
-DEAD_LETTERS_WITH_NEW_PRODUCER("a queue resends dead letters with a new producer id"),
-/** Only a scripted scenario corrupts disks, so random runs cannot detect this bug. */
+    ACKNOWLEDGMENT_FORGOTTEN("a new leader loses the last write of its queues"),
+    QUEUE_IGNORES_KEYS("an ordered queue delivers the records of a key concurrently"),
+    QUEUE_IGNORES_DELAYS("a queue delivers delayed records immediately"),
+    QUEUE_IGNORES_ISOLATION("a read_committed queue delivers open and aborted transactions"),
+    DEAD_LETTERS_WITH_NEW_PRODUCER("a queue resends dead letters with a new producer id"),
+    /** Only a scripted scenario corrupts disks, so random runs cannot detect this bug. */
     LEAD_WITHOUT_LOST_ENTRIES("a replica becomes leader although its disk lost fsynced entries");
 
     private final String description;

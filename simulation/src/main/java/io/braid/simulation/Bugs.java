@@ -1,15 +1,11 @@
 package io.braid.simulation;
 
-import io.braid.broker.share.Acknowledgement;
-import org.apache.kafka.common.compress.Compression;
-import java.util.function.LongSupplier;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.config.QueueSettings;
-import io.braid.broker.share.QueueStateTopic;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.broker.share.Acknowledgement;
+import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.transaction.Joined;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataState;
@@ -23,7 +19,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** The injection points of each {@link Bug}. Without a planted bug, every method passes its input through unchanged. */
 final class Bugs {
@@ -39,8 +39,9 @@ final class Bugs {
 
     /** Called when a coordinator loads its log. */
     List<ByteBuffer> decisions(String topic, List<ByteBuffer> batches) {
-boolean forgets = (bug == Bug.DECISION_FORGOTTEN && topic.equals(SimCluster.TRANSACTION_STATE_TOPIC)) || (bug == Bug.ACKNOWLEDGMENT_FORGOTTEN && topic.equals(QueueStateTopic.NAME));
-return forgets && !batches.isEmpty() ? batches.subList(0, batches.size() - 1) : batches;
+        boolean forgets = (bug == Bug.DECISION_FORGOTTEN && topic.equals(SimCluster.TRANSACTION_STATE_TOPIC))
+                || (bug == Bug.ACKNOWLEDGMENT_FORGOTTEN && topic.equals(QueueStateTopic.NAME));
+        return forgets && !batches.isEmpty() ? batches.subList(0, batches.size() - 1) : batches;
     }
 
     /** Called when a coordinator responds to a shard's request to join a transaction. */
@@ -52,25 +53,41 @@ return forgets && !batches.isEmpty() ? batches.subList(0, batches.size() - 1) : 
     }
 
     /** Called when a broker resolves a share group's settings. */
-QueueSettings queueSettings(QueueSettings settings) {
-return new QueueSettings(settings.lockDurationMs(), settings.deliveryCountLimit(), settings.maxRecordLocks(), settings.maxTenantRecordLocks(), settings.renewals(), settings.startAgeMs(),
-settings.readCommitted() && bug != Bug.QUEUE_IGNORES_ISOLATION, bug == Bug.QUEUE_IGNORES_KEYS ? QueueOrdering.NONE : settings.ordering(), settings.delays() && bug != Bug.QUEUE_IGNORES_DELAYS, settings.backoff(), settings.deadLetters());
-}
+    QueueSettings queueSettings(QueueSettings settings) {
+        return new QueueSettings(
+                settings.lockDurationMs(),
+                settings.deliveryCountLimit(),
+                settings.maxRecordLocks(),
+                settings.maxTenantRecordLocks(),
+                settings.renewals(),
+                settings.startAgeMs(),
+                settings.readCommitted() && bug != Bug.QUEUE_IGNORES_ISOLATION,
+                bug == Bug.QUEUE_IGNORES_KEYS ? QueueOrdering.NONE : settings.ordering(),
+                settings.delays() && bug != Bug.QUEUE_IGNORES_DELAYS,
+                settings.backoff(),
+                settings.deadLetters());
+    }
 
-/** Called when a leader receives a worker's acknowledgment. */
-Acknowledgement acknowledgement(Acknowledgement sent) {
-return bug == Bug.RELEASE_DISCARDS_RECORD && sent.type() == Acknowledgement.Type.RELEASE ? new Acknowledgement(sent.firstOffset(), sent.lastOffset(), Acknowledgement.Type.GAP) : sent;
-}
+    /** Called when a leader receives a worker's acknowledgment. */
+    Acknowledgement acknowledgement(Acknowledgement sent) {
+        return bug == Bug.RELEASE_DISCARDS_RECORD && sent.type() == Acknowledgement.Type.RELEASE
+                ? new Acknowledgement(sent.firstOffset(), sent.lastOffset(), Acknowledgement.Type.GAP)
+                : sent;
+    }
 
-/** Called for each attempt to write dead letters. */
-ByteBuffer deadLetters(ByteBuffer batch, LongSupplier producerIds) {
-if (bug != Bug.DEAD_LETTERS_WITH_NEW_PRODUCER) { return batch; }
-List<SimpleRecord> letters = new ArrayList<>();
-MemoryRecords.readableRecords(batch).records().forEach(letter -> letters.add(new SimpleRecord(letter)));
-return MemoryRecords.withIdempotentRecords(Compression.NONE, producerIds.getAsLong(), (short) 0, 0, letters.toArray(SimpleRecord[]::new)).buffer();
-}
+    /** Called for each attempt to write dead letters. */
+    ByteBuffer deadLetters(ByteBuffer batch, LongSupplier producerIds) {
+        if (bug != Bug.DEAD_LETTERS_WITH_NEW_PRODUCER) {
+            return batch;
+        }
+        List<SimpleRecord> letters = new ArrayList<>();
+        MemoryRecords.readableRecords(batch).records().forEach(letter -> letters.add(new SimpleRecord(letter)));
+        return MemoryRecords.withIdempotentRecords(
+                        Compression.NONE, producerIds.getAsLong(), (short) 0, 0, letters.toArray(SimpleRecord[]::new))
+                .buffer();
+    }
 
-/** Called after a replica has applied an entry to its tables. */
+    /** Called after a replica has applied an entry to its tables. */
     void applied(LogEntry entry, SimTables tables) {
         if (bug == Bug.COPIED_PRODUCERS_REMEMBERED
                 && entry.isCopy()

@@ -21,7 +21,8 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * Lets all producers write to a compacted topic, and compacts it on every replica with the production
  * {@link LatestRecordSelector}. A {@link CompactedConsumer} reads and checks it. The mirrored compacted topic is compacted in the same way.
  */
-final class CompactionWorkload implements Workload { static final String TOPIC = "prices";
+final class CompactionWorkload implements Workload {
+    static final String TOPIC = "prices";
     private static final long DELETE_RETENTION_MS = 500;
     /** Fits only four of the five keys, so that some compaction passes cover only part of the log. */
     private static final int MAP_BYTES = 8 * OffsetMap.ENTRY_BYTES;

@@ -22,7 +22,7 @@ public enum Feature {
     TOKENS(TokenWorkload::new),
     MIRRORING(MirrorWorkload::new),
     QUEUES(QueueWorkload::new),
-CLOCK_JUMPS(ClockJumps::new);
+    CLOCK_JUMPS(ClockJumps::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
     private final Function<SimCluster, Workload> workload;

@@ -17,9 +17,11 @@ final class ModelProducer {
     private static final long BACKOFF_MS = 80;
 
     /** Builds a producer's batches. */
-interface BatchFactory { ByteBuffer build(long producerId, int firstSequence, int count, long timestampMs); }
+    interface BatchFactory {
+        ByteBuffer build(long producerId, int firstSequence, int count, long timestampMs);
+    }
 
-private static final class Batch {
+    private static final class Batch {
         final int sequence;
         final ByteBuffer bytes;
         boolean acknowledged;
@@ -33,7 +35,8 @@ private static final class Batch {
     private final SimCluster cluster;
     private final SimClient client;
     private final long producerId;
-    private final Partition partition; private final BatchFactory batches;
+    private final Partition partition;
+    private final BatchFactory batches;
     private final int maxInFlight;
     private final long paceMs;
     private final Deque<Batch> unacknowledged = new ArrayDeque<>();
@@ -44,7 +47,8 @@ private static final class Batch {
         this.cluster = cluster;
         this.client = client;
         this.producerId = producerId;
-        this.partition = partition; this.batches = batches;
+        this.partition = partition;
+        this.batches = batches;
         this.maxInFlight = (int) cluster.chance.between(1, 5);
         this.paceMs = cluster.chance.between(150, 1_200);
     }

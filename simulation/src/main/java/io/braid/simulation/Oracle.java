@@ -224,9 +224,11 @@ final class Oracle {
     }
 
     ShardOracle shardOf(Partition partition) {
-        return shard(shardIdOf(partition)); }
+        return shard(shardIdOf(partition));
+    }
 
-int shardIdOf(Partition partition) { return topic(partition.topicId()).shardOf(partition.index());
+    int shardIdOf(Partition partition) {
+        return topic(partition.topicId()).shardOf(partition.index());
     }
 
     /** Returns the latest state of a topic, even if it was deleted since. */

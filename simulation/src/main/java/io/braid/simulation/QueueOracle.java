@@ -1,35 +1,36 @@
 package io.braid.simulation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.QueueSettings;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.AcquiredRange;
-import java.util.ArrayList;
-import io.braid.protocol.records.BatchHeader;
-import java.nio.ByteBuffer;
+import io.braid.broker.share.QueueDelivery;
 import io.braid.image.ClusterImage;
-import java.util.function.Consumer;
-import org.apache.kafka.common.protocol.Errors;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import java.util.NavigableMap;
 import java.util.Optional;
-import io.braid.broker.share.QueueDelivery;
-import io.braid.broker.config.QueueSettings;
-import org.apache.kafka.common.record.internal.RecordBatch;
-import io.braid.image.ShardImage;
-import io.braid.image.TopicImage;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.function.Consumer;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Checks a share group's deliveries, acknowledgments and dead letters against the committed logs. A deposed leader may deliver a
- * record that its successor has finished, so each event constrains only later fetches in the same or a newer leader epoch.
+ * Checks a share group's deliveries, acknowledgments and dead letters against the committed logs.
  */
 final class QueueOracle {
     static final String FINISHED = "the acknowledgment or dead letter of ";
@@ -45,12 +46,12 @@ final class QueueOracle {
      * @param step the simulation step in which the request started, or in which its result became known
      * @param clockMs the leader's clock when the request started
      */
-    record Call(int shardId, int leaderEpoch, long step, long clockMs) {
-        boolean follows(Call result) { return result != null && step > result.step && leaderEpoch >= result.leaderEpoch; }
-    }
+    record Call(int shardId, int leaderEpoch, long step, long clockMs) {}
 
     private record BatchId(long producerId, int sequence) {
-        static BatchId of(ByteBuffer batch) { return new BatchId(BatchHeader.producerId(batch, 0), BatchHeader.baseSequence(batch, 0)); }
+        static BatchId of(ByteBuffer batch) {
+            return new BatchId(BatchHeader.producerId(batch, 0), BatchHeader.baseSequence(batch, 0));
+        }
     }
 
     private final SimCluster cluster;
@@ -60,6 +61,7 @@ final class QueueOracle {
     private final Map<Integer, Long> leaderClocksMs = new HashMap<>();
     /** By shard: the number of records that redrives have confirmed. */
     private final Map<Integer, Long> redriven = new HashMap<>();
+
     private final Map<BatchId, List<QueuedRecord>> sentDeadLetters = new HashMap<>();
 
     QueueOracle(SimCluster cluster, QueueSettings settings, QueuedRecords records) {
@@ -68,10 +70,14 @@ final class QueueOracle {
         this.records = records;
     }
 
-    void onLeaderClock(int shardId, long nowMs) { leaderClocksMs.merge(shardId, nowMs, Math::max); }
+    void onLeaderClock(int shardId, long nowMs) {
+        leaderClocksMs.merge(shardId, nowMs, Math::max);
+    }
 
     void onCommitted(int shardId, LogEntry entry) {
-        if (!entry.isBatch()) { return; }
+        if (!entry.isBatch()) {
+            return;
+        }
         String topic = cluster.oracle.topic(entry.topicPartition().topicId()).name();
         records.onCommitted(shardId, topic, entry);
         if (topic.equals(QueueWorkload.DEAD_LETTER_TOPIC)) {
@@ -85,7 +91,9 @@ final class QueueOracle {
     }
 
     void onDelivery(Call fetch, Partition partition, QueueDelivery.Delivery delivery) {
-        if (isLost(fetch.shardId())) { return; }
+        if (isLost(fetch.shardId())) {
+            return;
+        }
         if (delivery.error() == Errors.KAFKA_STORAGE_ERROR) {
             throw Oracle.violation("nothing throws", "%s: %s", partition, delivery.message());
         }
@@ -95,10 +103,14 @@ final class QueueOracle {
             cluster.trace.log("queue %s: delivers %s for %s", partition, range, fetch);
             for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
                 QueuedRecord record = queue.get(offset);
-                if (record == null || !records.isVisible(record) || !record.stored.value().equals(valueAt(sent, offset))) {
+                if (record == null
+                        || !records.isVisible(record)
+                        || !record.stored.value().equals(valueAt(sent, offset))) {
                     throw Oracle.violation(INTACT, "%s delivered offset %d, which holds %s", partition, offset, record);
                 }
-                if (!record.required) { queue.tailMap(offset).values().forEach(later -> later.required = true); }
+                if (!record.required) {
+                    queue.tailMap(offset).values().forEach(later -> later.required = true);
+                }
                 record.returns = record.redrives;
                 if (record.redrives == 0) {
                     checkUnfinished(fetch, record);
@@ -112,7 +124,9 @@ final class QueueOracle {
     private static List<Record> parse(FetchedRecords fetched) {
         List<Record> parsed = new ArrayList<>();
         for (FetchedRecords.Part part : fetched.parts()) {
-            for (RecordBatch batch : MemoryRecords.readableRecords(((FetchedRecords.Bytes) part).buffer().nioBuffer()).batches()) {
+            for (RecordBatch batch : MemoryRecords.readableRecords(
+                            ((FetchedRecords.Bytes) part).buffer().nioBuffer())
+                    .batches()) {
                 batch.ensureValid();
                 batch.forEach(parsed::add);
             }
@@ -124,16 +138,19 @@ final class QueueOracle {
     private static ByteBuffer valueAt(Iterator<Record> sent, long offset) {
         while (sent.hasNext()) {
             Record next = sent.next();
-            if (next.offset() == offset) { return next.value(); }
+            if (next.offset() == offset) {
+                return next.value();
+            }
         }
         return null;
     }
 
     private void checkUnfinished(Call fetch, QueuedRecord record) {
-        if (fetch.follows(record.confirmed)) {
-            throw Oracle.violation(NEVER_UNDONE, "%s was finished by %s, and delivered by %s", record, record.confirmed, fetch);
+        if (follows(fetch, record.confirmed)) {
+            throw Oracle.violation(
+                    NEVER_UNDONE, "%s was finished by %s, and delivered by %s", record, record.confirmed, fetch);
         }
-        if (fetch.follows(record.passed)) {
+        if (follows(fetch, record.passed)) {
             throw Oracle.violation(ORDERED, "%s was passed by %s, and delivered by %s", record, record.passed, fetch);
         }
         if (record.confirmed != null && fetch.step() > record.confirmed.step()) {
@@ -142,14 +159,21 @@ final class QueueOracle {
     }
 
     private void checkDue(Call fetch, QueuedRecord record) {
-        long dueMs = Math.max(settings.delays() ? record.dueMs() : 0,
-                fetch.follows(record.released) ? record.released.clockMs() + settings.backoff().initialMs() : 0);
+        long dueMs = Math.max(
+                settings.delays() ? record.dueMs() : 0,
+                follows(fetch, record.released)
+                        ? record.released.clockMs() + settings.backoff().initialMs()
+                        : 0);
         long earlyMs = dueMs - leaderClocksMs.get(fetch.shardId());
-        if (earlyMs > 0) { throw Oracle.violation(NEVER_EARLY, "%s was delivered %d ms early by %s", record, earlyMs, fetch); }
+        if (earlyMs > 0) {
+            throw Oracle.violation(NEVER_EARLY, "%s was delivered %d ms early by %s", record, earlyMs, fetch);
+        }
     }
 
     private void passPredecessors(Call fetch, QueuedRecord record) {
-        for (QueuedRecord earlier = record.predecessor; earlier != null && earlier.passed == null; earlier = earlier.predecessor) {
+        for (QueuedRecord earlier = record.predecessor;
+                earlier != null && earlier.passed == null;
+                earlier = earlier.predecessor) {
             // Another replica may not have compacted the record yet.
             if (!records.mayBeDeleted(earlier)) {
                 earlier.passed = completed(fetch);
@@ -162,7 +186,9 @@ final class QueueOracle {
     Consumer<Errors> onAcknowledge(Call call, Partition partition, List<Acknowledgement> acknowledgements) {
         Map<QueuedRecord, Acknowledgement.Type> outcomes = new LinkedHashMap<>();
         for (Acknowledgement one : acknowledgements) {
-            for (QueuedRecord record : records.of(partition).subMap(one.firstOffset(), one.lastOffset() + 1).values()) {
+            for (QueuedRecord record : records.of(partition)
+                    .subMap(one.firstOffset(), one.lastOffset() + 1)
+                    .values()) {
                 outcomes.put(record, one.type());
                 record.accepts += one.type() == Acknowledgement.Type.ACCEPT ? 1 : 0;
             }
@@ -191,9 +217,13 @@ final class QueueOracle {
             Headers headers = new RecordHeaders(letter.headers());
             Optional<Partition> source = image.topic(context(headers, "topic"))
                     .map(topic -> new Partition(topic.id(), Integer.parseInt(context(headers, "partition"))));
-            if (source.isEmpty() || isLost(cluster.oracle.shardIdOf(source.get()))) { return; }
+            if (source.isEmpty() || isLost(cluster.oracle.shardIdOf(source.get()))) {
+                return;
+            }
             QueuedRecord record = records.of(source.get()).get(Long.parseLong(context(headers, "offset")));
-            if (record == null || !records.isVisible(record) || (letter.hasValue() && !letter.value().equals(record.stored.value()))) {
+            if (record == null
+                    || !records.isVisible(record)
+                    || (letter.hasValue() && !letter.value().equals(record.stored.value()))) {
                 throw Oracle.violation(INTACT, "a dead letter of %s does not match %s", source.get(), record);
             }
             failed.add(record);
@@ -201,7 +231,9 @@ final class QueueOracle {
         List<QueuedRecord> before = sentDeadLetters.putIfAbsent(BatchId.of(batch), failed);
         if (before != null) {
             cluster.tally.count("dead letters resent");
-            if (!before.equals(failed)) { throw Oracle.violation(DEAD_LETTERED_ONCE, "%s were resent as %s", before, failed); }
+            if (!before.equals(failed)) {
+                throw Oracle.violation(DEAD_LETTERED_ONCE, "%s were resent as %s", before, failed);
+            }
         }
     }
 
@@ -217,28 +249,52 @@ final class QueueOracle {
     }
 
     List<String> missing() {
-        return cluster.oracle.newestImage().shards().stream().map(ShardImage::id).filter(id -> !isLost(id))
-                .flatMap(id -> firstMissing(id).stream()).toList();
+        return cluster.oracle.newestImage().shards().stream()
+                .map(ShardImage::id)
+                .filter(id -> !isLost(id))
+                .flatMap(id -> firstMissing(id).stream())
+                .toList();
     }
 
     private Optional<String> firstMissing(int shardId) {
         long returns = 0;
         for (QueuedRecord record : records.inShard(shardId).values()) {
-            if (records.mayBlock(record)) { return Optional.empty(); }
+            if (records.mayBlock(record)) {
+                return Optional.empty();
+            }
             boolean finished = record.deadLetters > 0 || (record.accepts > 0 && !record.mustFail);
             if (!finished && record.required && records.isVisible(record) && !records.mayBeDeleted(record)) {
-                return Optional.of(record.accepts > 0 ? "the dead letter of " + record + ", because " + ORDERED : FINISHED + record);
+                return Optional.of(
+                        record.accepts > 0
+                                ? "the dead letter of " + record + ", because " + ORDERED
+                                : FINISHED + record);
             }
-            returns += record.redrives > record.returns && records.mayBeDeleted(record) ? record.redrives : record.returns;
+            returns +=
+                    record.redrives > record.returns && records.mayBeDeleted(record) ? record.redrives : record.returns;
         }
-        return returns < redriven.getOrDefault(shardId, 0L) ? Optional.of("the redriven records of shard " + shardId) : Optional.empty();
+        return returns < redriven.getOrDefault(shardId, 0L)
+                ? Optional.of("the redriven records of shard " + shardId)
+                : Optional.empty();
     }
 
-    private Call completed(Call call) { return new Call(call.shardId(), call.leaderEpoch(), cluster.timeline.steps(), call.clockMs()); }
+    /** Returns whether a fetch must observe a result. Only an unordered queue can still deliver on a deposed leader. */
+    private boolean follows(Call fetch, Call result) {
+        return result != null
+                && fetch.step() > result.step()
+                && (records.ordering() != QueueOrdering.NONE || fetch.leaderEpoch() >= result.leaderEpoch());
+    }
+
+    private Call completed(Call call) {
+        return new Call(call.shardId(), call.leaderEpoch(), cluster.timeline.steps(), call.clockMs());
+    }
 
     /** Returns whether an unclean election lost entries of a shard or of the dead-letter topic. */
     private boolean isLost(int shardId) {
-        TopicImage deadLetters = cluster.oracle.newestImage().topic(QueueWorkload.DEAD_LETTER_TOPIC).orElseThrow();
-        return cluster.oracle.shard(shardId).lost() || cluster.oracle.shard(deadLetters.shardOf(0)).lost();
+        TopicImage deadLetters = cluster.oracle
+                .newestImage()
+                .topic(QueueWorkload.DEAD_LETTER_TOPIC)
+                .orElseThrow();
+        return cluster.oracle.shard(shardId).lost()
+                || cluster.oracle.shard(deadLetters.shardOf(0)).lost();
     }
 }

@@ -1,7 +1,8 @@
 package io.braid.simulation;
 
-import io.braid.protocol.message.ShareExtensions;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.braid.protocol.message.ShareExtensions;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 
@@ -40,13 +41,19 @@ final class QueuedRecord {
 
     /** Returns the time in the delay header, 0 without a header, or the maximum for a malformed header. */
     long dueMs() {
-        if (stored.headers().length == 0) { return 0; }
+        if (stored.headers().length == 0) {
+            return 0;
+        }
         Header header = stored.headers()[0];
         String value = new String(header.value(), UTF_8);
-        if (value.equals(QueueWorkload.MALFORMED_DELAY)) { return Long.MAX_VALUE; }
+        if (value.equals(QueueWorkload.MALFORMED_DELAY)) {
+            return Long.MAX_VALUE;
+        }
         return Long.parseLong(value) + (header.key().equals(ShareExtensions.DELIVER_AFTER) ? stored.timestamp() : 0);
     }
 
     @Override
-    public String toString() { return "offset " + stored.offset() + " of " + batch; }
+    public String toString() {
+        return "offset " + stored.offset() + " of " + batch;
+    }
 }

@@ -1,14 +1,14 @@
 package io.braid.simulation;
 
+import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.QueueSettings;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import java.util.NavigableMap;
-import io.braid.broker.config.QueueSettings;
 import java.util.TreeMap;
-
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Derives the contents of the share group's queues from the committed logs. */
@@ -22,6 +22,7 @@ final class QueuedRecords {
     private final Map<Partition, TreeMap<Long, QueuedRecord>> byPartition = new HashMap<>();
     /** By shard and view offset. */
     private final Map<Integer, TreeMap<Long, QueuedRecord>> byShard = new TreeMap<>();
+
     private final Map<PartitionKey, QueuedRecord> newest = new HashMap<>();
 
     QueuedRecords(SimCluster cluster, QueueSettings settings, boolean view) {
@@ -31,47 +32,67 @@ final class QueuedRecords {
     }
 
     void onCommitted(int shardId, String topic, LogEntry batch) {
-        if (!QueueWorkload.consumes(topic, view) || BatchHeader.isControl(batch.payload(), 0)) { return; }
+        if (!QueueWorkload.consumes(topic, view) || BatchHeader.isControl(batch.payload(), 0)) {
+            return;
+        }
         Partition partition = batch.topicPartition();
-        long viewOffset = Lsns.offsets(cluster.oracle.shard(shardId).committed()).of(batch.lsn());
-        for (Record stored : MemoryRecords.readableRecords(batch.payload().duplicate()).records()) {
+        long viewOffset =
+                Lsns.offsets(cluster.oracle.shard(shardId).committed()).of(batch.lsn());
+        for (Record stored :
+                MemoryRecords.readableRecords(batch.payload().duplicate()).records()) {
             QueuedRecord record = new QueuedRecord(batch, stored);
             Map.Entry<Long, QueuedRecord> previous = (view ? inShard(shardId) : of(partition)).lastEntry();
-            record.required = settings.startAgeMs() == QueueSettings.EARLIEST || (previous != null && previous.getValue().required);
+            record.required = settings.startAgeMs() == QueueSettings.EARLIEST
+                    || (previous != null && previous.getValue().required);
             QueuedRecord samePartition = newest.put(new PartitionKey(partition, null), record);
-            QueuedRecord sameKey = stored.hasKey() ? newest.put(new PartitionKey(partition, stored.key()), record) : null;
-            record.predecessor = switch (settings.ordering().resolve(view)) {
+            QueuedRecord sameKey =
+                    stored.hasKey() ? newest.put(new PartitionKey(partition, stored.key()), record) : null;
+            record.predecessor = switch (ordering()) {
                 case KEY -> sameKey;
                 case PARTITION -> samePartition;
                 default -> null;
             };
-            if (sameKey != null && topic.equals(CompactionWorkload.TOPIC)) { sameKey.superseded = true; }
+            if (sameKey != null && topic.equals(CompactionWorkload.TOPIC)) {
+                sameKey.superseded = true;
+            }
             of(partition).put(stored.offset(), record);
             inShard(shardId).put(viewOffset + stored.offset() - batch.offset(), record);
         }
     }
 
+    QueueOrdering ordering() {
+        return settings.ordering().resolve(view);
+    }
+
     /** Returns the records of a partition of a topic or view, by offset. */
     NavigableMap<Long, QueuedRecord> of(Partition partition) {
         return cluster.oracle.topic(partition.topicId()).isView()
-                ? inShard(cluster.oracle.shardIdOf(partition)) : byPartition.computeIfAbsent(partition, any -> new TreeMap<>());
+                ? inShard(cluster.oracle.shardIdOf(partition))
+                : byPartition.computeIfAbsent(partition, any -> new TreeMap<>());
     }
 
-    NavigableMap<Long, QueuedRecord> inShard(int shardId) { return byShard.computeIfAbsent(shardId, any -> new TreeMap<>()); }
+    NavigableMap<Long, QueuedRecord> inShard(int shardId) {
+        return byShard.computeIfAbsent(shardId, any -> new TreeMap<>());
+    }
 
     /** Returns whether the group's isolation level shows a record. */
-    boolean isVisible(QueuedRecord record) { return !settings.readCommitted() || isCommitted(record); }
+    boolean isVisible(QueuedRecord record) {
+        return !settings.readCommitted() || isCommitted(record);
+    }
 
     private boolean isCommitted(QueuedRecord record) {
-        return !BatchHeader.isTransactional(record.batch.payload(), 0) || cluster.oracle.transactions().outcome(record.batch).orElse(false);
+        return !BatchHeader.isTransactional(record.batch.payload(), 0)
+                || cluster.oracle.transactions().outcome(record.batch).orElse(false);
     }
 
     /** Returns whether retention, compaction or a deletion may have removed a record. */
     boolean mayBeDeleted(QueuedRecord record) {
         Partition partition = record.batch.topicPartition();
-        return record.superseded || cluster.oracle.deleted(partition.topicId())
+        return record.superseded
+                || cluster.oracle.deleted(partition.topicId())
                 || record.stored.offset() < cluster.oracle.shardOf(partition).logStart(partition)
-                || (!isCommitted(record) && cluster.oracle.topic(partition.topicId()).name().equals(CompactionWorkload.TOPIC));
+                || (!isCommitted(record)
+                        && cluster.oracle.topic(partition.topicId()).name().equals(CompactionWorkload.TOPIC));
     }
 
     /** Returns whether a transaction that never ends may stop the queues of a shard at a record. */

@@ -154,7 +154,8 @@ final class SimBroker extends SimProcess {
             shards.values().forEach(shard -> shard.deletions().deleteTopic(deleted.id(), clock.wallMs()));
         }
         followed = image;
-        transactions.apply(image); cluster.workloads().forEach(workload -> workload.onImage(this, image));
+        transactions.apply(image);
+        cluster.workloads().forEach(workload -> workload.onImage(this, image));
     }
 
     /** Drops a replica that is no longer assigned here, including files left by an earlier process. */

@@ -1,6 +1,5 @@
 package io.braid.simulation;
 
-import java.util.function.LongSupplier;
 import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -9,18 +8,21 @@ import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Stores a coordinator's topic in a broker's simulated shards, as ShardCoordinatorLog does in real shards. */
 final class SimCoordinatorLog implements CoordinatorLog {
     private final SimCluster cluster;
     private final SimBroker broker;
-    private final TopicImage topic; private final LongSupplier clockMs;
+    private final TopicImage topic;
+    private final LongSupplier clockMs;
 
     SimCoordinatorLog(SimCluster cluster, SimBroker broker, TopicImage topic, LongSupplier clockMs) {
         this.cluster = cluster;
         this.broker = broker;
-        this.topic = topic; this.clockMs = clockMs;
+        this.topic = topic;
+        this.clockMs = clockMs;
     }
 
     private SimShard shard(int partition) {
@@ -83,8 +85,7 @@ final class SimCoordinatorLog implements CoordinatorLog {
                 .filter(entry -> entry.isBatchOf(wanted))
                 .map(LogEntry::payload)
                 .toList();
-        List<ByteBuffer> batches =
-                cluster.bugs.decisions(topic.name(), stored);
+        List<ByteBuffer> batches = cluster.bugs.decisions(topic.name(), stored);
         ByteBuffer all = ByteBuffer.allocate(
                 batches.stream().mapToInt(ByteBuffer::remaining).sum());
         batches.forEach(batch -> all.put(batch.duplicate()));

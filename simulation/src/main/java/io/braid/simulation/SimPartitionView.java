@@ -1,14 +1,14 @@
 package io.braid.simulation;
 
-import java.util.ArrayList;
-import io.netty.buffer.ByteBufAllocator;
 import io.braid.log.read.EpochEnd;
-import io.braid.protocol.records.FetchedRecords;
-import java.util.List;
 import io.braid.log.read.OffsetAndTimestamp;
-import java.util.Optional;
 import io.braid.log.read.ReadableRecords;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** A snapshot of one partition of a simulated shard, as compaction left it. Supports only reads by offset. */
 record SimPartitionView(List<LogEntry> batches, long logStartOffset, long nextOffset) implements ReadableRecords {
@@ -22,14 +22,20 @@ record SimPartitionView(List<LogEntry> batches, long logStartOffset, long nextOf
                 store.disk().compacted().current(entry).ifPresent(batches::add);
             }
         }
-        return new SimPartitionView(batches, store.partitions().logStartOffset(row), store.partitions().nextOffset(row));
+        return new SimPartitionView(
+                batches,
+                store.partitions().logStartOffset(row),
+                store.partitions().nextOffset(row));
     }
 
     @Override
-    public boolean hot(long offset) { return offset >= nextOffset - HOT_OFFSETS; }
+    public boolean hot(long offset) {
+        return offset >= nextOffset - HOT_OFFSETS;
+    }
 
     @Override
-    public FetchedRecords read(long offset, int maxBytes, boolean atLeastOneBatch, long endOffset, ByteBufAllocator alloc) {
+    public FetchedRecords read(
+            long offset, int maxBytes, boolean atLeastOneBatch, long endOffset, ByteBufAllocator alloc) {
         List<FetchedRecords.Part> parts = new ArrayList<>();
         int bytes = 0;
         for (LogEntry batch : batches) {
@@ -44,22 +50,34 @@ record SimPartitionView(List<LogEntry> batches, long logStartOffset, long nextOf
     }
 
     @Override
-    public boolean hasMoreThan(long sizeBytes, long offset, long endOffset) { throw unsupported(); }
+    public boolean hasMoreThan(long sizeBytes, long offset, long endOffset) {
+        throw unsupported();
+    }
 
     @Override
-    public long endOffsetOf(long sizeBytes, long offset) { throw unsupported(); }
+    public long endOffsetOf(long sizeBytes, long offset) {
+        throw unsupported();
+    }
 
     @Override
-    public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) { throw unsupported(); }
+    public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) {
+        throw unsupported();
+    }
 
     @Override
-    public Optional<OffsetAndTimestamp> maxTimestamp(long endOffset) { throw unsupported(); }
+    public Optional<OffsetAndTimestamp> maxTimestamp(long endOffset) {
+        throw unsupported();
+    }
 
     @Override
-    public EpochEnd endOfEpoch(int leaderEpoch) { throw unsupported(); }
+    public EpochEnd endOfEpoch(int leaderEpoch) {
+        throw unsupported();
+    }
 
     @Override
-    public int leaderEpochAt(long offset) { throw unsupported(); }
+    public int leaderEpochAt(long offset) {
+        throw unsupported();
+    }
 
     private static UnsupportedOperationException unsupported() {
         return new UnsupportedOperationException("simulated queues read only by offset");

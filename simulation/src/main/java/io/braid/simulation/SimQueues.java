@@ -1,25 +1,25 @@
 package io.braid.simulation;
 
-import io.braid.broker.share.Acknowledgement;
-import io.braid.image.ClusterImage;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorMemory;
-import org.apache.kafka.common.protocol.Errors;
+import io.braid.broker.queue.QueueService;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.SteadyClock;
+import io.braid.broker.share.Acknowledgement;
+import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueEvents;
+import io.braid.broker.share.QueueId;
+import io.braid.broker.share.QueueWaiter;
+import io.braid.image.ClusterImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import io.braid.broker.share.QueueDelivery;
-import io.braid.broker.share.QueueEvents;
-import io.braid.broker.share.QueueId;
-import io.braid.broker.config.QueueSettings;
-import io.braid.broker.share.QueueWaiter;
 import java.util.Set;
-import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SteadyClock;
-import io.braid.broker.queue.QueueService;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Runs the production {@link QueueService} in a broker's process, and reports its inputs and outputs to the oracle. */
 final class SimQueues {
@@ -43,11 +43,20 @@ final class SimQueues {
         this.clock = new SteadyClock(broker.clock::wallMs, broker.clock::nowNs);
         Events events = new Events();
         this.service = new QueueService(new QueueService.Node(
-                broker.id(), broker.session()::image,
+                broker.id(),
+                broker.session()::image,
                 (topic, shardId) -> new SimCoordinatorLog(cluster, broker, topic, () -> leaderClockMs(shardId)),
-                this::read, this::inBackground, timer, clock::nowMs,
-                CoordinatorMemory.of(SimTransactions.CONFIG, cluster.chance.percent(25) ? SMALL_HEAP_BYTES : LARGE_HEAP_BYTES),
-                (image, group) -> settings, topic -> -1, new SimDeadLetterTopics(cluster, broker, oracle), events, events));
+                this::read,
+                this::inBackground,
+                timer,
+                clock::nowMs,
+                CoordinatorMemory.of(
+                        SimTransactions.CONFIG, cluster.chance.percent(25) ? SMALL_HEAP_BYTES : LARGE_HEAP_BYTES),
+                (image, group) -> settings,
+                topic -> -1,
+                new SimDeadLetterTopics(cluster, broker, oracle),
+                events,
+                events));
     }
 
     private long leaderClockMs(int shardId) {
@@ -67,20 +76,34 @@ final class SimQueues {
 
     /** Reads are fast after the faults, because an ordered queue needs one read per record to finish its backlog. */
     private void inBackground(Runnable task) {
-        if (!cluster.healed() && cluster.chance.percent(30)) { broker.inBackground(task); } else { broker.submit(task); }
+        if (!cluster.healed() && cluster.chance.percent(30)) {
+            broker.inBackground(task);
+        } else {
+            broker.submit(task);
+        }
     }
 
-    void apply(ClusterImage image) { service.apply(image); }
+    void apply(ClusterImage image) {
+        service.apply(image);
+    }
 
-    void tick() { timer.poll(clock.nowMs()); }
+    void tick() {
+        timer.poll(clock.nowMs());
+    }
 
     void onCommitted(int shardId, LogEntry entry) {
         SimReads snapshots = reads.get(broker.shard(shardId));
-        if (snapshots != null) { snapshots.onCommitted(entry); }
+        if (snapshots != null) {
+            snapshots.onCommitted(entry);
+        }
     }
 
     /** Responds with deliveries whose records are already released. */
-    void fetch(int shardId, QueueDelivery.Demand demand, List<? extends QueueWaiter> waiters, Consumer<List<QueueDelivery.Delivery>> respond) {
+    void fetch(
+            int shardId,
+            QueueDelivery.Demand demand,
+            List<? extends QueueWaiter> waiters,
+            Consumer<List<QueueDelivery.Delivery>> respond) {
         QueueOracle.Call call = startCall(shardId);
         whenDone(service.fetch(shardId, demand, waiters), deliveries -> {
             for (int i = 0; i < deliveries.size(); i++) {
@@ -95,7 +118,15 @@ final class SimQueues {
         QueueOracle.Call call = startCall(cluster.oracle.shardIdOf(partition));
         Consumer<Errors> onResult = oracle.onAcknowledge(call, partition, acknowledgements);
         QueueId id = queueOf(partition);
-        whenDone(service.acknowledge(call.shardId(), member, Map.of(id, acknowledgements.stream().map(cluster.bugs::acknowledgement).toList())),
+        whenDone(
+                service.acknowledge(
+                        call.shardId(),
+                        member,
+                        Map.of(
+                                id,
+                                acknowledgements.stream()
+                                        .map(cluster.bugs::acknowledgement)
+                                        .toList())),
                 errors -> onResult.accept(errors.get(id)));
     }
 
@@ -110,17 +141,23 @@ final class SimQueues {
 
     private QueueOracle.Call startCall(int shardId) {
         SimShard shard = broker.shard(shardId);
-        return new QueueOracle.Call(shardId, shard == null ? -1 : shard.replica().leaderEpoch(), cluster.timeline.steps(), clock.nowMs());
+        return new QueueOracle.Call(
+                shardId, shard == null ? -1 : shard.replica().leaderEpoch(), cluster.timeline.steps(), clock.nowMs());
     }
 
     /** Fails the run on any exception, which the future would otherwise swallow. */
     private <T> void whenDone(CompletableFuture<T> future, Consumer<T> then) {
-        var unused = future.whenComplete((result, thrown) -> cluster.timeline.guarded(() -> then.accept(future.join())));
+        var unused =
+                future.whenComplete((result, thrown) -> cluster.timeline.guarded(() -> then.accept(future.join())));
     }
 
-    static QueueId queueOf(Partition partition) { return new QueueId(QueueWorkload.GROUP, partition.topicId(), partition.index()); }
+    static QueueId queueOf(Partition partition) {
+        return new QueueId(QueueWorkload.GROUP, partition.topicId(), partition.index());
+    }
 
-    static Partition partitionOf(QueueId queue) { return new Partition(queue.topicId(), queue.partition()); }
+    static Partition partitionOf(QueueId queue) {
+        return new Partition(queue.topicId(), queue.partition());
+    }
 
     private final class Events implements QueueEvents, CoordinatorEvents {
         @Override
@@ -130,10 +167,16 @@ final class SimQueues {
 
         @Override
         public void loaded(long records, long millis) {
-            if (records > 0) { cluster.tally.count("queues restored"); }
+            if (records > 0) {
+                cluster.tally.count("queues restored");
+            }
         }
 
         @Override
-        public void failed(RuntimeException reason) { cluster.timeline.guarded(() -> { throw reason; }); }
+        public void failed(RuntimeException reason) {
+            cluster.timeline.guarded(() -> {
+                throw reason;
+            });
+        }
     }
 }

@@ -1,15 +1,12 @@
 package io.braid.simulation;
 
-import io.braid.broker.shard.replica.CommitListener;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.function.Predicate;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
+import io.braid.broker.shard.replica.CommitListener;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.broker.shard.replica.ShardReplica;
@@ -25,10 +22,13 @@ import io.braid.log.read.SegmentSpan;
 import io.braid.log.table.AbortedRanges;
 import io.braid.log.table.EpochTable;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -37,7 +37,7 @@ final class SimReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final SimShard shard;
     private final ShardReplica replica;
     private final Map<FetchInterest, Predicate<LogEntry>> interests = new LinkedHashMap<>();
-private ViewMarks marks;
+    private ViewMarks marks;
     private int marksEpoch = -2;
 
     SimReads(SimShard shard) {
@@ -54,16 +54,25 @@ private ViewMarks marks;
             FetchInterest interest,
             ColdPartitions cold,
             Consumer<PartitionSnapshot> receiver) {
-        if (interest != null) { interests.put(interest, entry -> entry.isBatchOf(new Partition(topicId, partition))); }
-receiver.accept(of(topicId, partition));
+        if (interest != null) {
+            interests.put(interest, entry -> entry.isBatchOf(new Partition(topicId, partition)));
+        }
+        receiver.accept(of(topicId, partition));
     }
 
-@Override
-public void remove(Uuid topicId, int partition, FetchInterest interest) { interests.remove(interest); }
+    @Override
+    public void remove(Uuid topicId, int partition, FetchInterest interest) {
+        interests.remove(interest);
+    }
 
-/** Signals the readers that wait for an entry. */
-void onCommitted(LogEntry entry) { interests.forEach((interest, wanted) -> { if (wanted.test(entry)) { interest.onData(CommitListener.ENOUGH_BYTES); } }); }
-
+    /** Signals the readers that wait for an entry. */
+    void onCommitted(LogEntry entry) {
+        interests.forEach((interest, wanted) -> {
+            if (wanted.test(entry)) {
+                interest.onData(CommitListener.ENOUGH_BYTES);
+            }
+        });
+    }
 
     private PartitionSnapshot of(Uuid topicId, int partition) {
         int row = replica.find(topicId, partition);
@@ -74,7 +83,8 @@ void onCommitted(LogEntry entry) { interests.forEach((interest, wanted) -> { if 
                 replica.logStartOffset(row),
                 replica.highWatermark(row),
                 replica.lastStableOffset(row),
-                shard.store().transactions().aborted(row), Optional.of(SimPartitionView.of(shard.store(), new Partition(topicId, partition), row)));
+                shard.store().transactions().aborted(row),
+                Optional.of(SimPartitionView.of(shard.store(), new Partition(topicId, partition), row)));
     }
 
     @Override
@@ -87,8 +97,10 @@ void onCommitted(LogEntry entry) { interests.forEach((interest, wanted) -> { if 
         if (!replica.leads()) {
             return of(topicId, 0);
         }
-        if (interest != null) { interests.put(interest, LogEntry::isBatch); }
-SimStore store = shard.store();
+        if (interest != null) {
+            interests.put(interest, LogEntry::isBatch);
+        }
+        SimStore store = shard.store();
         Entries entries = new Entries(List.copyOf(store.entries()));
         LogStarts starts = entries.offsets().lsn(fromOffset) >= replica.logStartsTakenBelow()
                 ? LogStarts.ZERO

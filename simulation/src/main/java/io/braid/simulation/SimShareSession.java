@@ -1,16 +1,16 @@
 package io.braid.simulation;
 
 import io.braid.broker.share.AcquiredRange;
-import java.util.function.Consumer;
-import org.apache.kafka.common.protocol.Errors;
+import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueId;
+import io.braid.broker.share.QueueWaiter;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import io.braid.broker.share.QueueDelivery;
-import io.braid.broker.share.QueueId;
-import io.braid.broker.share.QueueWaiter;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
 
 /** A broker's share session. It fetches an empty queue again only after that queue wakes it, so a lost wakeup stalls the run. */
 final class SimShareSession {
@@ -42,10 +42,14 @@ final class SimShareSession {
         }
 
         @Override
-        public QueueId queue() { return SimQueues.queueOf(partition); }
+        public QueueId queue() {
+            return SimQueues.queueOf(partition);
+        }
 
         @Override
-        public boolean wake() { return waiters.containsValue(this) && ready.add(this) && resume(); }
+        public boolean wake() {
+            return waiters.containsValue(this) && ready.add(this) && resume();
+        }
     }
 
     SimShareSession(SimCluster cluster, SimBroker broker, SimQueues queues) {
@@ -70,7 +74,9 @@ final class SimShareSession {
     }
 
     /** Releases the member's records. */
-    void close() { keepOnly(List.of(), true); }
+    void close() {
+        keepOnly(List.of(), true);
+    }
 
     private void keepOnly(List<Partition> partitions, boolean release) {
         for (Waiter waiter : List.copyOf(waiters.values())) {
@@ -83,7 +89,9 @@ final class SimShareSession {
     }
 
     private boolean resume() {
-        if (!parked) { return false; }
+        if (!parked) {
+            return false;
+        }
         parked = false;
         broker.submit(this::fetchNextShard);
         return true;
@@ -96,7 +104,8 @@ final class SimShareSession {
             parked = true;
         } else {
             int shardId = ready.iterator().next().shardId;
-            List<Waiter> fetched = ready.stream().filter(waiter -> waiter.shardId == shardId).toList();
+            List<Waiter> fetched =
+                    ready.stream().filter(waiter -> waiter.shardId == shardId).toList();
             fetched.forEach(ready::remove);
             queues.fetch(shardId, demand, fetched, deliveries -> onFetched(fetched, deliveries));
         }
@@ -108,10 +117,18 @@ final class SimShareSession {
         for (int i = fetched.size() - 1; i >= 0; i--) { // The last queue comes first next time.
             QueueDelivery.Delivery delivery = deliveries.get(i);
             failed |= delivery.error() != Errors.NONE;
-            if (delivery.availability() == QueueDelivery.Availability.READY) { fetched.get(i).wake(); }
-            if (!delivery.acquired().isEmpty()) { acquired.put(fetched.get(i).partition, delivery.acquired()); }
+            if (delivery.availability() == QueueDelivery.Availability.READY) {
+                fetched.get(i).wake();
+            }
+            if (!delivery.acquired().isEmpty()) {
+                acquired.put(fetched.get(i).partition, delivery.acquired());
+            }
         }
-        if (failed || !acquired.isEmpty()) { complete(new Response(acquired, failed)); } else { fetchNextShard(); }
+        if (failed || !acquired.isEmpty()) {
+            complete(new Response(acquired, failed));
+        } else {
+            fetchNextShard();
+        }
     }
 
     private void complete(Response response) {

@@ -1,7 +1,7 @@
 package io.braid.simulation;
 
-import java.util.ArrayList;
 import io.braid.broker.coordinator.CoordinatorTimer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -10,12 +10,18 @@ final class SimTimer implements CoordinatorTimer {
     private final SimBroker broker;
     private final List<LongConsumer> repeated = new ArrayList<>();
 
-    SimTimer(SimBroker broker) { this.broker = broker; }
+    SimTimer(SimBroker broker) {
+        this.broker = broker;
+    }
 
     @Override
-    public void every(long ms, LongConsumer task) { repeated.add(task); }
+    public void every(long ms, LongConsumer task) {
+        repeated.add(task);
+    }
 
-    void poll(long nowMs) { repeated.forEach(task -> task.accept(nowMs)); }
+    void poll(long nowMs) {
+        repeated.forEach(task -> task.accept(nowMs));
+    }
 
     @Override
     public Runnable after(long ms, Runnable task) {
@@ -25,5 +31,7 @@ final class SimTimer implements CoordinatorTimer {
     }
 
     @Override
-    public void close() { repeated.clear(); }
+    public void close() {
+        repeated.clear();
+    }
 }

@@ -4,7 +4,6 @@ import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.coordinator.CoordinatorMemory;
-import io.braid.broker.coordinator.CoordinatorTimer;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.GroupEvents;
@@ -29,7 +28,6 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.log.state.StateBudget;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -66,7 +63,8 @@ final class SimTransactions {
 
     SimTransactions(SimCluster cluster, SimBroker broker) {
         this.cluster = cluster;
-        this.broker = broker; this.timer = new SimTimer(broker);
+        this.broker = broker;
+        this.timer = new SimTimer(broker);
 
         this.protocols = new StreamsProtocol(
                 new ServerAssignedProtocol(ConsumerGroupConfig.of(CONFIG, broker.id())), StreamsWorkload.CONFIG);

@@ -1,8 +1,8 @@
 package io.braid.simulation;
 
-import io.braid.image.ClusterImage;
 import io.braid.controller.Command;
 import io.braid.controller.NewTopic;
+import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import java.util.List;
 
@@ -28,9 +28,9 @@ interface Workload {
     default void tick(SimBroker broker) {}
 
     /** Runs on a broker after its shards have applied a metadata image. */
-default void onImage(SimBroker broker, ClusterImage image) {}
+    default void onImage(SimBroker broker, ClusterImage image) {}
 
-/** Reports a committed metadata record and the command that caused it. */
+    /** Reports a committed metadata record and the command that caused it. */
     default void onMetadata(Command command, MetadataRecord record) {}
 
     /** Reports a committed log entry, once and in log order. */

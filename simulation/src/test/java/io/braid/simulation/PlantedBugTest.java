@@ -21,17 +21,35 @@ class PlantedBugTest {
     private static final Set<Bug> ABOUT_MIRRORING = Set.of(Bug.COPIED_PRODUCERS_REMEMBERED, Bug.FOREIGN_LEADER_EPOCH);
 
     /** The bugs of queues, and the check that must detect each of them. */
-private static final Map<Bug, String> ABOUT_QUEUES = Map.of(Bug.RELEASE_DISCARDS_RECORD, QueueOracle.FINISHED, Bug.ACKNOWLEDGMENT_FORGOTTEN, QueueOracle.NEVER_UNDONE, Bug.QUEUE_IGNORES_KEYS, QueueOracle.ORDERED, Bug.QUEUE_IGNORES_DELAYS, QueueOracle.NEVER_EARLY, Bug.QUEUE_IGNORES_ISOLATION, QueueOracle.INTACT, Bug.DEAD_LETTERS_WITH_NEW_PRODUCER, QueueOracle.DEAD_LETTERED_ONCE);
+    private static final Map<Bug, String> ABOUT_QUEUES = Map.of(
+            Bug.RELEASE_DISCARDS_RECORD,
+            QueueOracle.FINISHED,
+            Bug.ACKNOWLEDGMENT_FORGOTTEN,
+            QueueOracle.NEVER_UNDONE,
+            Bug.QUEUE_IGNORES_KEYS,
+            QueueOracle.ORDERED,
+            Bug.QUEUE_IGNORES_DELAYS,
+            QueueOracle.NEVER_EARLY,
+            Bug.QUEUE_IGNORES_ISOLATION,
+            QueueOracle.INTACT,
+            Bug.DEAD_LETTERS_WITH_NEW_PRODUCER,
+            QueueOracle.DEAD_LETTERED_ONCE);
 
-/**
+    /**
      * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
      * have made them ineffective.
      */
     private static final Map<Bug, Long> CAUGHT = Map.of(
-            Bug.SAME_EPOCH_WITHOUT_REPLICA, 13L,
-            Bug.DEAD_INCARNATION_FETCH, 454L,
-            Bug.METADATA_BEHIND_EPOCH, 753L,
-            Bug.MARKER_LOST_AT_FAILOVER, 408L);
+            Bug.SAME_EPOCH_WITHOUT_REPLICA,
+            13L,
+            Bug.DEAD_INCARNATION_FETCH,
+            486L,
+            Bug.METADATA_BEHIND_EPOCH,
+            376L,
+            Bug.MARKER_LOST_AT_FAILOVER,
+            422L,
+            Bug.ACKNOWLEDGMENT_FORGOTTEN,
+            750L);
 
     @ParameterizedTest
     @EnumSource(
@@ -55,13 +73,18 @@ private static final Map<Bug, String> ABOUT_QUEUES = Map.of(Bug.RELEASE_DISCARDS
                 .contains("--bug " + bug.option());
     }
 
-    private static boolean detects(Simulation.Outcome outcome, Bug bug) { return outcome.violation() != null && outcome.violation().getMessage().contains(ABOUT_QUEUES.getOrDefault(bug, "")); }
+    private static boolean detects(Simulation.Outcome outcome, Bug bug) {
+        return outcome.violation() != null
+                && outcome.violation().getMessage().contains(ABOUT_QUEUES.getOrDefault(bug, ""));
+    }
 
-private static Simulation.Outcome run(long seed, Bug bug) {
+    private static Simulation.Outcome run(long seed, Bug bug) {
         // Without the load of the other features, the same number of events holds more faults.
         Set<Feature> features = ABOUT_TRANSACTIONS.contains(bug)
                 ? Set.of(Feature.TRANSACTIONS)
-                : ABOUT_MIRRORING.contains(bug) ? Set.of(Feature.MIRRORING) : ABOUT_QUEUES.containsKey(bug) ? Set.of(Feature.QUEUES, Feature.TRANSACTIONS) : Set.of();
+                : ABOUT_MIRRORING.contains(bug)
+                        ? Set.of(Feature.MIRRORING)
+                        : ABOUT_QUEUES.containsKey(bug) ? Set.of(Feature.QUEUES, Feature.TRANSACTIONS) : Set.of();
         return new Simulation(seed, STEPS, features, bug, null).run();
     }
 }
