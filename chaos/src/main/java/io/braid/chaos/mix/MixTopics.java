@@ -62,9 +62,10 @@ final class MixTopics {
         rule(admin, EXPIRING, "segment.ms", RETENTION_MS / 2);
         rule(admin, EXPIRING, "num.partitions", 2);
         rule(admin, EXPIRING_LOG, "empty.topic.retention.ms", -1);
+        rule(admin, JOBS, "empty.topic.retention.ms", -1);
         rule(admin, INPUT, "empty.topic.retention.ms", -1);
         create(admin, topic(INPUT, Optional.of(INPUT_PARTITIONS)));
-        create(admin, topic(JOBS, Optional.of(3)).configs(Map.of("empty.topic.retention.ms", "-1")));
+        create(admin, topic(JOBS, Optional.of(3)));
         create(admin, topic(KEPT_LOG, Optional.of(4)));
         create(admin, topic(EXPIRING_LOG, Optional.of(16)));
         create(admin, topic(ALL_VIEW, Optional.empty()).configs(Map.of("view.of", PREFIX)));
