@@ -211,7 +211,9 @@ final class QueueOracle {
     }
 
     /** Identifies the records of a batch of dead letters with the sender's metadata, because topic names are reused. */
-    void onDeadLettersSent(ClusterImage image, ByteBuffer batch) {
+    void onDeadLettersSent(ClusterImage beforeRead, ClusterImage afterRead, ByteBuffer batch) {
+        // A view resolves its topics during the read, and any other queue before it.
+        ClusterImage image = records.isView() ? afterRead : beforeRead;
         List<QueuedRecord> failed = new ArrayList<>();
         for (Record letter : MemoryRecords.readableRecords(batch.duplicate()).records()) {
             Headers headers = new RecordHeaders(letter.headers());

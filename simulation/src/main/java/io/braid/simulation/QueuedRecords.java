@@ -60,6 +60,10 @@ final class QueuedRecords {
         }
     }
 
+    boolean isView() {
+        return view;
+    }
+
     QueueOrdering ordering() {
         return settings.ordering().resolve(view);
     }

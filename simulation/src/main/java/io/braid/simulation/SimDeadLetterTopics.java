@@ -7,6 +7,7 @@ import io.braid.image.TopicImage;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Produces a broker's dead letters over the simulated network, and loses some of the responses. */
@@ -16,12 +17,12 @@ final class SimDeadLetterTopics implements DeadLetterTopics {
 
     private final SimCluster cluster;
     private final SimBroker broker;
-    private final QueueOracle oracle;
+    private final Consumer<ByteBuffer> onSent;
 
-    SimDeadLetterTopics(SimCluster cluster, SimBroker broker, QueueOracle oracle) {
+    SimDeadLetterTopics(SimCluster cluster, SimBroker broker, Consumer<ByteBuffer> onSent) {
         this.cluster = cluster;
         this.broker = broker;
-        this.oracle = oracle;
+        this.onSent = onSent;
     }
 
     @Override
@@ -43,7 +44,7 @@ final class SimDeadLetterTopics implements DeadLetterTopics {
             return CompletableFuture.completedFuture(Errors.LEADER_NOT_AVAILABLE);
         }
         ByteBuffer batch = cluster.bugs.deadLetters(letters, cluster::nextProducerId);
-        cluster.timeline.guarded(() -> oracle.onDeadLettersSent(image, batch));
+        cluster.timeline.guarded(() -> onSent.accept(batch));
         ClientMessages.Produce request =
                 new ClientMessages.Produce(new Partition(topic.id(), partition), batch, Optional.empty());
         boolean lost = !cluster.healed() && cluster.chance.percent(LOST_RESPONSE_PERCENT);

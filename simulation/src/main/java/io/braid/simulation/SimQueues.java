@@ -35,6 +35,9 @@ final class SimQueues {
     private final QueueService service;
     private final Map<SimShard, SimReads> reads = new HashMap<>();
 
+    /** The metadata when the running background read was requested. */
+    private ClusterImage readImage = ClusterImage.EMPTY;
+
     SimQueues(SimCluster cluster, SimBroker broker, QueueSettings settings, QueueOracle oracle) {
         this.cluster = cluster;
         this.broker = broker;
@@ -54,7 +57,11 @@ final class SimQueues {
                         SimTransactions.CONFIG, cluster.chance.percent(25) ? SMALL_HEAP_BYTES : LARGE_HEAP_BYTES),
                 (image, group) -> settings,
                 topic -> -1,
-                new SimDeadLetterTopics(cluster, broker, oracle),
+                new SimDeadLetterTopics(
+                        cluster,
+                        broker,
+                        batch -> oracle.onDeadLettersSent(
+                                readImage, broker.session().image(), batch)),
                 events,
                 events));
     }
@@ -75,7 +82,12 @@ final class SimQueues {
     }
 
     /** Reads are fast after the faults, because an ordered queue needs one read per record to finish its backlog. */
-    private void inBackground(Runnable task) {
+    private void inBackground(Runnable read) {
+        ClusterImage image = broker.session().image();
+        Runnable task = () -> {
+            readImage = image;
+            read.run();
+        };
         if (!cluster.healed() && cluster.chance.percent(30)) {
             broker.inBackground(task);
         } else {
