@@ -161,7 +161,7 @@ public final class QueueCommand extends QueueBenchmark {
                 workers.start(node, admin, size, properties);
                 load.atRate(workers, rate, 1); // opens every session
                 // The node's warm-up did not run the code for ordering.
-                load.drain(workers, node.pids(), ordered ? Math.max(1, warmUp / 4) : 1);
+                load.drain(workers, node.pids(), ordered ? Math.max(1, warmUp) : 1);
                 QueueLoad.Drained drained = load.drain(workers, node.pids(), duration);
                 load.atRate(workers, rate, 1);
                 UsageWindow window = UsageWindow.start(node.pids());

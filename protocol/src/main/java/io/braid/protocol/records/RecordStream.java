@@ -138,7 +138,12 @@ public final class RecordStream implements AutoCloseable {
     }
 
     public void skip(int bytes) throws IOException {
-        transfer(bytes, piece -> {});
+        if (bytes <= window.remaining()) {
+            consume(bytes);
+            window.position(window.position() + bytes);
+        } else {
+            transfer(bytes, piece -> {});
+        }
     }
 
     /** Reads the next bytes of the record into the start of an array. */

@@ -11,7 +11,6 @@ import io.braid.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -120,7 +119,7 @@ final class DeadLetters extends Stored {
             records += range.count();
             bytes += range.count() * letterBytes;
         }
-        intent.sort(Comparator.comparingLong(range -> range.first));
+        intent.sort(RecordRange.BY_OFFSET);
         changes.put(this);
         queue.requireWrite();
         send();

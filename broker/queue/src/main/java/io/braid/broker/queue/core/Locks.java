@@ -5,12 +5,11 @@ import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueEvents;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 
 /** Gives ready records to members, and applies their outcomes. Owned by the shard thread. */
@@ -18,7 +17,9 @@ final class Locks {
     /** The number of records in one turn of a tenant, if others are waiting. */
     private static final int TURN_RECORDS = 16;
 
-    private final Map<String, Set<RecordRange>> byMember = new LinkedHashMap<>();
+    /** Each member's locked ranges, ascending and never empty. */
+    private final Map<String, List<RecordRange>> byMember = new LinkedHashMap<>();
+
     private final ShareQueue queue;
     private final Unfinished unfinished;
     private int records;
@@ -79,7 +80,7 @@ final class Locks {
             if (count < range.count()) {
                 unfinished.tenants.addReady(unfinished.ranges.split(range, range.first + count));
             }
-            lock(range, allowance.demand.member());
+            lock(range);
             allowance.spend(range);
             taken.add(range);
             total += count;
@@ -88,6 +89,12 @@ final class Locks {
             range.cohort = range.deliveries == 0 || range.cohort == 0 ? total : range.cohort;
         }
         queue.count(QueueEvents.Kind.DELIVERED, total);
+        taken.sort(RecordRange.BY_OFFSET);
+        if (!taken.isEmpty()) {
+            List<RecordRange> held = byMember.computeIfAbsent(allowance.demand.member(), any -> new ArrayList<>());
+            held.addAll(taken);
+            held.sort(RecordRange.BY_OFFSET);
+        }
         return merge(taken);
     }
 
@@ -107,7 +114,7 @@ final class Locks {
     }
 
     private static List<AcquiredRange> merge(List<RecordRange> taken) {
-        taken.sort((a, b) -> Long.compare(a.first, b.first));
+
         List<AcquiredRange> merged = new ArrayList<>();
         int start = 0;
         for (int i = 1; i <= taken.size(); i++) {
@@ -122,10 +129,9 @@ final class Locks {
         return merged;
     }
 
-    private void lock(RecordRange range, String member) {
+    private void lock(RecordRange range) {
         range.state = RecordRange.State.ACQUIRED;
-        range.member = member;
-        byMember.computeIfAbsent(member, any -> new LinkedHashSet<>()).add(range);
+
         records += range.count();
         extend(range);
     }
@@ -135,14 +141,11 @@ final class Locks {
         nextExpiryMs = Math.min(nextExpiryMs, range.dueMs);
     }
 
+    /** The caller removes the range from its member. */
     private void unlock(RecordRange range) {
-        Set<RecordRange> held = byMember.get(range.member);
-        held.remove(range);
-        if (held.isEmpty()) {
-            byMember.remove(range.member);
-        }
+
         records -= range.count();
-        range.member = null;
+        range.state = RecordRange.State.READY;
         range.dueMs = 0;
         unfinished.tenants.onUnlocked(range);
     }
@@ -152,57 +155,55 @@ final class Locks {
      * range may still be in a trail or span, so confirming it would be wrong.
      */
     boolean holds(String member, List<Acknowledgement> acknowledgements) {
-        long highestUnknown = -1;
+        List<RecordRange> held = byMember.getOrDefault(member, List.of());
+        long highestUnheld = -1;
+        int i = 0;
         for (Acknowledgement one : acknowledgements) {
-            if (one.type() == Acknowledgement.Type.RETURN) {
-                continue;
-            }
             long next = one.firstOffset();
-            long unknown = -1;
-            for (RecordRange range : unfinished.ranges.overlapping(one.firstOffset(), one.lastOffset())) {
-                if (!member.equals(range.member)) {
-                    return false;
-                }
-                unknown = range.first > next ? range.first - 1 : unknown;
-                next = range.last + 1;
+            long unheld = -1;
+            while (i < held.size() && held.get(i).last < next) {
+                i++;
             }
-            unknown = next <= one.lastOffset() ? one.lastOffset() : unknown;
-            if (unknown >= 0 && one.type() == Acknowledgement.Type.RENEW) {
+            for (int k = i; k < held.size() && held.get(k).first <= one.lastOffset(); k++) {
+                unheld = held.get(k).first > next ? held.get(k).first - 1 : unheld;
+                next = held.get(k).last + 1;
+            }
+            unheld = next <= one.lastOffset() ? one.lastOffset() : unheld;
+            if (unheld >= 0 && one.type() == Acknowledgement.Type.RENEW) {
                 return false;
             }
-            if (one.type() != Acknowledgement.Type.GAP) {
-                highestUnknown = Math.max(highestUnknown, unknown);
+            if (one.type() != Acknowledgement.Type.RETURN) {
+                highestUnheld = Math.max(highestUnheld, unheld);
             }
         }
-        return highestUnknown < 0 || highestUnknown < queue.startOffset();
+        return highestUnheld < 0 || highestUnheld < queue.startOffset();
     }
 
-    /** Applies an acknowledgement to those of its records that the member holds. */
-    void apply(String member, Acknowledgement one) {
-        long applied = 0;
-        for (RecordRange overlap : unfinished.ranges.overlapping(one.firstOffset(), one.lastOffset())) {
-            if (member.equals(overlap.member)) {
-                RecordRange range = overlap.first < one.firstOffset() ? split(overlap, one.firstOffset()) : overlap;
-                if (range.last > one.lastOffset()) {
-                    split(range, one.lastOffset() + 1);
+    /** Applies ascending acknowledgements to those of their records that the member holds. */
+    void apply(String member, List<Acknowledgement> acknowledgements) {
+        ArrayDeque<RecordRange> held = new ArrayDeque<>(byMember.getOrDefault(member, List.of()));
+        List<RecordRange> kept = new ArrayList<>();
+        for (Acknowledgement one : acknowledgements) {
+            long applied = 0;
+            while (!held.isEmpty() && held.element().first <= one.lastOffset()) {
+                RecordRange range = held.remove();
+                boolean precedes = range.first < one.firstOffset();
+                long last = precedes ? one.firstOffset() - 1 : one.lastOffset();
+                if (range.last > last) {
+                    held.addFirst(unfinished.ranges.split(range, last + 1));
                 }
-                applied += range.count();
-                apply(range, one.type());
+                if (!precedes) {
+                    applied += range.count();
+                    apply(range, one.type());
+                }
+                if (range.state == RecordRange.State.ACQUIRED) {
+                    kept.add(range);
+                }
             }
+            count(one.type(), applied);
         }
-        switch (one.type()) {
-            case ACCEPT -> queue.count(QueueEvents.Kind.ACCEPTED, applied);
-            case RELEASE -> queue.count(QueueEvents.Kind.RELEASED, applied);
-            case REJECT -> queue.count(QueueEvents.Kind.REJECTED, applied);
-            case RENEW -> queue.count(QueueEvents.Kind.RENEWED, applied);
-            case GAP, RETURN -> {}
-        }
-    }
-
-    private RecordRange split(RecordRange range, long offset) {
-        RecordRange rest = unfinished.ranges.split(range, offset);
-        byMember.get(rest.member).add(rest);
-        return rest;
+        kept.addAll(held);
+        byMember.compute(member, (any, old) -> kept.isEmpty() ? null : kept);
     }
 
     private void apply(RecordRange range, Acknowledgement.Type type) {
@@ -226,6 +227,16 @@ final class Locks {
         }
     }
 
+    private void count(Acknowledgement.Type type, long applied) {
+        switch (type) {
+            case ACCEPT -> queue.count(QueueEvents.Kind.ACCEPTED, applied);
+            case RELEASE -> queue.count(QueueEvents.Kind.RELEASED, applied);
+            case REJECT -> queue.count(QueueEvents.Kind.REJECTED, applied);
+            case RENEW -> queue.count(QueueEvents.Kind.RENEWED, applied);
+            case GAP, RETURN -> {}
+        }
+    }
+
     private void release(RecordRange range, QueueSettings.Backoff backoff) {
         unlock(range);
         if (++range.deliveries >= queue.settings().deliveryCountLimit()) {
@@ -243,10 +254,11 @@ final class Locks {
 
     /** Releases the records of a member that has left. They have not failed, so there is no backoff. */
     void releaseAll(String member) {
-        for (RecordRange range : List.copyOf(byMember.getOrDefault(member, Set.of()))) {
+        for (RecordRange range : byMember.getOrDefault(member, List.of())) {
             queue.count(QueueEvents.Kind.RELEASED, range.count());
             release(range, QueueSettings.Backoff.NONE);
         }
+        byMember.remove(member);
     }
 
     void expire() {
@@ -254,7 +266,8 @@ final class Locks {
             return;
         }
         nextExpiryMs = DeadlineHeap.NEVER;
-        for (RecordRange range : byMember.values().stream().flatMap(Set::stream).toList()) {
+        for (RecordRange range :
+                byMember.values().stream().flatMap(List::stream).toList()) {
             if (range.dueMs <= queue.nowMs()) {
                 queue.count(QueueEvents.Kind.LOCK_EXPIRED, range.count());
                 release(range, queue.settings().backoff());
@@ -262,5 +275,7 @@ final class Locks {
                 nextExpiryMs = Math.min(nextExpiryMs, range.dueMs);
             }
         }
+        byMember.values().forEach(held -> held.removeIf(range -> range.state != RecordRange.State.ACQUIRED));
+        byMember.values().removeIf(List::isEmpty);
     }
 }

@@ -4,15 +4,13 @@ import io.braid.broker.queue.store.Changes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
-/** All {@link RecordRange}s of a queue, by offset. Owned by the shard thread. */
+/** All {@link RecordRange}s of a queue, in no order: a sorted map would be the largest cost of an ordered queue. Owned by the shard thread. */
 final class Ranges {
-    /** Includes the entries in this map and in the collection for the range's state. */
-    private static final int RANGE_BYTES = 170;
+    /** Includes the entries in this list and in the collection for the range's state. */
+    private static final int RANGE_BYTES = 110;
 
-    private final TreeMap<Long, RecordRange> byOffset = new TreeMap<>();
+    private final List<RecordRange> all = new ArrayList<>();
     private final Changes changes;
 
     Ranges(Changes changes) {
@@ -20,9 +18,8 @@ final class Ranges {
     }
 
     void restore(RecordRange range) {
-        if (byOffset.put(range.first, range) != null) {
-            throw new IllegalStateException("offset " + range.first + " entered a queue twice");
-        }
+        range.index = all.size();
+        all.add(range);
     }
 
     void add(RecordRange range) {
@@ -31,7 +28,11 @@ final class Ranges {
     }
 
     void remove(RecordRange range) {
-        byOffset.remove(range.first);
+        RecordRange moved = all.remove(all.size() - 1);
+        if (moved != range) {
+            moved.index = range.index;
+            all.set(moved.index, moved);
+        }
         changes.remove(range);
     }
 
@@ -43,21 +44,12 @@ final class Ranges {
         return rest;
     }
 
-    /** Returns a copy of the list of ranges that overlap the offsets, both inclusive. */
-    List<RecordRange> overlapping(long first, long last) {
-        Map.Entry<Long, RecordRange> floor = byOffset.floorEntry(first);
-        long from = floor != null && floor.getValue().last >= first ? floor.getKey() : first;
-        List<RecordRange> found = new ArrayList<>();
-        byOffset.subMap(from, true, last, true).values().forEach(found::add);
-        return found;
-    }
-
     Collection<RecordRange> all() {
-        return byOffset.values();
+        return all;
     }
 
     int size() {
-        return byOffset.size();
+        return all.size();
     }
 
     long heapBytes() {

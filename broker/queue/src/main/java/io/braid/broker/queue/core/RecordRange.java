@@ -2,6 +2,7 @@ package io.braid.broker.queue.core;
 
 import io.braid.broker.queue.store.Row;
 import io.braid.broker.queue.store.Stored;
+import java.util.Comparator;
 
 /** Consecutive unfinished records with the same state. A range with a lane has one record. Owned by the shard thread. */
 @SuppressWarnings("EnumOrdinal") // the ordinals are part of the format
@@ -21,6 +22,8 @@ final class RecordRange extends Stored {
         ACQUIRED
     }
 
+    static final Comparator<RecordRange> BY_OFFSET = (a, b) -> Long.compare(a.first, b.first);
+
     final long first;
     final long lane;
     final long tenant;
@@ -32,8 +35,8 @@ final class RecordRange extends Stored {
 
     long dueMs;
     DeadLetterBatch.Cause cause = DeadLetterBatch.Cause.NONE;
-    /** The holder of the lock, or null. */
-    String member;
+    /** The position in {@link Ranges}. */
+    int index;
     /** The number of records that were first delivered together with these, or 0 if unknown. */
     int cohort;
 
@@ -78,7 +81,7 @@ final class RecordRange extends Stored {
         rest.deliveries = deliveries;
         rest.dueMs = dueMs;
         rest.cause = cause;
-        rest.member = member;
+
         rest.cohort = cohort;
         last = offset - 1;
         return rest;

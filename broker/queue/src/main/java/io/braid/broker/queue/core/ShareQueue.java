@@ -152,7 +152,7 @@ final class ShareQueue {
 
     /** Applies acknowledgements to the records that the member still holds. */
     void correct(String member, List<Acknowledgement> acknowledgements) {
-        acknowledgements.forEach(one -> unfinished().locks.apply(member, one));
+        unfinished().locks.apply(member, acknowledgements);
     }
 
     void leave(String member, QueueWaiter waiter, boolean release) {

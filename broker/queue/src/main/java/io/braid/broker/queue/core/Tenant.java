@@ -1,14 +1,12 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.queue.store.Row;
-import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /** The topics of a view that share a name segment. Any other queue has a single tenant. Owned by the shard thread. */
 final class Tenant extends Trail {
-    private static final Comparator<RecordRange> BY_OFFSET = (a, b) -> Long.compare(a.first, b.first);
 
-    final PriorityQueue<RecordRange> ready = new PriorityQueue<>(2, BY_OFFSET);
+    final PriorityQueue<RecordRange> ready = new PriorityQueue<>(2, RecordRange.BY_OFFSET);
     int lockedRecords;
     int waitingRanges;
     boolean inRotation;

@@ -156,9 +156,9 @@ final class Unfinished {
                 .filter(Trail::hasRecords);
     }
 
-    /** Returns the lowest offset that may be unfinished. Visits all lanes and spans. */
+    /** Returns the lowest offset that may be unfinished. Visits all ranges, lanes and spans. */
     long startOffset(long cursor) {
-        long start = ranges.size() == 0 ? cursor : ranges.all().iterator().next().first;
+        long start = ranges.all().stream().mapToLong(range -> range.first).reduce(cursor, Math::min);
         return LongStream.concat(
                         trails().mapToLong(trail -> trail.from),
                         spans.all().stream().mapToLong(span -> span.first))

@@ -39,7 +39,7 @@ final class DeliveryBatches implements AutoCloseable {
         if (out == null) {
             long expected = selection.count(0, Long.MAX_VALUE) * (1 + batch.sizeInBytes() / Math.max(1, batch.count()));
             out = PooledByteBufAllocator.DEFAULT.directBuffer(
-                    (int) Math.min(MAX_FIRST_BYTES, BatchHeader.SIZE + expected + expected / 4));
+                    (int) Math.min(MAX_FIRST_BYTES, BatchHeader.SIZE + expected + expected / 2));
         }
         int start = out.writerIndex();
         long selected = selection.count(batch.firstOffset(), batch.lastOffset());

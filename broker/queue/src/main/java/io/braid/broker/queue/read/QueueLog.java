@@ -11,7 +11,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** A snapshot of the records of one queue: a partition, or a view's part of a shard. Used by one thread; reads may block. */
 public abstract sealed class QueueLog permits PartitionLog, ViewLog {
-    private static final int READ_BYTES = 256 << 10;
+    private static final int READ_BYTES = 1 << 20;
+    /** Passing over this many unselected batches is cheaper than another lookup in the index. */
+    private static final int NEAR_BATCHES = 4;
 
     final TopicImage topic;
     final int partition;
@@ -71,11 +73,13 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
     /** Visits each batch that overlaps a selection once. */
     final void forEach(Selection selection, SourceBatch.Visitor visitor) throws IOException {
         long[] next = {0};
+        long[] batchRecords = {1};
         for (long from = selection.ceiling(0); from < snapshot.highWatermark(); from = selection.ceiling(next[0])) {
-            long end = Math.min(selection.endOfRun(from), snapshot.highWatermark());
+            long end = Math.min(selection.endOfRun(from, NEAR_BATCHES * batchRecords[0]), snapshot.highWatermark());
             long reached = forEach(from, end, READ_BYTES, batch -> {
                 boolean more = selection.ceiling(batch.firstOffset()) > batch.lastOffset() || visitor.visit(batch);
                 next[0] = more ? batch.lastOffset() + 1 : Long.MAX_VALUE;
+                batchRecords[0] = batch.count();
                 return more;
             });
             next[0] = Math.max(next[0], reached);
@@ -98,8 +102,9 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
 
     static void forEachRecord(Selection selection, SourceBatch batch, RecordVisitor visitor) throws IOException {
         try (RecordStream record = RecordStream.ofStored(batch.bytes(), batch.at(), BufferSupplier.NO_CACHING)) {
+            long last = batch.lastOffset();
             long wanted = selection.ceiling(batch.firstOffset());
-            while (wanted <= batch.lastOffset() && record.next()) {
+            while (wanted <= last && record.next()) {
                 long offset = batch.offset() + record.offsetDelta();
                 if (offset >= wanted) {
                     if (offset == wanted || selection.ceiling(offset) == offset) {

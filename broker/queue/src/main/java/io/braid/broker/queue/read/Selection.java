@@ -9,8 +9,6 @@ import org.agrona.collections.LongArrayList;
 
 /** The acquired records of one queue, and which of them a read has found. Used by one thread at a time. */
 public final class Selection implements OffsetSelection {
-    /** Ranges that are at most this far apart are read together. */
-    private static final int NEAR_OFFSETS = 4;
 
     private final List<AcquiredRange> ranges;
     /** The first and last offset of each run of found records. */
@@ -43,11 +41,11 @@ public final class Selection implements OffsetSelection {
                 : Math.max(offset, ranges.get(i).firstOffset());
     }
 
-    /** Returns the exclusive end of the nearly consecutive ranges that start at a selected offset. */
-    long endOfRun(long offset) {
+    /** Returns the exclusive end of the ranges from a selected offset on that are at most {@code maxGap} apart. */
+    long endOfRun(long offset, long maxGap) {
         int i = seek(offset);
         while (i + 1 < ranges.size()
-                && ranges.get(i + 1).firstOffset() - ranges.get(i).lastOffset() <= NEAR_OFFSETS) {
+                && ranges.get(i + 1).firstOffset() - ranges.get(i).lastOffset() <= maxGap) {
             i++;
         }
         return ranges.get(i).lastOffset() + 1;
