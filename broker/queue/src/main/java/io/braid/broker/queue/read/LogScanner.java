@@ -17,6 +17,9 @@ public final class LogScanner {
 
     private static final int MAX_READ_BYTES = 1 << 20;
 
+    /** Rounding can put the clock of the shard threads this far ahead of the wall clock. Stored due times include it. */
+    private static final long CLOCK_LEAD_MS = 1;
+
     private final QueueLog log;
     private final Scan scan;
     private final Scan.Mode mode;
@@ -144,8 +147,9 @@ public final class LogScanner {
         }
         long timestampMs = record.timestamp();
         long dueMs = header.dueMs(timestampMs);
-        if (retainedMs >= 0 && timestampMs >= 0 && dueMs - timestampMs > retainedMs) {
-            dueMs = -dueMs;
+        if (dueMs != ScanResult.MALFORMED) {
+            boolean expires = retainedMs >= 0 && timestampMs >= 0 && dueMs - timestampMs > retainedMs;
+            dueMs = (expires ? -1 : 1) * (dueMs + CLOCK_LEAD_MS);
         }
         if (dueMs < 0 && result.problem().isEmpty()) {
             result.report("Offset " + record.offset() + " of " + batch.topic() + "-" + batch.partition()
