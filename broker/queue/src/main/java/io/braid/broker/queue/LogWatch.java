@@ -3,6 +3,7 @@ package io.braid.broker.queue;
 import io.braid.broker.coordinator.CoordinatorTimer;
 import io.braid.broker.shard.replica.FetchInterest;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.Uuid;
 
 /** Notifies a queue of the first commit after each of its forward scans. Owned by the shard thread, except for {@link #onScanned}. */
 final class LogWatch implements FetchInterest {
@@ -11,18 +12,25 @@ final class LogWatch implements FetchInterest {
 
     private static final long PAUSE_MS = 2;
 
+    /** Acknowledgements signal a view only after this many bytes, which bounds the scan before its next record. */
+    private static final int MAX_STATE_BYTES = 32 << 10;
+
     private final Runnable onNewRecords;
     private final CoordinatorTimer timer;
     private final AtomicInteger emptyScans = new AtomicInteger();
+    private final Uuid stateTopicId;
+    private long stateBytes;
     private boolean armed;
 
-    LogWatch(Runnable onNewRecords, CoordinatorTimer timer) {
+    LogWatch(Runnable onNewRecords, CoordinatorTimer timer, Uuid stateTopicId) {
+        this.stateTopicId = stateTopicId;
         this.onNewRecords = onNewRecords;
         this.timer = timer;
     }
 
     void arm() {
         armed = true;
+        stateBytes = 0;
     }
 
     void onScanned(boolean foundRecords) {
@@ -32,6 +40,16 @@ final class LogWatch implements FetchInterest {
     @Override
     public void onData(int bytes) {
         onChange();
+    }
+
+    @Override
+    public void onShardData(long topicIdMsb, long topicIdLsb, int bytes) {
+        boolean state = topicIdMsb == stateTopicId.getMostSignificantBits()
+                && topicIdLsb == stateTopicId.getLeastSignificantBits();
+        stateBytes += bytes;
+        if (!state || stateBytes > MAX_STATE_BYTES) {
+            onChange();
+        }
     }
 
     @Override

@@ -99,7 +99,8 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
         TaskLimit sends = new TaskLimit(MAX_SENDS_PER_SHARD);
         QueueCore.Environment environment = new QueueCore.Environment(
                 node.settings(),
-                (id, onNewRecords) -> new ShardQueueIo(node, reads, sends, shardId, id, onNewRecords),
+                (id, onNewRecords) -> new ShardQueueIo(
+                        node, reads, sends, shardId, id, new LogWatch(onNewRecords, node.timer(), topic.id())),
                 task -> post(shardId, core -> task.run()),
                 node.events());
         return new CoordinatorPartition<>(

@@ -31,14 +31,13 @@ final class ShardQueueIo implements QueueIo {
     private final LogWatch watch;
 
     /** @param sends limits the batches of dead letters in memory */
-    ShardQueueIo(
-            QueueService.Node node, QueueReads reads, TaskLimit sends, int shardId, QueueId id, Runnable onNewRecords) {
+    ShardQueueIo(QueueService.Node node, QueueReads reads, TaskLimit sends, int shardId, QueueId id, LogWatch watch) {
         this.node = node;
         this.reads = reads;
         this.sends = sends;
         this.shardId = shardId;
         this.id = id;
-        watch = new LogWatch(onNewRecords, node.timer());
+        this.watch = watch;
     }
 
     @Override

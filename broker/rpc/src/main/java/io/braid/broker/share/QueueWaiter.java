@@ -1,5 +1,7 @@
 package io.braid.broker.share;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /** One share session's interest in one queue. Compared by identity. */
 public interface QueueWaiter {
     QueueId queue();
@@ -11,4 +13,10 @@ public interface QueueWaiter {
      * @return whether a fetch is waiting and will try this queue now; otherwise the queue also wakes its next waiter
      */
     boolean wake();
+
+    /**
+     * Provides the flag that a view's queue sets while a tenant waits for its first turn. The session then visits that queue before those
+     * with only a backlog. Called on a shard thread.
+     */
+    default void watchUrgency(AtomicBoolean urgent) {}
 }

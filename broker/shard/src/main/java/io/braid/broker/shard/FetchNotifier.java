@@ -84,7 +84,9 @@ final class FetchNotifier implements CommitListener {
     public void onAdvance(int partitionRow, int bytes) {
         record(partitionRow);
         if (!viewInterests.isEmpty()) {
-            viewInterests.keySet().forEach(interest -> interest.onData(bytes));
+            long idMsb = log.partitions().topicIdMsb(partitionRow);
+            long idLsb = log.partitions().topicIdLsb(partitionRow);
+            viewInterests.keySet().forEach(interest -> interest.onShardData(idMsb, idLsb, bytes));
         }
         if (!interests.isEmpty()) {
             PartitionTable partitions = log.partitions();

@@ -76,7 +76,7 @@ final class Locks {
             if (count == 0) {
                 break;
             }
-            unfinished.tenants.endTurn(count);
+            unfinished.tenants.endTurn(tenant, count);
             if (count < range.count()) {
                 unfinished.tenants.addReady(unfinished.ranges.split(range, range.first + count));
             }

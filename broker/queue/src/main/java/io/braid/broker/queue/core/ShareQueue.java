@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,6 +53,7 @@ final class ShareQueue {
     private final Intake intake = new Intake(this);
     private final QueueMemory memory;
     private final Set<QueueWaiter> waiters = new LinkedHashSet<>(2);
+    private final AtomicBoolean urgent = new AtomicBoolean();
     private final boolean view;
     private final String topicName;
     private final long idleBytes;
@@ -114,6 +116,9 @@ final class ShareQueue {
     Acquisition acquire(QueueWaiter waiter, Allowance allowance) {
         activeUntilMs = nowMs() + ACTIVE_MS;
         wakeAtMs = 0;
+        if (view) {
+            waiter.watchUrgency(urgent);
+        }
         memory.chargeTo(allowance.demand.principal());
         intake.fill(Math.min(allowance.records(), settings.maxRecordLocks()));
         Locks locks = unfinished().locks;
@@ -205,6 +210,7 @@ final class ShareQueue {
         if (active && intake.needsScan() && core.scans().acquire(this)) {
             intake.startScan();
         }
+        urgent.set(unfinished.tenants.hasArrivals());
         unfinished.deadLetters.poll();
         if (mustWrite
                 || unfinished.changes.size() > MAX_UNWRITTEN_CHANGES

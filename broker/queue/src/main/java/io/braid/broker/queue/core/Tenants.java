@@ -20,6 +20,8 @@ final class Tenants {
     private static final int MIN_SHARE = 32;
     private static final int MAX_SHARE = 1024;
     private static final int MAX_WAITING_RANGES = 16_384;
+    /** Keeps a constant stream of arrivals from starving the rotation. */
+    private static final int MAX_ARRIVALS_IN_A_ROW = 4;
 
     /** Receives the records that leave a tenant's trail. */
     @FunctionalInterface
@@ -32,12 +34,16 @@ final class Tenants {
     /** The tenants with ready records, in the order of their turns. */
     private final ArrayDeque<Tenant> rotation = new ArrayDeque<>(1);
 
+    /** Tenants that had no unfinished record until the cursor found one. Their first turn precedes the rotation. */
+    private final ArrayDeque<Tenant> arrivals = new ArrayDeque<>(1);
+
     private final Set<Tenant> trailing = new LinkedHashSet<>();
     /** The trailing tenants that have room for many more ranges. */
     private final Set<Tenant> starving = new LinkedHashSet<>();
 
     private final Changes changes;
     private long readyRecords;
+    private int arrivalsInARow;
 
     Tenants(Changes changes) {
         this.changes = changes;
@@ -62,20 +68,41 @@ final class Tenants {
         update(tenant);
     }
 
+    /** Returns whether a tenant of a view has no unfinished records. */
+    boolean isIdle(long hash) {
+        return hash != ScanResult.NONE && !byHash.containsKey(hash);
+    }
+
+    /** Gives priority to a tenant that was idle, if the record that was just admitted for it is ready. */
+    void onArrival(long hash) {
+        if (!rotation.isEmpty() && rotation.getLast().hash == hash) {
+            arrivals.add(rotation.removeLast());
+        }
+    }
+
+    boolean hasArrivals() {
+        return !arrivals.isEmpty();
+    }
+
     /** Returns the tenant whose turn it is, skipping those that hold {@code maxLocks} records, or null. */
     Tenant next(int maxLocks) {
+        if (hasArrivals() && arrivalsInARow < MAX_ARRIVALS_IN_A_ROW) {
+            return arrivals.element();
+        }
         for (int left = rotation.size(); left > 0; left--) {
             if (rotation.element().lockedRecords < maxLocks) {
                 return rotation.element();
             }
             rotation.add(rotation.remove());
         }
-        return null;
+        return arrivals.peek();
     }
 
     /** Ends the turn of the tenant that {@link #next} returned: removes its first range, of which some records are now locked. */
-    void endTurn(int lockedRecords) {
-        Tenant tenant = rotation.remove();
+    void endTurn(Tenant tenant, int lockedRecords) {
+        boolean arrival = tenant == arrivals.peek();
+        (arrival ? arrivals : rotation).remove();
+        arrivalsInARow = arrival ? Math.min(MAX_ARRIVALS_IN_A_ROW, arrivalsInARow + 1) : 0;
         tenant.inRotation = false;
         readyRecords -= tenant.ready.remove().count();
         tenant.lockedRecords += lockedRecords;
@@ -114,7 +141,7 @@ final class Tenants {
 
     /** Returns the number of ready ranges that one tenant may have. */
     private int share() {
-        int sharing = rotation.size() > SHARED_RANGES / MIN_SHARE ? rotation.size() : 1 + trailing.size();
+        int sharing = readyTenants() > SHARED_RANGES / MIN_SHARE ? readyTenants() : 1 + trailing.size();
         return Math.max(MIN_SHARE, Math.min(MAX_SHARE, SHARED_RANGES / sharing));
     }
 
@@ -179,7 +206,7 @@ final class Tenants {
     }
 
     int readyTenants() {
-        return rotation.size();
+        return rotation.size() + arrivals.size();
     }
 
     Collection<Tenant> trailing() {

@@ -64,7 +64,11 @@ final class Unfinished {
     void admit(ScanResult found, int item) {
         if (!spans.offer(found, item, queue.nowMs())
                 && (found.isUnorderedDelay(item) || !tenants.postpone(found, item))) {
+            boolean idle = tenants.isIdle(found.tenant(item));
             enter(found, item, found.offset(item), found.lastOffset(item));
+            if (idle) {
+                tenants.onArrival(found.tenant(item));
+            }
         }
     }
 

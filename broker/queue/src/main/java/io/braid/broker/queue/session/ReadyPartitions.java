@@ -11,7 +11,11 @@ final class ReadyPartitions {
     /** Bounds the time for which one fetch occupies a shard thread. */
     private static final int MAX_PER_TURN = 64;
 
+    /** Keeps urgent queues from starving the others. */
+    private static final int MAX_URGENT_IN_A_ROW = 8;
+
     private final Map<Integer, ArrayDeque<SessionPartition>> byShard = new LinkedHashMap<>();
+    private int urgentInARow;
 
     boolean isEmpty() {
         return byShard.isEmpty();
@@ -32,7 +36,7 @@ final class ReadyPartitions {
 
     /** Removes and returns the first partitions of the next shard. */
     List<SessionPartition> take() {
-        Integer shardId = byShard.keySet().iterator().next();
+        Integer shardId = nextShard();
         ArrayDeque<SessionPartition> waiting = byShard.remove(shardId);
         List<SessionPartition> taken = new ArrayList<>();
         while (!waiting.isEmpty() && taken.size() < MAX_PER_TURN) {
@@ -44,6 +48,18 @@ final class ReadyPartitions {
             byShard.put(shardId, waiting);
         }
         return taken;
+    }
+
+    private Integer nextShard() {
+        if (urgentInARow++ < MAX_URGENT_IN_A_ROW) {
+            for (Map.Entry<Integer, ArrayDeque<SessionPartition>> shard : byShard.entrySet()) {
+                if (shard.getValue().element().isUrgent()) {
+                    return shard.getKey();
+                }
+            }
+        }
+        urgentInARow = 0;
+        return byShard.keySet().iterator().next();
     }
 
     void removeForgotten() {

@@ -2,6 +2,7 @@ package io.braid.broker.queue.session;
 
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One partition of a share session. Owned by the session, except for the methods of {@link QueueWaiter}. */
 final class SessionPartition implements QueueWaiter {
@@ -17,6 +18,9 @@ final class SessionPartition implements QueueWaiter {
     boolean ready;
     boolean forgotten;
 
+    /** Null unless the partition belongs to a view and has been visited. */
+    private volatile AtomicBoolean urgent;
+
     SessionPartition(ShareSession session, QueueId queue, int shardId) {
         this.session = session;
         this.queue = queue;
@@ -26,6 +30,15 @@ final class SessionPartition implements QueueWaiter {
     @Override
     public QueueId queue() {
         return queue;
+    }
+
+    boolean isUrgent() {
+        return urgent != null && urgent.get();
+    }
+
+    @Override
+    public void watchUrgency(AtomicBoolean flag) {
+        urgent = flag;
     }
 
     @Override

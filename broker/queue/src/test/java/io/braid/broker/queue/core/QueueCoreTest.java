@@ -17,6 +17,7 @@ import io.braid.broker.share.QueueStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -193,6 +194,18 @@ class QueueCoreTest {
         assertThat(a.fetch(2)).containsExactly(0L, 200_000L);
         assertThat(queue.memory.usedBytes()).isLessThan(1 << 20);
         assertThat(queue.status().backlog()).isEqualTo(200_001);
+    }
+
+    @Test
+    void idleTenantsGoFirstButDoNotStarveABacklog() {
+        open(true, 1 << 28);
+        queue.produce(100, i -> new Job(0, 1, 0));
+        a.fetch(1);
+        a.fetch(1);
+
+        queue.produce(5, i -> new Job(0, 2 + i, 0));
+
+        assertThat(Stream.generate(() -> a.fetch(1).get(0)).limit(6)).containsExactly(100L, 101L, 102L, 103L, 2L, 104L);
     }
 
     @Test

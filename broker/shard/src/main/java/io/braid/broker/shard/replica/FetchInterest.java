@@ -5,6 +5,11 @@ public interface FetchInterest {
     /** Called when {@code bytes} more of the partition become visible to consumers. */
     void onData(int bytes);
 
+    /** Called instead of {@link #onData} for the reader of a view, with the id of any topic in the shard. */
+    default void onShardData(long topicIdMsb, long topicIdLsb, int bytes) {
+        onData(bytes);
+    }
+
     /** Called when the partition's leader changes or it is deleted, so that a waiting fetch checks again. */
     void onChange();
 }
