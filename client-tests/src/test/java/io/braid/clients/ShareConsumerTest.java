@@ -104,7 +104,7 @@ class ShareConsumerTest {
 
     @Test
     void closeWaitsForALongJobAndRenewsItsLock() throws Exception {
-        create("long", "share.record.lock.duration.ms=3000");
+        create("long", "share.record.lock.duration.ms=9000"); // a renewal may be up to 6 s late
         queue.send("long", "next");
         var busy = queue.start(1, delivery -> finish.await());
         queue.awaitDeliveries("long#1");
@@ -112,7 +112,7 @@ class ShareConsumerTest {
         CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> busy.close(TIMEOUT));
         queue.start(1, delivery -> {});
 
-        await().atMost(TIMEOUT).during(Duration.ofMillis(3200)).untilAsserted(() -> assertThat(queue.deliveries)
+        await().atMost(TIMEOUT).during(Duration.ofMillis(9200)).untilAsserted(() -> assertThat(queue.deliveries)
                 .containsExactly("long#1", "next#1"));
         assertThat(closed).isNotDone();
         finish.countDown();

@@ -24,11 +24,11 @@ class HttpClusterTest {
     Path data;
 
     /** Receives at one node, acknowledges at the next, and checks the totals at the third. */
-    private static void consumeAsQueue(List<TestHttpClient> nodes, int records) throws Exception {
+    private static void consumeAsQueue(TestCluster<TestNode> cluster, List<TestHttpClient> nodes, int records)
+            throws Exception {
         String queue = "/v1/queues/workers";
-        for (TestHttpClient node : nodes) { // a node responds once it has applied the change
-            node.send("PATCH", queue + "/settings", "{'settings': {'share.auto.offset.reset': 'earliest'}}");
-        }
+        nodes.get(0).send("PATCH", queue + "/settings", "{'settings': {'share.auto.offset.reset': 'earliest'}}");
+        cluster.awaitLatestMetadata();
         for (int done = 0, turn = 0; done < records; turn++) {
             Reply received =
                     nodes.get(turn % 3).post(queue + "/receive", "{'topic': 't', 'maxRecords': 4, 'waitMs': 20000}");
@@ -74,7 +74,7 @@ class HttpClusterTest {
                     assertThat(late.json().at("/error/end").asInt()).isEqualTo(3);
                 }
             }
-            consumeAsQueue(nodes, 3 * PARTITIONS);
+            consumeAsQueue(cluster, nodes, 3 * PARTITIONS);
             for (TestHttpClient node : nodes) {
                 assertThat(node.get("/v1/topics/t/records").json().get("records"))
                         .hasSize(3 * PARTITIONS);

@@ -133,7 +133,7 @@ class MirrorFetchTest extends MirrorFixture {
 
         Waits.await("the promotion reaches the deleted topic").until(() -> status("pages").activity().driver().stream()
                 .anyMatch(driver -> driver.waitingFor().getOrDefault(id, "").contains("pages.b-0 cannot catch up")));
-        assertThat(offset(targetAdmin, filled, OffsetSpec.latest())).isEqualTo(3);
+        awaitOffset(filled, OffsetSpec.latest(), 3); // the deleted topic is reported even while others lag
         targetAdmin.deleteTopics(List.of("pages.b")).all().get();
         Waits.await("the promotion is done")
                 .until(() -> status("pages").promotion(id).orElseThrow().done());

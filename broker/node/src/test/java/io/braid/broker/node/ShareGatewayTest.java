@@ -156,6 +156,9 @@ class ShareGatewayTest {
                 .all()
                 .get();
         queue("jobs");
+        // The failover can fail an acknowledgement, and its records then wait for their locks to expire.
+        configure(admin, ConfigResource.Type.GROUP, "jobs", "share.record.lock.duration.ms", "15000");
+        cluster.awaitLatestMetadata();
         Properties settings = GatewayTest.client(cluster.gateway(1));
         settings.remove("auto.offset.reset");
         settings.putAll(

@@ -123,6 +123,7 @@ class ShareGroupAdminTest {
     void changesAffectOnlyTheNamedTopicsThatTheCallerMayRead() throws Exception {
         reset("partial", "jobs", 0).get();
         cluster.createTopic("secret", PARTITIONS, Map.of("cleanup.policy", "compact"));
+        cluster.awaitInSync("secret", 3); // a reset waits only briefly for the shards of a new pool
         cluster.awaitLatestMetadata();
         reset("partial", "secret", 0).get();
         admin.createAcls(List.of(new AclBinding(

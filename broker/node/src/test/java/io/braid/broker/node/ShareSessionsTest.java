@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShareSessionsTest {
     private static final int SESSIONS = 20;
     private static final Acquired FIRST = new Acquired(0, 0, 1);
+    private static final List<String> THROTTLED_IDS = List.of("throttled-direct", "throttled-gateway");
 
     @TempDir
     static Path data;
@@ -74,6 +75,14 @@ class ShareSessionsTest {
                 "fetch.session.heap.percent",
                 "1");
         admin = node.admin();
+        // Quotas apply asynchronously, but before the node opens the shards of a later topic.
+        for (String id : THROTTLED_IDS) {
+            var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, id));
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                            client, List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 100.0)))))
+                    .all()
+                    .get();
+        }
         jobs = admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1)))
                 .topicId("jobs")
                 .get();
@@ -156,14 +165,10 @@ class ShareSessionsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void consumerOverItsQuotaIsThrottledAndLocksNothing(int listener) throws Exception {
-        var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, group));
-        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
-                        client, List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 100.0)))))
-                .all()
-                .get();
+        String clientId = THROTTLED_IDS.get(listener);
         for (int expected : new int[] {1, 0}) {
             try (var member = member(listener, "a")) {
-                member.connection.send(ApiKeys.SHARE_FETCH, 2, group, member.request(SESSIONLESS, 1));
+                member.connection.send(ApiKeys.SHARE_FETCH, 2, clientId, member.request(SESSIONLESS, 1));
                 ShareFetchResponseData response = member.connection.receive(ApiKeys.SHARE_FETCH, 2);
 
                 assertThat(acquired(response)).hasSize(expected);
@@ -177,6 +182,7 @@ class ShareSessionsTest {
         NewTopic view = new NewTopic("all", Optional.empty(), Optional.empty()).configs(Map.of("view.of", "job"));
         ShareFetchRequestData fetch = RawShareMember.fetchOf(
                 group, admin.createTopics(List.of(view)).topicId("all").get(), 1);
+        Waits.awaitLeaders(admin, "all");
         try (var member = member(0, "a")) {
             assertThat(member.error(fetch)).isEqualTo(Errors.NONE);
 

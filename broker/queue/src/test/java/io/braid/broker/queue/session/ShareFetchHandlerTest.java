@@ -102,7 +102,9 @@ class ShareFetchHandlerTest {
 
     @Test
     void wakeBetweenFetchesIsDeclinedButRemembered() {
-        await(send(open(2)));
+        var first = send(open(2).setMaxWaitMs(LONG_WAIT_MS)); // a slow round without a wait skips the second shard
+        handler.endWait(connection);
+        await(first);
 
         assertThat(queues.append(1, 1)).isFalse();
 
