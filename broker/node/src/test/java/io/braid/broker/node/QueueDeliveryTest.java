@@ -235,8 +235,11 @@ class QueueDeliveryTest {
                 .get();
         try (var producer = node.producer()) {
             IntStream.range(0, 3000)
-                    .forEach(
-                            i -> send(producer, padded(record(topics.get(i % 100), "k" + i, i), SEGMENT_BYTES / 1000)));
+                    .forEach(i -> send(
+                            producer,
+                            padded(
+                                    record(topics.get(i % 100), "k" + i, i),
+                                    SEGMENT_BYTES / (i % 97 == 0 ? 50 : 1000))));
         }
         List<Integer> received = work("tenants", 500);
         admin.deleteTopics(List.of(topics.get(0))).all().get();

@@ -197,7 +197,7 @@ final class BatchPacker {
     }
 
     /** Writes the header of the open batch. */
-    private void end() {
+    void end() {
         if (batch >= 0) {
             flush();
             BatchHeader.write(

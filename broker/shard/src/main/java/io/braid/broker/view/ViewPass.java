@@ -14,6 +14,9 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 final class ViewPass implements LogOrderReader.Sink {
     private static final int FIRST_BUFFER_BYTES = 4096;
 
+    /** A queue sends a larger record in a separate batch, so that a worker that cannot decode it still gets those of other tenants. */
+    private static final int SEPARATE_BYTES = 16 << 10;
+
     private final BatchPacker packer;
     private final ViewTopics topics;
     private final LogStarts.Reader starts;
@@ -194,7 +197,14 @@ final class ViewPass implements LogOrderReader.Sink {
     /** Adds a record whose key starts at {@code from}; returns false if the response is full. */
     private boolean add(int offsetDelta, long timestamp, byte[] bytes, int from, int to) {
         long offset = firstOffset + offsetDelta;
+        boolean separate = selection != OffsetSelection.ALL && to - from > SEPARATE_BYTES;
+        if (separate) {
+            packer.end();
+        }
         boolean taken = packer.add(offset, leaderEpoch, timestamp, bytes, from, to, headers, baseOffset + offsetDelta);
+        if (separate) {
+            packer.end();
+        }
         if (taken) {
             selection.onFound(offset, offset);
             nextOffset = offset + 1;
