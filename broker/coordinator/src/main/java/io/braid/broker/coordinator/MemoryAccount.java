@@ -59,9 +59,9 @@ public final class MemoryAccount {
         return memory.budgetBytes();
     }
 
-    /** Returns whether the node's state uses less than half of the budget, so that optional state may grow. */
-    public boolean isPlentiful() {
-        return memory.usedBytes() < memory.budgetBytes() / 2;
+    /** Returns whether the node's state has reached the reserve. */
+    public boolean isNodeNearlyFull() {
+        return memory.isNearlyFull();
     }
 
     /** Returns the size of the core's uncommitted records. */

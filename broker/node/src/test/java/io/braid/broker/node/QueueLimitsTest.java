@@ -65,7 +65,8 @@ class QueueLimitsTest {
     @Limit(
             kind = STATE,
             of = "Queues of a broker: the partitions that each share group has fetched",
-            setting = BUDGET,
+            value = QueueCore.NODE_PERCENT,
+            unit = "% of the coordinators' budget",
             error = "`POLICY_VIOLATION` for the partition")
     void queuesBeyondTheBudgetAreRejected() throws Exception {
         try (var member = open("wide", PARTITIONS)) {

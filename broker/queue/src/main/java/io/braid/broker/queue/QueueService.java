@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -81,6 +82,7 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
     private final Node node;
     private final QueueReads reads;
     private final CoordinatorPartitions<QueueCore, QueueRecord, QueueRequest<?>> partitions;
+    private final AtomicLong heapBytes = new AtomicLong();
     private final AtomicBoolean metadataChanged = new AtomicBoolean();
     /** Null until the topic exists. */
     private volatile TopicImage stateTopic;
@@ -102,7 +104,8 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
                 (id, onNewRecords) -> new ShardQueueIo(
                         node, reads, sends, shardId, id, new LogWatch(onNewRecords, node.timer(), topic.id())),
                 task -> post(shardId, core -> task.run()),
-                node.events());
+                node.events(),
+                heapBytes);
         return new CoordinatorPartition<>(
                 QueueStateTopic.NAME,
                 partition,

@@ -176,7 +176,7 @@ final class Locks {
                 highestUnheld = Math.max(highestUnheld, unheld);
             }
         }
-        return highestUnheld < 0 || highestUnheld < queue.startOffset();
+        return highestUnheld < 0 || queue.isFinishedThrough(highestUnheld);
     }
 
     /** Applies ascending acknowledgements to those of their records that the member holds. */

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -41,6 +42,9 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     /** The memory that one queue may use, in percent of the coordinators' budget. */
     public static final int QUEUE_PERCENT = 25;
 
+    /** The same limit for all queues of a node. The rest remains for other groups and for transactions. */
+    public static final int NODE_PERCENT = 60;
+
     /** The same limit for a queue's history of dead letters. */
     public static final int HISTORY_PERCENT = 6;
 
@@ -50,12 +54,14 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
      * The surroundings of a core.
      *
      * @param inbox runs a task within a later request, from any thread; it may drop the task only after the core is unloaded
+     * @param nodeBytes the heap that the queues of all shards use
      */
     public record Environment(
             BiFunction<ClusterImage, String, QueueSettings> settings,
             QueueIo.Factory io,
             Executor inbox,
-            QueueEvents events) {}
+            QueueEvents events,
+            AtomicLong nodeBytes) {}
 
     private final Environment environment;
     private final MemoryAccount account;
@@ -194,12 +200,13 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         if (topic.isEmpty()) {
             return Errors.UNKNOWN_TOPIC_ID;
         }
-        return account.admits(
-                        id.group(),
-                        principal,
-                        ShareQueue.idleBytes(id, topic.get()),
-                        CoordinatorMemory.Growth.NEW,
-                        nowMs)
+        return nodeUsesLessThan(NODE_PERCENT)
+                        && account.admits(
+                                id.group(),
+                                principal,
+                                ShareQueue.idleBytes(id, topic.get()),
+                                CoordinatorMemory.Growth.NEW,
+                                nowMs)
                 ? Errors.NONE
                 : Errors.POLICY_VIOLATION;
     }
@@ -305,6 +312,15 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
 
     void schedule(ShareQueue queue, long deadlineMs) {
         deadlines.schedule(queue.name, Math.max(nowMs, deadlineMs));
+    }
+
+    boolean nodeUsesLessThan(int percent) {
+        return environment.nodeBytes().get() < account.budgetBytes() / 100 * percent;
+    }
+
+    void charge(String group, long moreBytes) {
+        account.add(group, moreBytes);
+        environment.nodeBytes().addAndGet(moreBytes);
     }
 
     boolean mayWarn() {

@@ -5,8 +5,7 @@ import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.MemoryAccount;
 
 /**
- * Charges one queue to the coordinators' memory budget. A queue without memory stops reading new records, but it always has
- * room to finish those that it has read. Owned by the shard thread.
+ * Charges one queue to the coordinators' memory budget. A queue without memory stops reading new records until others finish. Owned by the shard thread.
  */
 final class QueueMemory {
     /** The number of ranges that a queue can have even if the budget is exhausted. */
@@ -20,16 +19,26 @@ final class QueueMemory {
     private static final int GUARANTEED_BYTES = 4096;
     private static final int GRANT_BYTES = 16 << 10;
 
+    // As the node's queues fill their limit, optional state stops growing first, then large queues, then small ones.
+    private static final int OPTIONAL_PERCENT = 35;
+    private static final int LARGE_QUEUES_PERCENT = 50;
+    private static final int LARGE_QUEUE_BYTES = 512 << 10;
+
+    /** The size of a range and its lane. */
+    private static final int WAITING_RECORD_BYTES = 300;
+
     private final ShareQueue queue;
+    private final QueueCore core;
     private final MemoryAccount account;
     private String principal = "";
     private long chargedBytes;
     /** The size up to which the account has admitted growth in this step. */
     private long grantedBytes;
 
-    QueueMemory(ShareQueue queue, MemoryAccount account) {
+    QueueMemory(ShareQueue queue, QueueCore core) {
         this.queue = queue;
-        this.account = account;
+        this.core = core;
+        account = core.account();
     }
 
     void chargeTo(String user) {
@@ -44,6 +53,7 @@ final class QueueMemory {
         long bytes = queue.heapBytes();
         if (bytes >= grantedBytes
                 && bytes < limitBytes()
+                && core.nodeUsesLessThan(bytes < LARGE_QUEUE_BYTES ? QueueCore.NODE_PERCENT : LARGE_QUEUES_PERCENT)
                 && account.admits(
                         queue.id().group(),
                         principal,
@@ -68,16 +78,25 @@ final class QueueMemory {
 
     /** Returns whether there is memory to spare for records that are needed only later. */
     boolean mayReadAhead() {
-        return queue.heapBytes() < limitBytes() / 2 && account.isPlentiful();
+        return queue.heapBytes() < limitBytes() / 2 && isPlentiful();
+    }
+
+    private boolean isPlentiful() {
+        return core.nodeUsesLessThan(OPTIONAL_PERCENT) && !account.isNodeNearlyFull();
+    }
+
+    /** Returns the number of one tenant's ranges that may wait for a time: those that fill half of the queue's limit. */
+    long maxWaitingPerTenant() {
+        return limitBytes() / 2 / WAITING_RECORD_BYTES;
     }
 
     long historyLimitBytes(long currentBytes) {
-        return account.isPlentiful() ? account.budgetBytes() / 100 * QueueCore.HISTORY_PERCENT : currentBytes;
+        return isPlentiful() ? account.budgetBytes() / 100 * QueueCore.HISTORY_PERCENT : currentBytes;
     }
 
     /** Ends a step. */
     void charge(long bytes) {
-        account.add(queue.id().group(), bytes - chargedBytes);
+        core.charge(queue.id().group(), bytes - chargedBytes);
         chargedBytes = bytes;
         grantedBytes = 0;
     }

@@ -56,7 +56,7 @@ public record QueueSummary(QueueStatus status, long cursor, long oldestOffset) {
         return new QueueSummary(
                 new QueueStatus(
                         id,
-                        unfinished.startOffset(cursor),
+                        unfinished.firstOffsets().reduce(cursor, Math::min),
                         backlog,
                         unfinished.locks.records(),
                         retrying,

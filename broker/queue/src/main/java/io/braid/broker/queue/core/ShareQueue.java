@@ -67,6 +67,7 @@ final class ShareQueue {
     private long writtenCursor = -1;
 
     private boolean mustWrite;
+    private boolean hasDelivered;
     private long activeUntilMs;
     private long wakeAtMs;
     private String reported = "";
@@ -80,7 +81,7 @@ final class ShareQueue {
         view = topic.isView();
         topicName = topic.name();
         idleBytes = idleBytes(id, topic);
-        memory = new QueueMemory(this, core.account());
+        memory = new QueueMemory(this, core);
     }
 
     static long idleBytes(QueueId id, TopicImage topic) {
@@ -125,11 +126,13 @@ final class ShareQueue {
         List<AcquiredRange> acquired = locks.acquire(allowance);
         if (!acquired.isEmpty() || locks.canAcquire()) {
 
-            if (intake.isOrdered() && !mustWrite) {
+            if ((intake.isOrdered() || !hasDelivered) && !mustWrite) {
                 // A deposed leader cannot commit this record, so it cannot deliver a record that its key has already
                 // passed.
+                // After a failed write has reloaded the queue, it also stops deliveries that could not be acknowledged.
                 core.write(new QueueRecord(id, false, List.of()));
             }
+            hasDelivered = true;
             waiters.remove(waiter);
             return Acquisition.of(acquired, Availability.READY);
         }
@@ -187,6 +190,7 @@ final class ShareQueue {
         String problem = Stream.of(
                         intake.failure(),
                         intake.obstacle(),
+                        records.tenants.problem(),
                         records.deadLetters.problem(),
                         nowMs() < reportedUntilMs ? reported : "")
                 .filter(text -> !text.isEmpty())
@@ -371,8 +375,8 @@ final class ShareQueue {
                 && !settings.deadLetters().topic().equals(topicName);
     }
 
-    long startOffset() {
-        return unfinished().startOffset(intake.cursor());
+    boolean isFinishedThrough(long offset) {
+        return offset < intake.cursor() && unfinished().firstOffsets().noneMatch(first -> first <= offset);
     }
 
     long heapBytes() {

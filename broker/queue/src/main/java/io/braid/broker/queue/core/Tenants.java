@@ -19,7 +19,7 @@ final class Tenants {
     private static final int SHARED_RANGES = 4096;
     private static final int MIN_SHARE = 32;
     private static final int MAX_SHARE = 1024;
-    private static final int MAX_WAITING_RANGES = 16_384;
+
     /** Keeps a constant stream of arrivals from starving the rotation. */
     private static final int MAX_ARRIVALS_IN_A_ROW = 4;
 
@@ -42,10 +42,12 @@ final class Tenants {
     private final Set<Tenant> starving = new LinkedHashSet<>();
 
     private final Changes changes;
+    private final long maxWaitingRanges;
     private long readyRecords;
     private int arrivalsInARow;
 
-    Tenants(Changes changes) {
+    Tenants(Changes changes, long maxWaitingRanges) {
+        this.maxWaitingRanges = Math.max(2L * MAX_SHARE, maxWaitingRanges);
         this.changes = changes;
     }
 
@@ -127,9 +129,7 @@ final class Tenants {
             tenant.inRotation = true;
             rotation.add(tenant);
         }
-        if (tenant.hasRecords()
-                && tenant.ready.size() <= share() / 4
-                && tenant.waitingRanges < MAX_WAITING_RANGES - MAX_SHARE) {
+        if (tenant.hasRecords() && tenant.ready.size() <= share() / 4 && mayRefill(tenant)) {
             starving.add(tenant);
         } else if (!starving.isEmpty()) {
             starving.remove(tenant);
@@ -145,9 +145,20 @@ final class Tenants {
         return Math.max(MIN_SHARE, Math.min(MAX_SHARE, SHARED_RANGES / sharing));
     }
 
+    private boolean mayRefill(Tenant tenant) {
+        return tenant.waitingRanges < maxWaitingRanges - MAX_SHARE;
+    }
+
+    String problem() {
+        return trailing.stream().allMatch(this::mayRefill)
+                ? ""
+                : "A tenant has about " + maxWaitingRanges
+                        + " records that wait for a retry or a delay, and gets new ones only as those finish. A larger heap raises this limit.";
+    }
+
     private boolean isFull(Tenant tenant) {
 
-        return tenant.ready.size() >= share() || tenant.waitingRanges >= MAX_WAITING_RANGES;
+        return tenant.ready.size() >= share() || tenant.waitingRanges >= maxWaitingRanges;
     }
 
     /** Adds an item to the trail of its tenant. Returns false if the tenant has no trail and room for the item. */

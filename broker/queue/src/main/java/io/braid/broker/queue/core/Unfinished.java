@@ -21,7 +21,7 @@ final class Unfinished {
 
     final Changes changes = new Changes();
     final Ranges ranges = new Ranges(changes);
-    final Tenants tenants = new Tenants(changes);
+    final Tenants tenants;
     final Lanes lanes = new Lanes(ranges, changes, this::schedule);
     final DelayedSpans spans = new DelayedSpans(changes);
     final DeadLetterHistory history = new DeadLetterHistory(changes);
@@ -33,6 +33,7 @@ final class Unfinished {
 
     Unfinished(ShareQueue queue) {
         this.queue = queue;
+        tenants = new Tenants(changes, queue.memory().maxWaitingPerTenant());
         deadLetters = new DeadLetters(queue, ranges, changes, history);
         locks = new Locks(queue, this);
     }
@@ -160,13 +161,13 @@ final class Unfinished {
                 .filter(Trail::hasRecords);
     }
 
-    /** Returns the lowest offset that may be unfinished. Visits all ranges, lanes and spans. */
-    long startOffset(long cursor) {
-        long start = ranges.all().stream().mapToLong(range -> range.first).reduce(cursor, Math::min);
+    /** Returns the lowest offset of each range, trail and span. */
+    LongStream firstOffsets() {
         return LongStream.concat(
+                ranges.all().stream().mapToLong(range -> range.first),
+                LongStream.concat(
                         trails().mapToLong(trail -> trail.from),
-                        spans.all().stream().mapToLong(span -> span.first))
-                .reduce(start, Math::min);
+                        spans.all().stream().mapToLong(span -> span.first)));
     }
 
     /** Returns whether another ordering can start without overtaking a record. Delayed records without a lane have no order. */

@@ -241,6 +241,37 @@ class QueueCoreTest {
     }
 
     @Test
+    void theQueuesOfANodeLeaveMemoryForOtherGroups() {
+        queue.nodeBytes.set(queue.memory.budgetBytes() / 100 * QueueCore.NODE_PERCENT);
+
+        assertThat(a.tryFetch(1).error()).isEqualTo(Errors.POLICY_VIOLATION);
+    }
+
+    @Test
+    void theFirstDeliveryAfterALoadProvesThatTheStateIsWritable() {
+        queue.produce(2);
+        a.fetch(2);
+        queue.failOver();
+        int written = queue.stateLog.size();
+
+        assertThat(List.of(a.fetch(1), a.fetch(1))).containsExactly(List.of(0L), List.of(1L));
+        assertThat(queue.stateLog).hasSize(written + 1);
+    }
+
+    @Test
+    void aTenantWithTooManyWaitingKeysIsReportedAndBlocksNoOther() {
+        open(true, 1 << 23);
+        queue.ordering = QueueOrdering.KEY;
+        queue.produce(10_000, i -> new Job(i + 2, 1, queue.nowMs + 60_000));
+        queue.produce(1, i -> new Job(1, 2, 0));
+
+        assertThat(a.drain()).containsExactly(10_000L);
+        assertThat(queue.status().problem()).contains("A tenant");
+        queue.advance(60_000);
+        assertThat(a.drain()).hasSize(10_000);
+    }
+
+    @Test
     void aNewOrderingWaitsForTheRecordsInFlight() {
         queue.produce(2, i -> new Job(1, 0, 0));
         List<Long> unordered = a.fetch(2);

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -115,6 +116,7 @@ final class QueueFixture implements QueueIo {
     final List<QueueRecord> stateLog = new ArrayList<>();
     final List<Long> deadLetters = new ArrayList<>();
     final ArrayDeque<Runnable> io = new ArrayDeque<>();
+    final AtomicLong nodeBytes = new AtomicLong();
     long nowMs = 1_000_000;
     int attempts = 5;
     int maxLocks = 2000;
@@ -188,7 +190,8 @@ final class QueueFixture implements QueueIo {
                             return this;
                         },
                         task -> io.add(() -> run(c -> task.run())),
-                        QueueEvents.NONE),
+                        QueueEvents.NONE,
+                        nodeBytes),
                 memory.open());
         stateLog.forEach(core::apply);
         core.onLoaded(IMAGE, nowMs);
