@@ -1,7 +1,5 @@
 package io.braid.broker.queue.core;
 
-import static org.awaitility.Awaitility.await;
-
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.store.Row;
