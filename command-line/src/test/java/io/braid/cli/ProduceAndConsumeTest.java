@@ -78,18 +78,18 @@ class ProduceAndConsumeTest {
 
     @Test
     void shareGroupAcceptsExactlyThePrintedRecords() {
-        run("", "topics create shared --partitions 1");
+        run("", "topics create print-jobs --partitions 1");
         run(
                 "",
                 "queues configure printers --config share.auto.offset.reset=earliest --config share.delivery.count.limit=2");
-        run(LINES, "produce shared");
+        run(LINES, "produce print-jobs");
         OutputStream closed = new ByteArrayOutputStream() {
             @Override
             public void flush() throws IOException {
                 throw new IOException("Broken pipe");
             }
         };
-        String consume = "consume shared --share-group printers --max ";
+        String consume = "consume print-jobs --share-group printers --max ";
 
         BraidCommand.run(
                 new Console(InputStream.nullInputStream(), closed, System.err),

@@ -15,8 +15,11 @@ import io.braid.broker.coordinator.TestCoordinatorMemory;
 import io.braid.broker.group.GroupStats;
 import io.braid.broker.group.OffsetStorage;
 import io.braid.broker.group.TestOffsetStorage;
+import io.braid.broker.queue.admin.QueueCensus;
 import io.braid.broker.shard.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
+import io.braid.broker.share.NamedTotals;
+import io.braid.broker.share.QueueTotals;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
@@ -74,6 +77,10 @@ class LiveMetricsTest {
             Map.entry(LongSupplier.class, (LongSupplier) () -> 7),
             Map.entry(TelemetryMetrics.Exposition.class, (TelemetryMetrics.Exposition) writer -> {}),
             Map.entry(Collection.class, List.of()),
+            Map.entry(
+                    QueueCensus.Counts.class,
+                    new QueueCensus.Counts(
+                            1, List.of(new NamedTotals("g", new QueueTotals(1, 1, 1, 1, 1, 1, 1, 1, 1, 1))))),
             Map.entry(Function.class, (Function<Uuid, Optional<String>>) id -> Optional.of("topic")),
             Map.entry(
                     Api.class,
@@ -208,6 +215,8 @@ class LiveMetricsTest {
             } else if (type == long.class) {
                 // Distinct, so that differences are not 0.
                 arguments.add(1_000_000L * (types.length - arguments.size()));
+            } else if (type.isEnum() && !SAMPLES.containsKey(type)) {
+                arguments.add(type.getEnumConstants()[0]);
             } else if (type.isRecord() && !SAMPLES.containsKey(type)) {
                 Constructor<?> constructor = type.getConstructors()[0];
                 arguments.add(constructor.newInstance(samples(constructor.getParameterTypes(), flag)));
