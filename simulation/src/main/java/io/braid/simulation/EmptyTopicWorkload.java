@@ -137,11 +137,11 @@ final class EmptyTopicWorkload implements Workload {
                         if (result < 0
                                 && leaderId >= 0
                                 && broker.session()
-                                                .image()
-                                                .shard(shardId)
-                                                .orElseThrow()
-                                                .leader()
-                                        == leaderId) {
+                                        .image()
+                                        .shard(shardId)
+                                        .orElseThrow()
+                                        .replicas()
+                                        .contains(leaderId)) {
                             broker.after(RETRY_MS, () -> open(image, shardId));
                         }
                     });

@@ -211,13 +211,19 @@ public final class EmptyTopics implements AutoCloseable {
         Map<Integer, List<Part>> untold = new HashMap<>(toOpen);
         toOpen.clear();
         for (Map.Entry<Integer, List<Part>> each : untold.entrySet()) {
-            reopen(
-                    each.getKey(),
-                    each.getValue().stream()
-                            .filter(part -> image.shard(part.shardId())
-                                    .filter(shard -> shard.leader() == each.getKey())
-                                    .isPresent())
-                            .toList());
+            int broker = each.getKey();
+            // A former leader may lead again before a delayed request to close reaches it.
+            List<Part> parts = each.getValue().stream()
+                    .filter(part -> image.shard(part.shardId())
+                            .filter(shard -> shard.replicas().contains(broker))
+                            .isPresent())
+                    .toList();
+            if (image.broker(broker).filter(known -> !known.fenced()).isPresent()) {
+                reopen(broker, parts);
+            } else if (!parts.isEmpty()) {
+                toOpen.put(broker, new ArrayList<>(parts));
+                closedSome = true;
+            }
         }
     }
 
