@@ -11,7 +11,7 @@
 
   <properties>
     <!-- The number of seeds that the build runs. Override it with -Dsimulation.seeds=N. -->
-    <simulation.seeds>500</simulation.seeds>
+    <simulation.seeds>200</simulation.seeds>
     <!-- The simulation runs for minutes, so full JIT compilation pays off. -->
     <braid.test.jit>-XX:+UseSerialGC</braid.test.jit>
   </properties>

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts one of three nodes, so that leaders move while a polling consumer and a handler read new records. */
 @Tag("long")
+@Tag("manual")
 class ConsumerLeaderChangeTest {
     private static final int PARTITIONS = 12;
 

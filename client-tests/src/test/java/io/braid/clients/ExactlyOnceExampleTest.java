@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The consume-transform-produce example processes each record exactly once, even when it is killed or fenced. */
 @Tag("long")
+@Tag("manual")
 class ExactlyOnceExampleTest extends ConsumerFixture {
     private static final int PARTITIONS = 4;
     private static final int STEP = 500;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs in this JVM, so its per-connection state is included.
  */
 @Tag("long")
+@Tag("manual")
 class IdleClientsTest {
     private static final int CLIENTS = 24;
     private static final int PARTITIONS = 16;

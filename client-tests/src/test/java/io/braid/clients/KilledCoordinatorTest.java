@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the transaction coordinator while a transaction is open. */
 @Tag("long")
+@Tag("manual")
 class KilledCoordinatorTest extends ConsumerFixture {
     private static final int PARTITIONS = 12;
     private static final String ID = "survivor";

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions on Apache Kafka 4.3.1, which supports the second protocol. */
 @Tag("long")
+@Tag("manual")
 class TransactionsOnKafkaTest extends TransactionContract {
     static final String[] SETTINGS = {
         "transaction.state.log.replication.factor=1",

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 @Tag("long")
+@Tag("manual")
 class BrokersAndControllersTest {
     @TempDir
     Path directory;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("cluster")
 @Tag("long")
+@Tag("manual")
 class RollingRestartTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 12;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code braid quorum} with three running nodes. */
 @Timeout(180)
 @Tag("long")
+@Tag("manual")
 class QuorumCommandsTest {
     private static final ConditionFactory POLL =
             await().pollInSameThread().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(3));

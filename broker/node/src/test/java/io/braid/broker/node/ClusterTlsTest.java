@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 @Tag("long")
+@Tag("manual")
 class ClusterTlsTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 12;

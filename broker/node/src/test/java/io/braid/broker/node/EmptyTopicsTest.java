@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A topic is deleted only after it has been empty for the time that its rule specifies. */
 @Timeout(480)
 @Tag("long")
+@Tag("manual")
 class EmptyTopicsTest {
     @TempDir
     Path data;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("long")
+@Tag("manual")
 class HttpKillTest {
     private static final int EVENTS = 120;
     private static final int KILLS = 2;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("cluster")
 @Tag("long")
+@Tag("manual")
 class HttpRaceTest {
     private static final int OFFSETS = 60;
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Exceeds the limits on connections, on prefixes and on the state of quotas, on a node with a small heap. */
 @Timeout(180)
 @Tag("long")
+@Tag("manual")
 class QuotaLimitsTest {
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final String LOCAL = "127.0.0.1";

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests quotas with Kafka's clients. */
 @Timeout(180)
 @Tag("long")
+@Tag("manual")
 class QuotasTest {
     @TempDir
     Path data;

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("long")
+@Tag("manual")
 class TransactionsKillTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 24;
