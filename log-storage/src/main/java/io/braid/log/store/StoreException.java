@@ -29,6 +29,18 @@ public final class StoreException extends IOException {
         this.kind = kind;
     }
 
+    public static StoreException missing(String key, ObjectStore store) {
+        return new StoreException(Kind.MISSING, "object " + key + " does not exist in " + store);
+    }
+
+    public static StoreException tooShort(String key, long expectedBytes) {
+        return new StoreException(Kind.DAMAGED, "object " + key + " is shorter than " + expectedBytes + " bytes");
+    }
+
+    public static StoreException tooLarge(String key, long maxBytes) {
+        return new StoreException(Kind.DAMAGED, "object " + key + " is larger than " + maxBytes + " bytes");
+    }
+
     public Kind kind() {
         return kind;
     }

@@ -1,0 +1,288 @@
+package io.braid.log.store;
+
+import io.braid.log.store.StoreException.Kind;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Stores each object as a file under a directory, which several nodes may share. The directory is never created,
+ * because it may be on a share that is not mounted. The duration of a call is bounded only by the file system.
+ */
+public final class DirectoryStore implements ObjectStore {
+    /** Holds the files that are still being written. */
+    private static final String UPLOADS = ".uploads";
+
+    private static final long ABANDONED_AFTER_MS = TimeUnit.HOURS.toMillis(1);
+    /** Limits the native buffer through which the JDK copies a heap buffer, and which each thread retains. */
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    private static final int RENAME_ATTEMPTS = 20;
+
+    private final Path root;
+    private volatile long nextCleanupMs;
+
+    public DirectoryStore(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    @Override
+    public void put(String key, Content content) throws StoreException {
+        Path file = file(key);
+        Path upload = root.resolve(UPLOADS).resolve(UUID.randomUUID().toString());
+        try {
+            createUnderRoot(upload.getParent());
+            deleteAbandonedUploads();
+            try {
+                write(content, upload);
+                rename(upload, file);
+            } finally {
+                Files.deleteIfExists(upload);
+            }
+            for (Path entry = file; !entry.equals(root); entry = entry.getParent()) {
+                fsync(entry.getParent());
+            }
+        } catch (IOException e) {
+            throw failure("write", key, e);
+        }
+    }
+
+    private static void write(Content content, Path file) throws IOException {
+        try (InputStream in = content.open();
+                FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            if (in.getClass() == FileInputStream.class) {
+                FileChannel source = ((FileInputStream) in).getChannel();
+                source.position(source.position() + source.transferTo(source.position(), content.size(), out));
+            }
+            byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, content.size() + 1)];
+            for (int length; (length = in.readNBytes(chunk, 0, chunk.length)) > 0; ) {
+                ByteBuffer buffer = ByteBuffer.wrap(chunk, 0, length);
+                while (buffer.hasRemaining()) {
+                    out.write(buffer);
+                }
+            }
+            if (out.size() != content.size()) {
+                throw new IOException("the content has " + out.size() + " bytes instead of " + content.size());
+            }
+            out.force(true);
+        }
+    }
+
+    /** Retries, because a concurrent deletion removes a directory that is still empty. */
+    private void rename(Path upload, Path file) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                createUnderRoot(file.getParent());
+                Files.move(upload, file, StandardCopyOption.ATOMIC_MOVE);
+                return;
+            } catch (NoSuchFileException e) {
+                if (attempt == RENAME_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void createUnderRoot(Path directory) throws IOException {
+        if (!directory.equals(root) && !Files.isDirectory(directory)) {
+            createUnderRoot(directory.getParent());
+            try {
+                Files.createDirectory(directory);
+            } catch (FileAlreadyExistsException e) {
+                // Another writer created it.
+            }
+        }
+    }
+
+    private void deleteAbandonedUploads() throws IOException {
+        long now = System.currentTimeMillis();
+        if (now < nextCleanupMs) {
+            return;
+        }
+        nextCleanupMs = now + ABANDONED_AFTER_MS;
+        forEachEntry(root.resolve(UPLOADS), (file, attributes) -> {
+            if (attributes.lastModifiedTime().toMillis() < now - ABANDONED_AFTER_MS) {
+                Files.deleteIfExists(file);
+            }
+        });
+    }
+
+    @Override
+    public void read(String key, long position, ByteBuffer target) throws StoreException {
+        try (FileChannel channel = FileChannel.open(file(key))) {
+            fill(key, channel, position, target.slice());
+            target.position(target.limit());
+        } catch (IOException e) {
+            throw readFailure(key, e);
+        }
+    }
+
+    @Override
+    public byte[] get(String key, int maxBytes) throws StoreException {
+        try (FileChannel channel = FileChannel.open(file(key))) {
+            long size = channel.size();
+            if (size > maxBytes) {
+                throw StoreException.tooLarge(key, maxBytes);
+            }
+            byte[] bytes = new byte[(int) size];
+            fill(key, channel, 0, ByteBuffer.wrap(bytes));
+            return bytes;
+        } catch (IOException e) {
+            throw readFailure(key, e);
+        }
+    }
+
+    private static void fill(String key, FileChannel channel, long position, ByteBuffer target) throws IOException {
+        for (int done = 0; done < target.capacity(); ) {
+            int read =
+                    channel.read(target.slice(done, Math.min(CHUNK_BYTES, target.capacity() - done)), position + done);
+            if (read < 0) {
+                throw StoreException.tooShort(key, position + target.capacity());
+            }
+            done += read;
+        }
+    }
+
+    @Override
+    public void list(String prefix, Consumer<Listed> visitor) throws StoreException {
+        String directory = ObjectKeys.checkPrefix(prefix).substring(0, prefix.lastIndexOf('/') + 1);
+        try {
+            requireRoot();
+            list(directory, prefix, visitor);
+            requireRoot();
+        } catch (IOException e) {
+            throw failure("list", prefix + "*", e);
+        }
+    }
+
+    private void list(String directory, String prefix, Consumer<Listed> visitor) throws IOException {
+        forEachEntry(root.resolve(directory), (file, attributes) -> {
+            String key = directory + file.getFileName();
+            if (!key.startsWith(prefix) || !ObjectKeys.isValid(key)) {
+                return;
+            }
+            if (attributes.isDirectory()) {
+                list(key + "/", prefix, visitor);
+            } else if (attributes.isRegularFile()) {
+                visitor.accept(new Listed(
+                        key, attributes.size(), attributes.lastModifiedTime().toMillis()));
+            }
+        });
+    }
+
+    private interface EntryVisitor {
+        void visit(Path entry, BasicFileAttributes attributes) throws IOException;
+    }
+
+    private static void forEachEntry(Path directory, EntryVisitor visitor) throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                try {
+                    visitor.visit(
+                            entry, Files.readAttributes(entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
+                } catch (NoSuchFileException e) {
+                    // The entry was deleted during the scan.
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // A directory exists only while it has objects.
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+    }
+
+    @Override
+    public void delete(Collection<String> keys) throws StoreException {
+        Set<Path> changed = new HashSet<>();
+        try {
+            requireRoot();
+            for (Path file : keys.stream().map(this::file).toList()) {
+                if (Files.deleteIfExists(file)) {
+                    changed.add(file.getParent());
+                }
+            }
+            for (Path directory : changed) {
+                fsyncAndPrune(directory);
+            }
+            deleteAbandonedUploads();
+            requireRoot();
+        } catch (IOException e) {
+            throw failure("delete", "objects", e);
+        }
+    }
+
+    private void fsyncAndPrune(Path directory) throws IOException {
+        try {
+            fsync(directory);
+            for (Path empty = directory; !empty.equals(root); empty = empty.getParent()) {
+                Files.delete(empty);
+            }
+        } catch (DirectoryNotEmptyException | NoSuchFileException e) {
+            // The directory is in use, or another deletion removed it.
+        }
+    }
+
+    private static void fsync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory)) {
+            channel.force(true);
+        }
+    }
+
+    private Path file(String key) {
+        return root.resolve(ObjectKeys.check(key));
+    }
+
+    private void requireRoot() throws StoreException {
+        if (!Files.isDirectory(root)) {
+            throw new StoreException(
+                    Kind.MISCONFIGURED,
+                    "the object store's directory " + root
+                            + " does not exist; mount its file system, or create it for a new archive");
+        }
+    }
+
+    private StoreException readFailure(String key, IOException cause) throws StoreException {
+        requireRoot();
+        return cause instanceof NoSuchFileException ? StoreException.missing(key, this) : failure("read", key, cause);
+    }
+
+    private StoreException failure(String action, String subject, IOException cause) throws StoreException {
+        requireRoot();
+        if (cause instanceof StoreException known) {
+            return known;
+        }
+        return cause instanceof AccessDeniedException
+                ? new StoreException(
+                        Kind.MISCONFIGURED,
+                        "permission to " + action + " objects in " + this + " is denied; grant it to user "
+                                + System.getProperty("user.name"),
+                        cause)
+                : new StoreException(
+                        Kind.UNAVAILABLE, "cannot " + action + " " + subject + " in " + this + ": " + cause, cause);
+    }
+
+    @Override
+    public String toString() {
+        return "file://" + root;
+    }
+}
