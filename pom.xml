@@ -41,6 +41,7 @@
     <assertj.version>3.27.7</assertj.version>
     <avro.version>1.12.2</avro.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <error-prone.version>2.42.0</error-prone.version>
     <jqwik.version>1.9.3</jqwik.version>
@@ -103,6 +104,7 @@
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mirror</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-queue</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.braid</groupId><artifactId>braid-broker-archive</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker-http</artifactId><version>${project.version}</version></dependency>
@@ -176,6 +178,20 @@
           <exclusion><groupId>com.squareup</groupId><artifactId>kotlinpoet-jvm</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <!-- The SDK's asynchronous HTTP client needs Netty 4.1. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${aws-sdk.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus-simpleclient</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>

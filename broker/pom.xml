@@ -19,6 +19,7 @@
     <module>coordinator</module>
     <module>api</module>
     <module>queue</module>
+    <module>archive</module>
     <module>gateway</module>
     <module>mirror</module>
     <module>schema</module>

@@ -11,6 +11,7 @@
   <description>The REST API and the web console</description>
 
   <dependencies>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker-archive</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-gateway</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mirror</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId></dependency>

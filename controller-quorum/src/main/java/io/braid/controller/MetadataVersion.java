@@ -60,8 +60,11 @@ public final class MetadataVersion {
     /** From this level on, coordinators store share groups, and every shard stores the state of its queues. */
     public static final short SHARE_GROUPS = 12;
 
+    /** From this level on, logs record their archives in an object store, and topics can be tiered. */
+    public static final short ARCHIVE = 13;
+
     /** The latest level that this release supports. */
-    public static final short LATEST = SHARE_GROUPS;
+    public static final short LATEST = ARCHIVE;
 
     private MetadataVersion() {}
 

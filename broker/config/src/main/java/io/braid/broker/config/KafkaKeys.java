@@ -5,10 +5,8 @@ import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
-import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.text;
 
-import io.braid.broker.config.ConfigType.Wire;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -146,7 +144,7 @@ final class KafkaKeys {
                             count("controller.quota.window.num", "11"),
                             count("controller.quota.window.size.seconds", "1")),
                     ignoredBecause(
-                            "Remote storage is not supported.",
+                            "Braid archives entire shards, without plugins. The remote.storage keys configure it.",
                             key("follower.fetch.last.tiered.offset.enable", bool(), "false")
                                     .atRunTime(),
                             count("remote.fetch.max.wait.ms", "500").atRunTime(),
@@ -255,21 +253,13 @@ final class KafkaKeys {
             "The default of inter.broker.listener.name. Any value other than PLAINTEXT requires"
                     + " cluster.tls.from.listeners, cluster.tls.key.file, or an inter.broker.listener on the loopback"
                     + " interface.");
-    static final ConfigKey<Boolean> REMOTE_STORAGE = ConfigKey.key(
-            "remote.log.storage.system.enable",
-            ConfigType.of(Wire.BOOLEAN, "false, because remote storage is not supported", text -> {
-                require(!bool().parse(text));
-                return false;
-            }),
-            "false",
-            "",
-            "Whether remote storage is enabled.");
 
     private KafkaKeys() {}
 
     /** Rejects the Kafka keys that cannot be ignored, because the cluster would not behave as configured. */
     static ConfigTable.Builder rejectUnsupported(ConfigTable.Builder table) {
         String noClasses = "plugin classes are not supported";
+        String noStoragePlugins = "remote storage plugins are not supported; set remote.storage.url instead";
         return table.reject("ssl.engine.factory.class", noClasses)
                 .reject("sasl.", "applies only to clients; nodes authenticate each other with certificates")
                 .reject("listener.name.", "cannot be set per listener")
@@ -287,9 +277,8 @@ final class KafkaKeys {
                         "cordoned.log.dirs",
                         "log directories cannot be cordoned; drain the broker with braid shards drain")
                 .reject("security.providers", noClasses)
-                .reject("rsm.config.", "remote storage is not supported")
-                .reject("rlmm.config.", "remote storage is not supported")
-                .reject("remote.", "remote storage is not supported");
+                .reject("rsm.config.", noStoragePlugins)
+                .reject("rlmm.config.", noStoragePlugins);
     }
 
     private static String listenerName(String text) {

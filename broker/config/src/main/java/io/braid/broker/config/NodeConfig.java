@@ -208,6 +208,10 @@ public record NodeConfig(
                 && !values.isSet(NodeKeys.ADMIN_LISTENER.name());
     }
 
+    public RemoteStorageSettings remoteStorage() {
+        return RemoteStorageSettings.of(values);
+    }
+
     private static Identity identity(ConfigValues v) {
         return new Identity(
                 v.get(NodeKeys.NODE_ID),

@@ -30,6 +30,7 @@ final class NodeConfigChecks {
         checks.sizes();
         checks.topics();
         checks.groups();
+        checks.remoteStorage();
         return List.copyOf(checks.problems);
     }
 
@@ -277,6 +278,31 @@ final class NodeConfigChecks {
         }
         if (values.get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR) == 0) {
             reject(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR, "must be -1 or at least 1");
+        }
+    }
+
+    private void remoteStorage() {
+        RemoteStorageSettings settings = RemoteStorageSettings.of(values);
+        if (!settings.enabled()) {
+            Stream.of(RemoteStorageKeys.SYSTEM_ENABLE, RemoteStorageKeys.LOG_REMOTE_STORAGE_ENABLE)
+                    .filter(values::get)
+                    .forEach(key -> reject(key, RemoteStorageKeys.NEEDS_URL));
+        } else if (values.isSet(RemoteStorageKeys.SYSTEM_ENABLE.name())
+                && !values.get(RemoteStorageKeys.SYSTEM_ENABLE)) {
+            reject(RemoteStorageKeys.SYSTEM_ENABLE, "contradicts " + RemoteStorageKeys.URL + "; remove one of the two");
+        }
+        if (settings.s3().accessKey().isEmpty() != settings.s3().secretKey().isEmpty()) {
+            reject(RemoteStorageKeys.S3_SECRET_KEY, "must be set together with " + RemoteStorageKeys.S3_ACCESS_KEY);
+        }
+        if (settings.backupIntervalMs() == 0) {
+            reject(RemoteStorageKeys.BACKUP_INTERVAL_MS, "must be -1 or at least 1");
+        }
+        long keptMs = settings.backupRetentionMs() + settings.deleteGraceMs();
+        if (settings.eraseDeadlineMs() <= keptMs) {
+            reject(
+                    RemoteStorageKeys.ERASE_DEADLINE_MS,
+                    "must exceed backup.retention.ms plus remote.storage.delete.grace.ms, which keep deleted records for "
+                            + keptMs + " ms");
         }
     }
 

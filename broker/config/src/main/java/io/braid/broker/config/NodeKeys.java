@@ -491,6 +491,7 @@ public final class NodeKeys {
                     TransactionKeys.TOPIC_REPLICATION_FACTOR)
             .section("Streams groups", "", StreamsGroupKeys.all())
             .section("Share groups", "", ShareGroupKeys.all())
+            .section("Object storage and backups", "Use the same values on all brokers.", RemoteStorageKeys.all())
             .section(
                     "Replication",
                     "",
@@ -552,7 +553,6 @@ public final class NodeKeys {
                     "See [client metrics](../guides/monitor.md#client-metrics). One user can use only a share of the limits for all clients, as for memory.",
                     TelemetryKeys.all())
             .section("Access control", "", AccessKeys.AUTHORIZER, AccessKeys.SUPER_USERS, AccessKeys.ALLOW_WITHOUT_ACL)
-            .section("Keys with a fixed value", "", KafkaKeys.REMOTE_STORAGE)
             .section(
                     "Topic defaults that have no effect",
                     "",
@@ -564,9 +564,7 @@ public final class NodeKeys {
                     TopicDefaultKeys.LOG_INDEX_INTERVAL_BYTES,
                     TopicDefaultKeys.LOG_SEGMENT_DELETE_DELAY_MS,
                     TopicDefaultKeys.LOG_PREALLOCATE,
-                    TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES,
-                    TopicDefaultKeys.LOG_LOCAL_RETENTION_MS,
-                    TopicDefaultKeys.LOG_LOCAL_RETENTION_BYTES)
+                    TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES)
             .section(
                     "Kafka keys that have no effect",
                     "These keys are accepted so that configuration files and tools written for Kafka work. The"

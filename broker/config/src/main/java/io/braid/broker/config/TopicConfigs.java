@@ -118,6 +118,8 @@ public final class TopicConfigs {
     /** Resolves the settings that the data path uses. Call this once per metadata image, not per request. */
     public TopicSettings settings(Map<String, String> overrides, DynamicConfigs dynamic) {
         List<String> cleanup = effective(TopicKeys.CLEANUP, overrides, dynamic);
+        boolean tiered = effective(TopicKeys.REMOTE_STORAGE_ENABLE, overrides, dynamic);
+        ToLongFunction<ConfigKey<Long>> value = key -> effective(key, overrides, dynamic);
         return new TopicSettings(
                 cleanup.contains("compact"),
                 cleanup.contains("delete"),
@@ -132,7 +134,10 @@ public final class TopicConfigs {
                 effective(TopicKeys.SEGMENT_MS, overrides, dynamic),
                 effective(TopicKeys.SEGMENT_BYTES, overrides, dynamic),
                 effective(TopicKeys.COMPRESSION, overrides, dynamic),
-                compaction(overrides, dynamic));
+                compaction(overrides, dynamic),
+                tiered,
+                tiered ? LocalRetention.TIME.limit(value) : -1,
+                tiered ? LocalRetention.SIZE.limit(value) : -1);
     }
 
     private TopicCompaction compaction(Map<String, String> overrides, DynamicConfigs dynamic) {

@@ -150,7 +150,6 @@ public final class TopicDefaultKeys {
     static final String SHARED_LOG =
             "Topics have no dedicated files. Their records are stored in the logs of their shards.";
     static final String NODE_FLUSH = "Flushing is configured per node with the key `flush`.";
-    static final String NO_TIERS = "Remote storage is not supported.";
     static final String SET_PER_POOL =
             "Unclean elections are enabled for all shards of a pool or for none. Use braid topics alter"
                     + " --unclean-election to change that setting, or braid shards elect --unclean for a single"
@@ -213,20 +212,6 @@ public final class TopicDefaultKeys {
             "records",
             "The number of records between two fsyncs.",
             NODE_FLUSH);
-    static final ConfigKey<Long> LOG_LOCAL_RETENTION_MS = unused(
-            "log.local.retention.ms",
-            longInteger(-2, Long.MAX_VALUE),
-            "-2",
-            "ms",
-            "The age at which the local copy of a segment is deleted.",
-            NO_TIERS);
-    static final ConfigKey<Long> LOG_LOCAL_RETENTION_BYTES = unused(
-            "log.local.retention.bytes",
-            longInteger(-2, Long.MAX_VALUE),
-            "-2",
-            "bytes",
-            "The maximum size of the local segments.",
-            NO_TIERS);
 
     private TopicDefaultKeys() {}
 

@@ -157,14 +157,30 @@ public final class TopicKeys {
                     + " entry throttles the partition's entire shard on that broker.");
 
     public static final ConfigKey<Boolean> REMOTE_STORAGE_ENABLE = key(
-            "remote.storage.enable",
-            ConfigType.of(ConfigType.Wire.BOOLEAN, "false, because remote storage is not supported", text -> {
-                require(!bool().parse(text));
-                return false;
-            }),
-            "false",
-            "",
-            "Whether remote storage is enabled for the topic.");
+                    "remote.storage.enable",
+                    bool(),
+                    "",
+                    "",
+                    "Whether the local copy of archived records is deleted according to local.retention.ms and"
+                            + " local.retention.bytes. Records are archived regardless of this key, which requires"
+                            + " remote.storage.url on the brokers.")
+            .defaultFrom(RemoteStorageKeys.LOG_REMOTE_STORAGE_ENABLE);
+    public static final ConfigKey<Long> LOCAL_RETENTION_MS = key(
+                    "local.retention.ms",
+                    longInteger(-2, Long.MAX_VALUE),
+                    "",
+                    "ms",
+                    "With remote.storage.enable, the age at which the local copy of archived records is deleted."
+                            + " The value -2 means retention.ms, and -1 means no time limit.")
+            .defaultFrom(RemoteStorageKeys.LOG_LOCAL_RETENTION_MS);
+    public static final ConfigKey<Long> LOCAL_RETENTION_BYTES = key(
+                    "local.retention.bytes",
+                    longInteger(-2, Long.MAX_VALUE),
+                    "",
+                    "bytes",
+                    "With remote.storage.enable, the local size of a partition above which the local copy of"
+                            + " archived records is deleted. The value -2 means retention.bytes, and -1 means no size limit.")
+            .defaultFrom(RemoteStorageKeys.LOG_LOCAL_RETENTION_BYTES);
 
     static final ConfigKey<String> VIEW_OF = key(
             TopicImage.VIEW_OF,
@@ -228,7 +244,7 @@ public final class TopicKeys {
             .section("Replication", "", FOLLOWER_THROTTLED_REPLICAS)
             .section("Views", "A [view](../concepts/views.md) presents several topics as one.", VIEW_OF, VIEW_RECORDS)
             .section("Dead letters", "", DEAD_LETTER_GROUP_ENABLE)
-            .section("Keys with a fixed value", "", REMOTE_STORAGE_ENABLE)
+            .section("Tiered storage", "", REMOTE_STORAGE_ENABLE, LOCAL_RETENTION_MS, LOCAL_RETENTION_BYTES)
             .section(
                     "Keys that have no effect",
                     "",
@@ -255,36 +271,34 @@ public final class TopicKeys {
                                     "ms",
                                     "The time between two fsyncs.")
                             .ignored(TopicDefaultKeys.NODE_FLUSH),
-                    like("local.retention.ms", TopicDefaultKeys.LOG_LOCAL_RETENTION_MS),
-                    like("local.retention.bytes", TopicDefaultKeys.LOG_LOCAL_RETENTION_BYTES),
                     key(
                                     "remote.log.copy.disable",
                                     bool(),
                                     "false",
                                     "",
                                     "Whether copying to remote storage is disabled.")
-                            .ignored(TopicDefaultKeys.NO_TIERS),
+                            .ignored("With an object store, the records of all topics are archived."),
                     key(
                                     "remote.log.delete.on.disable",
                                     bool(),
                                     "false",
                                     "",
                                     "Whether remote data is deleted when remote storage is disabled.")
-                            .ignored(TopicDefaultKeys.NO_TIERS),
+                            .ignored("Archived records remain readable until retention deletes them."),
                     key(
                                     "remote.copy.lag.ms",
                                     longInteger(-1, Long.MAX_VALUE),
                                     "0",
                                     "ms",
                                     "The age at which a segment is copied to remote storage.")
-                            .ignored(TopicDefaultKeys.NO_TIERS),
+                            .ignored("Shards are uploaded as a whole. See remote.storage.upload.interval.ms."),
                     key(
                                     "remote.copy.lag.bytes",
                                     longInteger(-1, Long.MAX_VALUE),
                                     "0",
                                     "bytes",
                                     "The amount of data after which a segment is copied to remote storage.")
-                            .ignored(TopicDefaultKeys.NO_TIERS),
+                            .ignored("Shards are uploaded as a whole. See remote.storage.object.bytes."),
                     key(
                                     "leader.replication.throttled.replicas",
                                     THROTTLED_REPLICAS,

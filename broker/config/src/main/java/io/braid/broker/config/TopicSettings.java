@@ -16,6 +16,9 @@ import io.braid.log.compact.TopicCompaction;
  * @param segmentBytes the size of the expired records that retention keeps before the first retained one
  * @param compressionType the name of a codec, or "producer" to keep the producer's codec
  * @param compaction the compaction settings, which apply if {@code compact} is true
+ * @param tiered whether remote.storage.enable is true
+ * @param localRetentionMs the time limit for the local copy of archived records, or -1 for none or if not tiered
+ * @param localRetentionBytes the size limit per partition for that copy, or -1 for none or if not tiered
  */
 public record TopicSettings(
         boolean compact,
@@ -31,4 +34,7 @@ public record TopicSettings(
         long segmentMs,
         int segmentBytes,
         String compressionType,
-        TopicCompaction compaction) {}
+        TopicCompaction compaction,
+        boolean tiered,
+        long localRetentionMs,
+        long localRetentionBytes) {}

@@ -1,0 +1,178 @@
+package io.braid.broker.config;
+
+import static io.braid.broker.config.ConfigKey.key;
+import static io.braid.broker.config.ConfigType.bool;
+import static io.braid.broker.config.ConfigType.integer;
+import static io.braid.broker.config.ConfigType.longInteger;
+import static io.braid.broker.config.ConfigType.oneOf;
+import static io.braid.broker.config.ConfigType.require;
+import static io.braid.broker.config.ConfigType.secret;
+
+import java.net.URI;
+import java.net.URL;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** The node keys for the object store, tiered storage and backups. */
+public final class RemoteStorageKeys {
+    /** A century, so that sums of durations and timestamps cannot overflow. */
+    private static final long MAX_MS = TimeUnit.DAYS.toMillis(36_500);
+
+    public static final ConfigKey<Optional<StoreUrl>> URL = key(
+            "remote.storage.url",
+            optional("s3://bucket/prefix, file:///directory, or empty", StoreUrl::parse),
+            "",
+            "",
+            "The object store in which the records of all topics are archived. The bucket or directory must exist."
+                    + " An empty value disables tiered storage and backups.");
+    public static final ConfigKey<Optional<URI>> S3_ENDPOINT = key(
+            "remote.storage.s3.endpoint",
+            optional("an http or https URL, or empty", text -> {
+                URI uri = URI.create(text);
+                require(text.matches("https?://[^@?#]+") && uri.getHost() != null && uri.getPort() <= 0xffff);
+                return uri;
+            }),
+            "",
+            "",
+            "The address of an S3-compatible server, which receives path-style requests. Leave it empty for AWS.");
+    public static final ConfigKey<String> S3_REGION = key(
+            "remote.storage.s3.region",
+            ConfigType.of(ConfigType.Wire.STRING, "a region name, or empty", text -> {
+                require(text.matches("[a-zA-Z0-9-]*"));
+                return text;
+            }),
+            "",
+            "",
+            "The bucket's region. The default is `AWS_REGION`, then `us-east-1` for a custom endpoint, and otherwise"
+                    + " the region of the AWS profile or instance.");
+    public static final ConfigKey<String> S3_ACCESS_KEY = key(
+            "remote.storage.s3.access.key",
+            secret(),
+            "",
+            "",
+            "The access key id. Without it, the AWS SDK uses environment variables, a web identity token, a profile,"
+                    + " or the role of the container or instance.");
+    public static final ConfigKey<String> S3_SECRET_KEY =
+            key("remote.storage.s3.secret.key", secret(), "", "", "The secret access key.");
+    public static final ConfigKey<String> COMPRESSION = key(
+            "remote.storage.compression", oneOf("zstd", "none"), "zstd", "", "The compression codec of new objects.");
+    public static final ConfigKey<Integer> OBJECT_BYTES = key(
+            "remote.storage.object.bytes",
+            integer(1 << 12, 1 << 30),
+            "134217728",
+            "bytes",
+            "The target size of an object, before compression.");
+    public static final ConfigKey<Long> UPLOAD_INTERVAL_MS = key(
+            "remote.storage.upload.interval.ms",
+            longInteger(1, MAX_MS),
+            "300000",
+            "ms",
+            "The time after which a shard uploads new records even if they do not fill an object.");
+    public static final ConfigKey<Long> CACHE_BYTES = key(
+            "remote.storage.cache.bytes",
+            longInteger(1 << 20, Long.MAX_VALUE),
+            "1073741824",
+            "bytes",
+            "The disk space for caching the data that the broker reads from the object store.");
+    public static final ConfigKey<Integer> REQUEST_TIMEOUT_MS = key(
+            "remote.storage.request.timeout.ms",
+            integer(100, Integer.MAX_VALUE),
+            "30000",
+            "ms",
+            "The time limit for an S3 request, including retries. A transfer gets one more second per MiB.");
+    public static final ConfigKey<Long> DELETE_GRACE_MS = key(
+            "remote.storage.delete.grace.ms",
+            longInteger(0, MAX_MS),
+            "600000",
+            "ms",
+            "The time for which an obsolete object is kept, so that reads in flight can finish.");
+    public static final ConfigKey<Long> ERASE_DEADLINE_MS = key(
+            "remote.storage.erase.deadline.ms",
+            longInteger(1, MAX_MS),
+            "604800000",
+            "ms",
+            "The time within which the records of a deleted topic are erased from the object store. It must exceed"
+                    + " backup.retention.ms plus remote.storage.delete.grace.ms.");
+    public static final ConfigKey<Long> BACKUP_INTERVAL_MS = key(
+            "backup.interval.ms",
+            longInteger(-1, MAX_MS),
+            "3600000",
+            "ms",
+            "The time between periodic restore points. The value -1 disables them.");
+    public static final ConfigKey<Long> BACKUP_RETENTION_MS = key(
+            "backup.retention.ms",
+            longInteger(1, MAX_MS),
+            "86400000",
+            "ms",
+            "The time for which a restore point and its objects are kept.");
+    public static final ConfigKey<Integer> REQUEST_DELAY_MS = key(
+            "remote.storage.testing.delay.ms",
+            integer(0, 60_000),
+            "0",
+            "ms",
+            "For benchmarks only: a delay that is added to every request to the object store.");
+    public static final ConfigKey<Boolean> LOG_REMOTE_STORAGE_ENABLE = key(
+                    "log.remote.storage.enable",
+                    bool(),
+                    "false",
+                    "",
+                    "The default of the topic key remote.storage.enable.")
+            .atRunTime();
+    public static final ConfigKey<Long> LOG_LOCAL_RETENTION_MS = key(
+                    "log.local.retention.ms",
+                    longInteger(-2, Long.MAX_VALUE),
+                    "-2",
+                    "ms",
+                    "The default of the topic key local.retention.ms.")
+            .atRunTime();
+    public static final ConfigKey<Long> LOG_LOCAL_RETENTION_BYTES = key(
+                    "log.local.retention.bytes",
+                    longInteger(-2, Long.MAX_VALUE),
+                    "-2",
+                    "bytes",
+                    "The default of the topic key local.retention.bytes.")
+            .atRunTime();
+    static final ConfigKey<Boolean> SYSTEM_ENABLE = key(
+            "remote.log.storage.system.enable",
+            bool(),
+            "false",
+            "",
+            "Kafka's switch for tiered storage, which Braid does not need. If you set it, it must be true with"
+                    + " remote.storage.url and false without.");
+
+    static final String NEEDS_URL = "requires an object store; set " + URL + " on all brokers";
+
+    private RemoteStorageKeys() {}
+
+    static List<ConfigKey<?>> all() {
+        return List.of(
+                URL,
+                S3_ENDPOINT,
+                S3_REGION,
+                S3_ACCESS_KEY,
+                S3_SECRET_KEY,
+                COMPRESSION,
+                OBJECT_BYTES,
+                UPLOAD_INTERVAL_MS,
+                CACHE_BYTES,
+                REQUEST_TIMEOUT_MS,
+                DELETE_GRACE_MS,
+                ERASE_DEADLINE_MS,
+                BACKUP_INTERVAL_MS,
+                BACKUP_RETENTION_MS,
+                LOG_REMOTE_STORAGE_ENABLE,
+                LOG_LOCAL_RETENTION_MS,
+                LOG_LOCAL_RETENTION_BYTES,
+                SYSTEM_ENABLE,
+                REQUEST_DELAY_MS);
+    }
+
+    private static <T> ConfigType<Optional<T>> optional(String allowed, Function<String, T> parser) {
+        return ConfigType.of(
+                ConfigType.Wire.STRING,
+                allowed,
+                text -> text.isEmpty() ? Optional.empty() : Optional.of(parser.apply(text)));
+    }
+}

@@ -1,0 +1,60 @@
+package io.braid.broker.config;
+
+import java.net.URI;
+import java.util.Optional;
+
+/**
+ * The values of the {@link RemoteStorageKeys} that a node reads at startup. Immutable.
+ *
+ * @param url the object store, or empty if the node has none
+ * @param compress whether objects are compressed with zstd
+ * @param backupIntervalMs the time between periodic restore points, or -1 for none
+ * @param requestDelayMs the delay that is added to each request in benchmarks
+ */
+public record RemoteStorageSettings(
+        Optional<StoreUrl> url,
+        S3 s3,
+        boolean compress,
+        int objectBytes,
+        long uploadIntervalMs,
+        long cacheBytes,
+        int requestTimeoutMs,
+        long deleteGraceMs,
+        long eraseDeadlineMs,
+        long backupIntervalMs,
+        long backupRetentionMs,
+        int requestDelayMs) {
+
+    /** The connection to S3. An empty value selects the default of the AWS SDK. */
+    public record S3(Optional<URI> endpoint, String region, String accessKey, String secretKey) {
+        @Override
+        public String toString() {
+            return "S3[endpoint=" + endpoint + ", region=" + region + "]";
+        }
+    }
+
+    /** Reads the settings from a node's values. */
+    public static RemoteStorageSettings of(ConfigValues v) {
+        return new RemoteStorageSettings(
+                v.get(RemoteStorageKeys.URL),
+                new S3(
+                        v.get(RemoteStorageKeys.S3_ENDPOINT),
+                        v.get(RemoteStorageKeys.S3_REGION),
+                        v.get(RemoteStorageKeys.S3_ACCESS_KEY),
+                        v.get(RemoteStorageKeys.S3_SECRET_KEY)),
+                v.get(RemoteStorageKeys.COMPRESSION).equals("zstd"),
+                v.get(RemoteStorageKeys.OBJECT_BYTES),
+                v.get(RemoteStorageKeys.UPLOAD_INTERVAL_MS),
+                v.get(RemoteStorageKeys.CACHE_BYTES),
+                v.get(RemoteStorageKeys.REQUEST_TIMEOUT_MS),
+                v.get(RemoteStorageKeys.DELETE_GRACE_MS),
+                v.get(RemoteStorageKeys.ERASE_DEADLINE_MS),
+                v.get(RemoteStorageKeys.BACKUP_INTERVAL_MS),
+                v.get(RemoteStorageKeys.BACKUP_RETENTION_MS),
+                v.get(RemoteStorageKeys.REQUEST_DELAY_MS));
+    }
+
+    public boolean enabled() {
+        return url.isPresent();
+    }
+}
