@@ -56,6 +56,13 @@ public final class RemoteStorageKeys {
                     + " or the role of the container or instance.");
     public static final ConfigKey<String> S3_SECRET_KEY =
             key("remote.storage.s3.secret.key", secret(), "", "", "The secret access key.");
+    public static final ConfigKey<String> S3_CHECKSUM = key(
+            "remote.storage.s3.checksum",
+            oneOf("auto", "md5", "crc32c"),
+            "auto",
+            "",
+            "The checksum with which the server verifies an upload. `crc32c` needs much less CPU, but some servers"
+                    + " ignore or reject it, so `auto` selects `md5` for a custom endpoint.");
     public static final ConfigKey<String> COMPRESSION = key(
             "remote.storage.compression", oneOf("zstd", "none"), "zstd", "", "The compression codec of new objects.");
     public static final ConfigKey<Integer> OBJECT_BYTES = key(
@@ -153,6 +160,7 @@ public final class RemoteStorageKeys {
                 S3_REGION,
                 S3_ACCESS_KEY,
                 S3_SECRET_KEY,
+                S3_CHECKSUM,
                 COMPRESSION,
                 OBJECT_BYTES,
                 UPLOAD_INTERVAL_MS,

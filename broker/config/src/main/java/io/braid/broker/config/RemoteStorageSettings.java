@@ -25,8 +25,12 @@ public record RemoteStorageSettings(
         long backupRetentionMs,
         int requestDelayMs) {
 
-    /** The connection to S3. An empty value selects the default of the AWS SDK. */
-    public record S3(Optional<URI> endpoint, String region, String accessKey, String secretKey) {
+    /**
+     * The connection to S3. An empty value selects the default of the AWS SDK.
+     *
+     * @param md5 whether uploads carry an MD5 instead of a CRC32C
+     */
+    public record S3(Optional<URI> endpoint, String region, String accessKey, String secretKey, boolean md5) {
         @Override
         public String toString() {
             return "S3[endpoint=" + endpoint + ", region=" + region + "]";
@@ -35,13 +39,17 @@ public record RemoteStorageSettings(
 
     /** Reads the settings from a node's values. */
     public static RemoteStorageSettings of(ConfigValues v) {
+        String checksum = v.get(RemoteStorageKeys.S3_CHECKSUM);
         return new RemoteStorageSettings(
                 v.get(RemoteStorageKeys.URL),
                 new S3(
                         v.get(RemoteStorageKeys.S3_ENDPOINT),
                         v.get(RemoteStorageKeys.S3_REGION),
                         v.get(RemoteStorageKeys.S3_ACCESS_KEY),
-                        v.get(RemoteStorageKeys.S3_SECRET_KEY)),
+                        v.get(RemoteStorageKeys.S3_SECRET_KEY),
+                        checksum.equals("auto")
+                                ? v.get(RemoteStorageKeys.S3_ENDPOINT).isPresent()
+                                : checksum.equals("md5")),
                 v.get(RemoteStorageKeys.COMPRESSION).equals("zstd"),
                 v.get(RemoteStorageKeys.OBJECT_BYTES),
                 v.get(RemoteStorageKeys.UPLOAD_INTERVAL_MS),

@@ -7,6 +7,7 @@ import io.braid.log.store.InterceptingStore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import java.util.stream.Stream;
 
 /** Opens object stores. Opening does no I/O, so the first request reports a store that is missing or unreachable. */
 public final class ObjectStores {
@@ -19,8 +20,21 @@ public final class ObjectStores {
 
     /** Opens another URL with the same endpoint, credentials and timeout. */
     public static ObjectStore open(RemoteStorageSettings settings, StoreUrl url) {
-        ObjectStore store = new DirectoryStore(((StoreUrl.Directory) url).path());
+        ObjectStore store = url instanceof StoreUrl.Bucket bucket
+                ? openS3(settings, bucket)
+                : new DirectoryStore(((StoreUrl.Directory) url).path());
         return settings.requestDelayMs() == 0 ? store : delayed(store, settings.requestDelayMs());
+    }
+
+    private static ObjectStore openS3(RemoteStorageSettings settings, StoreUrl.Bucket bucket) {
+        if (Stream.of("services/s3/S3Client", "http/apache5/Apache5HttpClient")
+                .anyMatch(
+                        name -> ObjectStores.class.getResource("/software/amazon/awssdk/" + name + ".class") == null)) {
+            throw new IllegalArgumentException(
+                    bucket + " requires the AWS SDK, which an embedded node does not include; use a file: URL, or add"
+                            + " software.amazon.awssdk:s3 and apache5-client to the node's class path");
+        }
+        return new S3Store(bucket, settings.s3(), settings.requestTimeoutMs());
     }
 
     private static ObjectStore delayed(ObjectStore store, int delayMs) {

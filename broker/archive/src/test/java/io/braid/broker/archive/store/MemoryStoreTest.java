@@ -1,0 +1,73 @@
+package io.braid.broker.archive.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.braid.log.store.MemoryStore;
+import io.braid.log.store.MemoryStore.Fault;
+import io.braid.log.store.MeteredStore;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException.Kind;
+import io.braid.log.store.StoreOperation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** Tests the in-memory store through a {@link MeteredStore}. */
+class MemoryStoreTest extends StoreContract {
+    private final MemoryStore memory = new MemoryStore();
+    private final AtomicLong clock = new AtomicLong(1);
+    private final MeteredStore metered = new MeteredStore(memory, clock::get);
+
+    @Override
+    ObjectStore openEmpty() {
+        return metered;
+    }
+
+    @Test
+    void failedWritesTakeEffectNeverImmediatelyOrLater() {
+        for (Fault fault : List.of(Fault.DOWN, Fault.LOST_RESPONSE, Fault.LATE)) {
+            memory.inject(fault);
+            failure(Kind.UNAVAILABLE, () -> store.put(fault.name(), SMALL));
+        }
+        assertThat(memory.keys()).containsExactly("LOST_RESPONSE");
+
+        memory.applyLateRequests();
+        assertThat(memory.keys()).containsExactly("LATE", "LOST_RESPONSE");
+    }
+
+    @Test
+    void blockedReadGetsTheNextFault() throws Exception {
+        store.put("a", SMALL);
+        memory.inject(Fault.BLOCKED);
+        FutureTask<byte[]> read = new FutureTask<>(() -> store.get("a", 3));
+        new Thread(read).start();
+        await().until(() -> memory.blockedRequests() == 1);
+
+        memory.inject(Fault.FLIPPED);
+
+        assertThat(read.get()).containsExactly(1, ~2, 3);
+    }
+
+    @Test
+    void missingObjectCountsAsARequestButNotAsAnError() throws IOException {
+        store.put("a", SMALL);
+        store.read("a", 1, ByteBuffer.allocate(2));
+        failure(Kind.MISSING, () -> store.get("b", 3));
+        assertThat(metered.lastFailure()).isEmpty();
+
+        clock.set(2);
+        memory.inject(Fault.DENIED);
+        String message = failure(Kind.MISCONFIGURED, () -> store.get("a", 3));
+
+        assertThat(metered.totals(StoreOperation.GET))
+                .extracting("requests", "bytes", "errors")
+                .containsExactly(3L, 2L, 1L);
+        assertThat(metered.lastSuccessMs()).isEqualTo(1);
+        assertThat(metered.lastFailure())
+                .contains(new MeteredStore.Failure(2, StoreOperation.GET, Kind.MISCONFIGURED, message));
+    }
+}
