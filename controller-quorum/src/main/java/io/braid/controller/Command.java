@@ -147,7 +147,7 @@ public sealed interface Command {
             short since = MetadataVersion.MIN;
             for (ConfigChange change : changes) {
                 if (change.resourceType() == ClusterImage.PREFIX_RULE_RESOURCE) {
-                    since = MetadataVersion.PREFIXES;
+                    since = (short) Math.max(since, MetadataVersion.PREFIXES);
                 } else if (change.resourceType() >= ConfigChange.CLIENT_QUOTAS) {
                     since = (short) Math.max(since, MetadataVersion.ACCESS);
                 }

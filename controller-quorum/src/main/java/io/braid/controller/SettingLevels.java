@@ -8,6 +8,7 @@ import java.util.Set;
  * some values, and with them all configs of the topic. Stateless.
  */
 final class SettingLevels {
+    private static final Set<String> TIERING = Set.of("remote.storage.enable", "log.remote.storage.enable");
     private static final Set<String> LARGEST_BATCH = Set.of("max.message.bytes", "message.max.bytes");
 
     /** The largest value allowed below {@link MetadataVersion#ANY_LARGEST_BATCH}. */
@@ -19,6 +20,9 @@ final class SettingLevels {
     static short since(String key, String value) {
         if (key.equals(TopicImage.VIEW_OF)) {
             return MetadataVersion.PREFIXES;
+        }
+        if (TIERING.contains(key) && Boolean.parseBoolean(value.trim())) {
+            return MetadataVersion.ARCHIVE;
         }
         if (!LARGEST_BATCH.contains(key)) {
             return MetadataVersion.MIN;

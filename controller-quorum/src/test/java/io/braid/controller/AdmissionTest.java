@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,22 @@ class AdmissionTest {
                     .isEqualTo(always);
             assertThat(rejection(command, MetadataVersion.LATEST)).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "remote.storage.enable, ' TRUE', 13",
+        "log.remote.storage.enable, true, 13",
+        "remote.storage.enable, false, 8"
+    })
+    void tieringRequiresItsLevelEvenIfARuleFollows(String key, String value, short level) {
+        Command alter = new Command.AlterConfigs(
+                List.of(
+                        new ConfigChange(TOPIC, "t", false, List.of(ConfigChange.Operation.set(key, value))),
+                        new ConfigChange(ClusterImage.PREFIX_RULE_RESOURCE, "t", true, List.of())),
+                false);
+
+        assertThat(alter.sinceMetadataVersion()).isEqualTo(level);
     }
 
     private static Optional<CommandResult> rejection(Command command, short level) {

@@ -80,11 +80,20 @@ public final class BrokerConfigs {
             }
         }
         if (key.isPresent()) {
-            return key.get().check(value);
+            return key.get().check(value).or(() -> checkTiering(name, value));
         }
         return name.length() > MAX_UNKNOWN_NAME
                 ? Optional.of(new ConfigProblem(name.substring(0, MAX_UNKNOWN_NAME), value, "the name is too long"))
                 : NodeKeys.TABLE.checkUnsupported(name, value);
+    }
+
+    private Optional<ConfigProblem> checkTiering(String name, String value) {
+        ConfigKey<Boolean> enable = RemoteStorageKeys.LOG_REMOTE_STORAGE_ENABLE;
+        return name.equals(enable.name())
+                        && enable.type().parse(value)
+                        && node.get(RemoteStorageKeys.URL).isEmpty()
+                ? Optional.of(new ConfigProblem(name, value, RemoteStorageKeys.NEEDS_URL))
+                : Optional.empty();
     }
 
     public boolean isKnown(String name) {
@@ -131,6 +140,8 @@ public final class BrokerConfigs {
         if (isDynamic(key)) {
             add(synonyms, name, dynamic.broker().get(name), ConfigSource.DYNAMIC_BROKER);
             add(synonyms, name, dynamic.cluster().get(name), ConfigSource.DYNAMIC_DEFAULT_BROKER);
+            // A release that did not know the key accepted any value.
+            synonyms.removeIf(synonym -> key.check(synonym.value()).isPresent());
         }
         if (node.isSet(name)) {
             add(synonyms, name, node.text(key), ConfigSource.STATIC_BROKER);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Resolves topic configurations on this broker. In order of precedence, a value comes from the topic's override, the
@@ -47,9 +48,26 @@ public final class TopicConfigs {
                     "applies only to views and requires " + TopicKeys.VIEW_OF.name()));
         }
         return compactionLag(
-                TopicKeys.MIN_COMPACTION_LAG_MS,
-                TopicKeys.MAX_COMPACTION_LAG_MS,
-                key -> effective(key, overrides, dynamic));
+                        TopicKeys.MIN_COMPACTION_LAG_MS,
+                        TopicKeys.MAX_COMPACTION_LAG_MS,
+                        key -> effective(key, overrides, dynamic))
+                .or(() -> checkTiering(overrides, dynamic));
+    }
+
+    /** Skips limits that come only from the broker, so that its defaults cannot make a short retention invalid. */
+    private Optional<ConfigProblem> checkTiering(Map<String, String> overrides, DynamicConfigs dynamic) {
+        if (!effective(TopicKeys.REMOTE_STORAGE_ENABLE, overrides, dynamic)) {
+            return Optional.empty();
+        }
+        String enable = TopicKeys.REMOTE_STORAGE_ENABLE.name();
+        if (overrides.containsKey(enable) && node.get(RemoteStorageKeys.URL).isEmpty()) {
+            return Optional.of(new ConfigProblem(enable, overrides.get(enable), RemoteStorageKeys.NEEDS_URL));
+        }
+        return Stream.of(LocalRetention.TIME, LocalRetention.SIZE)
+                .filter(limit -> overrides.containsKey(enable)
+                        || overrides.containsKey(limit.local().name()))
+                .flatMap(limit -> limit.check(key -> effective(key, overrides, dynamic)).stream())
+                .findFirst();
     }
 
     /** Checks that the minimum compaction lag does not exceed the maximum. */

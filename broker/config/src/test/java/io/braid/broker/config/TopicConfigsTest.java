@@ -65,7 +65,7 @@ class TopicConfigsTest {
                 "compression.gzip.level  | 0              | 'must be an integer from 1 to 9, or -1'",
                 "unclean.leader.election.enable | false   | -",
                 "unclean.leader.election.enable | true    | -",
-                "remote.storage.enable   | true           | 'must be false, because remote storage is not supported'",
+                "remote.storage.enable   | true           | -",
                 "no.such.config          | 1              | unknown topic key",
                 "qzxj                    | 1              | unknown topic key",
                 "retention.m             | 1              | unknown topic key; did you mean retention.ms?",

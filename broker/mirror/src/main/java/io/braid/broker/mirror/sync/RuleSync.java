@@ -123,6 +123,9 @@ final class RuleSync {
         if (prefix.isEmpty() || key.equals(TopicImage.VIEW_OF) || key.equals(ViewRecords.KEY)) {
             return Optional.of("a rule cannot have this setting");
         }
+        if (SettingRules.enablesTiering(key, value)) {
+            return Optional.of(SettingRules.TIERING_IS_LOCAL);
+        }
         Optional<String> invalid = RuleKeys.TABLE.check(key, value).map(ConfigProblem::message);
         if (invalid.isEmpty()
                 && REPLICA_COUNTS.contains(key)

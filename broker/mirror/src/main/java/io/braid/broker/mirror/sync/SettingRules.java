@@ -20,10 +20,13 @@ import java.util.function.Function;
  * from the default here, because otherwise a promotion would change the topic's behavior, such as its retention. Pure.
  */
 public final class SettingRules {
-    /** The keys that refer to brokers, or to the source's own topics. Their local values are left alone. */
+    /** The keys that refer to brokers, their disks, or the source's own topics. Their local values are left alone. */
     private static final Set<String> LOCAL = Set.of(
             TopicKeys.FOLLOWER_THROTTLED_REPLICAS.name(),
             "leader.replication.throttled.replicas",
+            TopicKeys.REMOTE_STORAGE_ENABLE.name(),
+            TopicKeys.LOCAL_RETENTION_MS.name(),
+            TopicKeys.LOCAL_RETENTION_BYTES.name(),
             TopicImage.VIEW_OF,
             ViewRecords.KEY);
 
@@ -32,6 +35,9 @@ public final class SettingRules {
 
     private static final List<ConfigKey<Long>> TIMESTAMP_LIMITS =
             List.of(TopicKeys.TIMESTAMP_BEFORE_MAX_MS, TopicKeys.TIMESTAMP_AFTER_MAX_MS);
+
+    static final String TIERING_IS_LOCAL =
+            "each cluster configures its own tiering; enable it here, or all records stay on local disks";
 
     private static final String UNLIMITED = Long.toString(Long.MAX_VALUE);
 
@@ -50,6 +56,10 @@ public final class SettingRules {
     public record Translation(Configs settings, List<SyncNote> notes) {}
 
     private SettingRules() {}
+
+    static boolean enablesTiering(String key, String value) {
+        return key.equals(TopicKeys.REMOTE_STORAGE_ENABLE.name()) && Boolean.parseBoolean(value.trim());
+    }
 
     /** Returns whether the link decides the key's value on a mirrored topic. */
     static boolean isManaged(String key) {
@@ -76,6 +86,9 @@ public final class SettingRules {
             Optional<ConfigKey<?>> key = TopicKeys.TABLE.find(name);
             if (key.isEmpty() && own && !name.startsWith("mirror.")) {
                 notes.add(note(name, value, "not copied, because Braid does not have this setting"));
+            }
+            if (enablesTiering(name, value) && !(boolean) defaults.apply(TopicKeys.REMOTE_STORAGE_ENABLE)) {
+                notes.add(note(name, value, "not copied, because " + TIERING_IS_LOCAL));
             }
             if (!isManaged(name) || !(own || isInheritable(key.get()))) {
                 return;

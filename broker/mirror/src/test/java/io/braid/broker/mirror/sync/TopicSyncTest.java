@@ -51,11 +51,18 @@ class TopicSyncTest {
     @Test
     void settingsThatCannotApplyAreReportedAndTheTopicIsStillCopied() {
         Map<String, String> own = Map.of(
-                "remote.storage.enable", "true",
-                "min.insync.replicas", "2",
-                "vendor.placement", "x",
-                "flush.ms", "5",
-                "follower.replication.throttled.replicas", "0:7");
+                "remote.storage.enable",
+                "true",
+                "local.retention.ms",
+                "5",
+                "min.insync.replicas",
+                "2",
+                "vendor.placement",
+                "x",
+                "flush.ms",
+                "5",
+                "follower.replication.throttled.replicas",
+                "0:7");
         cluster.put("a.tiered", 1, own, Map.of());
 
         assertThat(cluster.syncTopics())
