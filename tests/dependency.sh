@@ -31,11 +31,14 @@ else
 fi
 (cd "$work/braid" && build -Dquick -Dmaven.test.skip=true -pl "$modules" -am install) || fail "cannot install $modules"
 rm -rf "$work/braid"
+if grep -q software.amazon "$work/repository/io/braid/braid-junit/$version/braid-junit-$version.jar"; then
+  fail "the JUnit extension bundles the AWS SDK"
+fi
 cp -r "$root/tests/dependency" "$work/project"
 cd "$work/project"
 build compile dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$work/lib" || fail "cannot build the project"
 ls "$work/lib" > "$work/jars"
-if grep -E 'braid-(broker|command|log|controller|perf|simulation)|junit|jqwik|assertj|logback|chronicle|ratis|picocli' "$work/jars" >&2; then
+if grep -E 'braid-(broker|command|log|controller|perf|simulation)|junit|jqwik|assertj|logback|chronicle|ratis|picocli|sdk-core' "$work/jars" >&2; then
   fail "the clients pull in server or test dependencies"
 fi
 echo "ok: two dependencies, $(wc -l < "$work/jars") jars, $(du -sh "$work/lib" | cut -f1): $(sed 's/-[0-9].*//' "$work/jars" | paste -sd ' ' -)"

@@ -2,6 +2,7 @@
 # Manages a private Docker engine for tests, and builds a base image without a registry:
 #   tests/docker/engine.sh start     start the engine (needs root, dockerd and iptables) and print DOCKER_HOST=...
 #   tests/docker/engine.sh base TAG  build a Debian image with a Java runtime (needs debootstrap and JDK 17 in JAVA_HOME)
+#   tests/docker/engine.sh rootfs    prepare that image's Debian files in advance, without an engine
 #   tests/docker/engine.sh clean     remove the containers, networks and volumes left by a killed test
 #   tests/docker/engine.sh stop      stop the engine; purge also removes its data
 # ENGINE_DIR is the engine's directory (default /var/tmp/braid-engine). It is kept between runs to cache the images.
@@ -9,6 +10,8 @@ set -euo pipefail
 dir=${ENGINE_DIR:-/var/tmp/braid-engine}
 host=unix://$dir/docker.sock
 log=$dir/dockerd.log
+suite=${SUITE:-bookworm}
+root=$dir/rootfs-$suite
 
 die() { echo "engine: $*" >&2; exit 1; }
 engine() { DOCKER_HOST=$host docker "$@"; }
@@ -37,17 +40,20 @@ start() {
   die "the engine did not start within 30 s"
 }
 
-base() {
-  local tag=$1 root work suite=${SUITE:-bookworm}
-  [ -x "${JAVA_HOME:-}/bin/jlink" ] || die "jlink not found; set JAVA_HOME to a JDK"
-  root=$dir/rootfs-$suite
+rootfs() {
+  mkdir -p "$dir"
   if [ ! -f "$root/.complete" ]; then
     rm -rf "$root"
     debootstrap --variant=minbase "$suite" "$root" > "$dir/debootstrap.log" 2>&1 || { tail "$dir/debootstrap.log" >&2; die "debootstrap failed"; }
     rm -rf "$root"/var/cache/apt/archives/*.deb "$root"/var/lib/apt/lists/* "$root"/usr/share/{doc,man,locale}/*
     touch "$root/.complete"
   fi
-  work=$root/opt/java
+}
+
+base() {
+  local tag=$1 work=$root/opt/java
+  [ -x "${JAVA_HOME:-}/bin/jlink" ] || die "jlink not found; set JAVA_HOME to a JDK"
+  rootfs
   rm -rf "$work"
   mkdir -p "$root/opt"
   # Lists a JRE's modules explicitly, because the class files do not reveal modules that are loaded by name at run time.
@@ -81,8 +87,9 @@ stop() {
 case ${1:-} in
   start) start ;;
   base) [ $# -eq 2 ] || die "base requires an image tag"; base "$2" ;;
+  rootfs) rootfs ;;
   clean) clean ;;
   stop) stop ;;
   purge) stop; rm -rf "$dir" ;;
-  *) sed -n '2,7s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 1 ;;
+  *) sed -n '2,8s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 1 ;;
 esac
