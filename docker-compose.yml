@@ -9,6 +9,8 @@
 #   docker compose --profile fleet up -d
 # With Apache Kafka, and an application that moves from it to Braid:
 #   docker compose --profile migration run --rm migration
+# With SeaweedFS as the object store, for tiered storage and backups:
+#   docker compose --env-file deploy/s3/compose.env --profile s3 up -d
 # See docs/guides/deploy.md for details.
 
 x-node: &node
@@ -30,6 +32,12 @@ x-environment: &environment
   BRAID_DEFAULT_REPLICATION_FACTOR: "3"
   BRAID_MIN_INSYNC_REPLICAS: "2"
   BRAID_MIN_BROKERS_FOR_POOL: "3"
+  # Passed through if they are set.
+  BRAID_REMOTE_STORAGE_URL:
+  BRAID_REMOTE_STORAGE_S3_ENDPOINT:
+  BRAID_REMOTE_STORAGE_S3_REGION:
+  BRAID_REMOTE_STORAGE_S3_ACCESS_KEY:
+  BRAID_REMOTE_STORAGE_S3_SECRET_KEY:
 
 services:
   braid-1:
@@ -127,6 +135,25 @@ services:
     security_opt: ["no-new-privileges:true"]
     cap_drop: [ALL]
 
+  s3:
+    profiles: [s3]
+    image: chrislusf/seaweedfs:4.18
+    restart: unless-stopped
+    mem_limit: 1g
+    entrypoint: [sh, -c]
+    command:
+      - |
+        until echo s3.bucket.list | weed shell -master=127.0.0.1:9333 | grep -qw braid; do
+          echo s3.bucket.create -name braid | weed shell -master=127.0.0.1:9333
+          sleep 1
+        done &
+        exec weed server -dir=/data -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3 -s3.ip.bind=0.0.0.0 -s3.port.iceberg=0 \
+          -master.telemetry=false -master.volumeSizeLimitMB=1024 -volume.max=100
+    environment:
+      AWS_ACCESS_KEY_ID: braid
+      AWS_SECRET_ACCESS_KEY: braid-secret
+    volumes: ["s3:/data"]
+
   prometheus:
     profiles: [monitoring, fleet]
     image: prom/prometheus:v2.55.1
@@ -158,3 +185,4 @@ volumes:
   braid-3:
   prometheus:
   grafana:
+  s3:

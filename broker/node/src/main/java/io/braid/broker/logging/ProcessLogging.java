@@ -40,6 +40,9 @@ public final class ProcessLogging extends ContextAwareBase implements Configurat
             // CLI commands report rejected requests themselves.
             Map.entry("io.braid.client.MetadataFollower", Level.ERROR),
             Map.entry("io.braid.client.RoutingState", Level.ERROR),
+            // At DEBUG, these log the bytes of objects and the headers of signed requests.
+            Map.entry("org.apache.hc", Level.WARN),
+            Map.entry("software.amazon.awssdk", Level.WARN),
             Map.entry("org.apache.ratis", Level.WARN),
             // These print stack traces on an ordinary leader change.
             Map.entry("org.apache.ratis.client.impl.OrderedAsync", Level.ERROR),

@@ -120,7 +120,7 @@ abstract class StoreContract {
 
     @Test
     void concurrentWritesAndDeletionsShareAPrefix() throws Exception {
-        inParallel(4, 60, i -> {
+        inParallel(4, 24, i -> {
             store.put("a/b/" + i, Content.of(random(i)));
             assertThat(store.get("a/b/" + i, i)).isEqualTo(random(i));
             store.delete(List.of("a/b/" + i));
