@@ -35,6 +35,8 @@
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
     <agrona.version>2.6.0</agrona.version>
+    <!-- The version that kafka-clients uses. -->
+    <zstd.version>1.5.7-17</zstd.version>
     <re2j.version>1.8</re2j.version>
     <archunit.version>1.4.1</archunit.version>
     <async-profiler.version>4.6</async-profiler.version>

@@ -63,6 +63,8 @@ final class Checkpoints {
     /** Whether the tables have left runs that may no longer be needed. */
     private boolean runsReplaced;
 
+    private long requestedLsn;
+
     /** A written flush, which may be installed once the entries below {@code waitsForLsn} are committed. */
     private record Flushed(TableFlush flush, long lsn, long waitsForLsn) {}
 
@@ -151,6 +153,18 @@ final class Checkpoints {
             log.views().invalidate();
             runsReplaced = true;
         }
+    }
+
+    /** Requests that no checkpoint remains below a committed LSN. */
+    void request(long lsn) {
+        requestedLsn = lsn;
+    }
+
+    boolean isRequested() {
+        return requestedLsn > Math.max(0, oldestLsn)
+                && requestedLsn <= Math.min(log.committedLsn(), log.nextLsn())
+                && !awaitsCommit()
+                && !pins.isPinned();
     }
 
     boolean awaitsCommit() {

@@ -1,12 +1,15 @@
 package io.braid.log;
 
+import io.braid.log.archive.LogArchive;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.Compactor;
+import io.braid.log.merge.RunTarget;
 import io.braid.log.retention.ReclaimSignal;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
+import io.braid.log.table.LogTables;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +32,8 @@ final class CompactionHandover {
      */
     private CompactionView waiting;
 
+    private boolean localStopped;
+
     CompactionHandover(Compactor scans, ReclaimSignal reclaim, LogState log) {
         this.scans = scans;
         this.reclaim = reclaim;
@@ -48,8 +53,18 @@ final class CompactionHandover {
     }
 
     /** See {@link SharedLog#compactionScan}. */
-    Optional<CompactionScan> scan() {
+    Optional<CompactionScan> scan(LogArchive archive) {
         installSegments();
+        if (localStopped && !log.hasArchive()) {
+            localStopped = false;
+            scans.resumeLocalPasses();
+        }
+        Optional<RunTarget> target =
+                log.hasArchive() ? archive.compactionTarget() : Optional.of(scans.localTarget(log.logTag()));
+        if (target.isEmpty()) {
+            waiting = null;
+            return Optional.empty();
+        }
         long committedLsn = log.committedLsn();
         // A pass computes its changes from the sizes in its view, so the earlier changes must have been applied.
         if (committedLsn == Long.MAX_VALUE || !scans.isFree() || !changes.isEmpty()) {
@@ -61,7 +76,7 @@ final class CompactionHandover {
         if (waiting.asOfLsn() > committedLsn) {
             return Optional.empty();
         }
-        CompactionScan scan = scans.scan(waiting);
+        CompactionScan scan = scans.scan(waiting, target.get());
         waiting = null;
         return Optional.of(scan);
     }
@@ -95,6 +110,31 @@ final class CompactionHandover {
             log.views().invalidate();
             reclaim.raise();
         }
+    }
+
+    /** See {@link Compactor#stopLocalPasses}. */
+    boolean stopLocalPasses() {
+        if (!localStopped && scans.stopLocalPasses()) {
+            localStopped = true;
+            installSegments();
+        }
+        return localStopped;
+    }
+
+    /** Applies the effects of compacted segments that the archive has added. */
+    void onArchivedRuns(List<Compactor.Change> effects) {
+        LogTables tables = log.tables();
+        // A follower may skip a pass, so the markers of its aborted transactions may be gone already.
+        for (Compactor.Change change : tables.transactions.mayHaveAborts() ? effects : List.<Compactor.Change>of()) {
+            int row = tables.partitions.cached(change.idMsb(), change.idLsb(), change.partition());
+            if (row >= 0) {
+                tables.transactions.onCompacted(row, change.compactedEnd());
+            }
+        }
+        scans.onPending(effects.size());
+        changes.add(effects);
+        waiting = null;
+        reclaim.raise();
     }
 
     /** Returns the changes to partitions that installed segments have caused. */

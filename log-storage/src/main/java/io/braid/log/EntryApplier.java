@@ -6,6 +6,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryType;
 import io.braid.log.entry.PackedLogStarts;
 import io.braid.log.entry.ReplicatedRun;
+import io.braid.log.remote.ObjectName;
 import io.braid.log.retention.ReclaimSignal;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.LogTables;
@@ -201,6 +202,11 @@ final class EntryApplier {
             tables.onCopyNote(row, offset, prepareCopy(endBefore, row));
         } else if (uncommitted) {
             undo.onOther(nextLsn, endBefore);
+        }
+        if (type == EntryType.ARCHIVE_CUT) {
+            tables.archive.onCut(nextLsn);
+        } else if (type == EntryType.ARCHIVE_CATALOG) {
+            tables.archive.onCatalog(nextLsn, new ObjectName(partition, idLsb), commitLsn);
         }
     }
 

@@ -3,6 +3,7 @@ package io.braid.log;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.AppliedEntries;
 import io.braid.log.entry.EntryBatch;
+import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryType;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.entry.ReplicatedRun;
@@ -64,6 +65,7 @@ final class LogAppender {
             return applier.nextLsn();
         }
         setKeys(entries);
+        rollAtCut(entries.type(0));
         makeRoom(entries.batches(), entries.bytes(), nowMs);
         long firstLsn = applier.nextLsn();
         write(entries);
@@ -87,6 +89,7 @@ final class LogAppender {
         try {
             replicated.load(run, applier.nextLsn(), tables.epochs.latestEpoch(), tables.partitions);
             if (replicated.size() > 0) {
+                rollAtCut(EntryHeader.type(replicated.bytes(), replicated.header(0)));
                 makeRoom(replicated.batches(), replicated.bytesInLog(), nowMs);
                 replicated.restamp(tail.logTag(), flusher.flushedPosition());
                 for (int document = 0; document < replicated.documents(); document++) {
@@ -108,6 +111,14 @@ final class LogAppender {
         }
         applier.apply(replicated, document, tail.active(), at, listener);
         onWritten(at, replicated.documentBytes(document));
+    }
+
+    /** A cut is the first entry of the leader's segment, so it is also the first entry of a replicated run. */
+    private void rollAtCut(byte firstType) {
+        Segment active = tail.active();
+        if (firstType == EntryType.ARCHIVE_CUT && active != null && active.endLsn() > active.firstLsn()) {
+            tail.rollEarly(active.ordinal());
+        }
     }
 
     /** Starts a new segment if the active segment has no room for the append. */

@@ -68,6 +68,11 @@ final class LogState implements MergeableLog {
         return tail.logTag();
     }
 
+    @Override
+    public boolean hasArchive() {
+        return tables().archive.catalog().isPresent();
+    }
+
     IndexSnapshot index() {
         return views.index();
     }

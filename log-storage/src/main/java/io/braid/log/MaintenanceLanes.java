@@ -140,6 +140,13 @@ final class MaintenanceLanes {
         }
     }
 
+    /** Runs a task on the calling thread while no housekeeping task runs. */
+    void exclusively(Merger.Task task) throws IOException {
+        synchronized (housekeeping) {
+            task.run();
+        }
+    }
+
     /** Delivers the results of finished tasks on the shard thread. */
     void takeResults(BiConsumer<Segment, SegmentInfo> onSealed, Consumer<List<Segment>> onDeleted) {
         for (Sealed done = sealed.poll(); done != null; done = sealed.poll()) {
@@ -235,7 +242,7 @@ final class MaintenanceLanes {
     }
 
     private Optional<Merger.Task> checkpointDue(boolean dataDied) {
-        boolean forSpace = checkpoints.isWorth(merger.waitsForCheckpoint());
+        boolean forSpace = checkpoints.isRequested() || checkpoints.isWorth(merger.waitsForCheckpoint());
         if (forSpace || checkpoints.hasGrown(dataDied && !directory.writable())) {
             merger.onCheckpoint();
             return Optional.of(checkpoints.checkpoint(forSpace));

@@ -1,5 +1,6 @@
 package io.braid.log;
 
+import io.braid.log.archive.LogArchive;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.copy.LogSnapshot;
@@ -26,6 +27,7 @@ import io.braid.log.read.PartitionView;
 import io.braid.log.read.PartitionViews;
 import io.braid.log.recovery.LogRecovery;
 import io.braid.log.recovery.LogTag;
+import io.braid.log.remote.RemoteWaits;
 import io.braid.log.retention.ReclaimSignal;
 import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionProgress;
@@ -75,9 +77,11 @@ public final class SharedLog implements AutoCloseable {
     private final FilePins pins = new FilePins();
     private final Consumer<Boolean> onClosed;
     private final long producerSeed;
+    private final ArchiveAccess archiveAccess;
 
     private LogTables tables;
     private SegmentSet segments;
+    private LogArchive archive;
     private IntPredicate rowUsers = row -> true;
     private Optional<LostEntries> lost = Optional.empty();
     private long firstPollMs = Long.MAX_VALUE;
@@ -115,9 +119,12 @@ public final class SharedLog implements AutoCloseable {
                 context, flusher, preallocator, pins, reclaim, merger, manifest, checkpoints, memory, state);
         this.compaction =
                 new CompactionHandover(new Compactor(context, mergeBudget, manifest, flusher), reclaim, state);
+        this.archiveAccess =
+                new ArchiveAccess(state, maintenance, checkpoints, merger, compaction, reclaim, flusher, pins);
         try {
             recover();
         } catch (IOException | RuntimeException e) {
+            context.objects().close();
             memory.close();
             throw e;
         }
@@ -232,7 +239,8 @@ public final class SharedLog implements AutoCloseable {
      * it appended itself.
      */
     public LogSnapshot snapshot() {
-        return new LogSnapshot(context.files(), pins, segments, manifest.current(), nextLsn(), applier.commitLsn());
+        return new LogSnapshot(
+                context.files(), pins, segments, manifest.current(), archive.forCopy(), nextLsn(), applier.commitLsn());
     }
 
     /** Returns the flushed entries that recovery found missing, if any. The value is kept until the log is reopened. */
@@ -247,7 +255,7 @@ public final class SharedLog implements AutoCloseable {
 
     /** Returns the size of the segments on disk, excluding preallocated space. */
     public long sizeBytes() {
-        return segments.sizeBytes();
+        return segments.sizeBytes() + archive.localBytes();
     }
 
     /** Returns the number of segments, including the active and compacted segments. */
@@ -362,6 +370,11 @@ public final class SharedLog implements AutoCloseable {
         views.invalidate();
     }
 
+    /** Returns the log's archive. A truncation may replace the object. */
+    public LogArchive archive() {
+        return archive;
+    }
+
     /** Returns the log's retention checks, each of which follows the changes since the last. */
     public RetentionChecks retentionChecks() {
         return retention;
@@ -386,7 +399,7 @@ public final class SharedLog implements AutoCloseable {
      *     {@link #onCommitted} has not been called; try again later
      */
     public Optional<CompactionScan> compactionScan() {
-        return lifecycle.isOpen() ? compaction.scan() : Optional.empty();
+        return lifecycle.isOpen() ? compaction.scan(archive) : Optional.empty();
     }
 
     /** Installs the result of a scan, regardless of how the log has changed since. Cheap. */
@@ -474,6 +487,7 @@ public final class SharedLog implements AutoCloseable {
     }
 
     private void replayTo(long lsn, LogEnd.NextSegment next, EntryBatch entry, long nowMs) throws IOException {
+        archive.stop();
         applier.nextLsn(lsn);
         appender.startSegment(next, nowMs);
         appender.write(entry);
@@ -487,7 +501,8 @@ public final class SharedLog implements AutoCloseable {
 
     private void recover() throws IOException {
         int tag = LogTag.recover(context);
-        LogRecovery.Recovered recovered = LogRecovery.recover(context, tag, producerSeed, checkpoints.runFiles());
+        LogRecovery.Recovered recovered = RemoteWaits.during(
+                () -> false, () -> LogRecovery.recover(context, tag, producerSeed, checkpoints.runFiles()));
         tables = recovered.tables();
         tables.eviction().users(row -> rowUsers.test(row));
         segments = recovered.segments();
@@ -498,6 +513,7 @@ public final class SharedLog implements AutoCloseable {
         flusher.reset(nextLsn(), LogPosition.of(recovered.nextOrdinal(), 0));
         checkpoints.start(recovered.replayedBytes());
         maintenance.start(recovered.manifest());
+        archive = new LogArchive(context, archiveAccess, recovered.archive());
         compaction.start();
     }
 
@@ -518,6 +534,8 @@ public final class SharedLog implements AutoCloseable {
                 maintenance.finish(this::onSealed);
             }
         } finally {
+            archive.stop();
+            context.objects().close();
             flusher.close();
             segments.close();
             checkpoints.discard();

@@ -75,6 +75,7 @@ public final class BraidNode implements AutoCloseable {
     private final AtomicReference<String> fatal = new AtomicReference<>();
     private volatile boolean serving;
     private ControllerRole controller;
+    private ArchiveRole archive;
     private BrokerRole broker;
     private AdminServer admin;
 
@@ -209,12 +210,14 @@ public final class BraidNode implements AutoCloseable {
         StartChecks.beforeStart(config);
         NodeSecurity security = NodeSecurity.of(config, opened(new CertificateFiles(CertificateFiles.INTERVAL)));
         NodeMetrics metrics = opened(new NodeMetrics());
+        archive = opened(new ArchiveRole(config));
         Map<Path, LogDirectory> directories = Uninterrupted.call(() -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();
         for (Path path : directories.keySet()) {
             metas.add(Uninterrupted.call(
                     () -> MetaProperties.open(path, config.node().nodeId())));
         }
+        archive.onDirectoriesOpened(directories.keySet().iterator().next(), metas);
         ListenerPorts ports = opened(ListenerPorts.reserve(config));
         EventLoopGroup group = eventLoops(metrics);
         admin = opened(startAdmin(config.listeners().admin(), metrics, security));
@@ -243,6 +246,7 @@ public final class BraidNode implements AutoCloseable {
                     security,
                     directories,
                     logConfig(),
+                    archive,
                     ports.clients(),
                     group,
                     metrics,
@@ -354,7 +358,8 @@ public final class BraidNode implements AutoCloseable {
                 log.producerExpirationMs(),
                 stateBudget,
                 formats,
-                log.rewrite());
+                log.rewrite(),
+                archive.storage());
     }
 
     /** Returns an in-process channel to this node's controller and socket channels to the others. */

@@ -121,6 +121,7 @@ final class BrokerRole implements AutoCloseable {
             NodeSecurity security,
             Map<Path, LogDirectory> usable,
             LogConfig logConfig,
+            ArchiveRole archive,
             List<ReservedPort> ports,
             EventLoopGroup group,
             NodeMetrics metrics,
@@ -182,6 +183,7 @@ final class BrokerRole implements AutoCloseable {
                     if (image.metadataVersion() >= MetadataVersion.STATE_ON_DISK) {
                         logConfig.formats().allowNewest();
                     }
+                    archive.onImage(image);
                     replication.onImage(image);
                     settings.onImage(image);
                 },

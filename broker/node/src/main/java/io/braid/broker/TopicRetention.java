@@ -5,6 +5,7 @@ import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
 import java.util.ArrayList;
@@ -67,6 +68,17 @@ final class TopicRetention implements RetentionPolicy {
     @Override
     public Retention of(Uuid topic) {
         return image.topic(topic).map(this::of).orElse(Retention.UNKNOWN);
+    }
+
+    @Override
+    public Optional<LocalRetention> local(Uuid id) {
+        return image.topic(id).map(topic -> {
+            TopicSettings found =
+                    settings.of(image, topic); // A coordinator must be able to load its state while the store is down.
+            return topic.internal()
+                    ? LocalRetention.UNLIMITED
+                    : new LocalRetention(found.localRetentionMs(), found.localRetentionBytes());
+        });
     }
 
     @Override

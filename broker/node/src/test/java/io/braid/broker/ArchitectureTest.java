@@ -45,17 +45,17 @@ class ArchitectureTest {
      * cycles.
      */
     private static final List<List<String>> LOG_LAYERS = List.of(
-            List.of("disk"),
-            List.of("rows", "state"),
+            List.of("disk", "store"),
+            List.of("rows", "state", "remote"),
             List.of("config"),
             List.of("table", "files"),
             List.of("index", "entry"),
             List.of("sorted"),
             List.of("segment"),
-            List.of("write", "read", "retention"),
+            List.of("write", "read", "retention", "catalog"),
             List.of("compact"),
             List.of("merge"),
-            List.of("recovery", "copy"),
+            List.of("recovery", "copy", "archive"),
             List.of("inspect", ""));
 
     /** The packages of log-storage that other modules must not use. */

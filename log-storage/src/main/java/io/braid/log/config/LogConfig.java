@@ -1,5 +1,6 @@
 package io.braid.log.config;
 
+import io.braid.log.remote.RemoteStorage;
 import io.braid.log.state.StateBudget;
 
 /**
@@ -20,6 +21,7 @@ import io.braid.log.state.StateBudget;
  * @param state the memory budget that all logs of the node share
  * @param formats the formats that the node may write
  * @param rewrite the settings for rewriting segments
+ * @param remote the object store that all logs of the node share
  */
 public record LogConfig(
         long segmentBytesMin,
@@ -33,7 +35,8 @@ public record LogConfig(
         long producerExpiryMs,
         StateBudget state,
         LogFormats formats,
-        RewriteConfig rewrite) {
+        RewriteConfig rewrite,
+        RemoteStorage remote) {
 
     private static final long MIB = 1 << 20;
 
@@ -62,7 +65,8 @@ public record LogConfig(
                 24 * 3600_000L,
                 new StateBudget(256 * MIB),
                 LogFormats.newest(),
-                RewriteConfig.defaults());
+                RewriteConfig.defaults(),
+                RemoteStorage.NONE);
     }
 
     public LogConfig withSegmentBytes(long min, long max) {
@@ -78,7 +82,8 @@ public record LogConfig(
                 producerExpiryMs,
                 state,
                 formats,
-                rewrite);
+                rewrite,
+                remote);
     }
 
     public LogConfig withRollMs(long ms) {
@@ -94,7 +99,8 @@ public record LogConfig(
                 producerExpiryMs,
                 state,
                 formats,
-                rewrite);
+                rewrite,
+                remote);
     }
 
     /** Returns a copy with a different flush interval and producer expiration time. */
@@ -111,7 +117,8 @@ public record LogConfig(
                 newProducerExpiryMs,
                 state,
                 formats,
-                rewrite);
+                rewrite,
+                remote);
     }
 
     public LogConfig withCheckpointMinBytes(long bytes) {
@@ -127,7 +134,8 @@ public record LogConfig(
                 producerExpiryMs,
                 state,
                 formats,
-                rewrite);
+                rewrite,
+                remote);
     }
 
     public LogConfig withMinFreeBytes(long bytes) {
@@ -143,7 +151,8 @@ public record LogConfig(
                 producerExpiryMs,
                 state,
                 formats,
-                rewrite);
+                rewrite,
+                remote);
     }
 
     public LogConfig withRewrite(RewriteConfig when) {
@@ -159,7 +168,8 @@ public record LogConfig(
                 producerExpiryMs,
                 state,
                 formats,
-                when);
+                when,
+                remote);
     }
 
     public LogConfig withState(StateBudget budget, LogFormats allowed) {
@@ -175,7 +185,25 @@ public record LogConfig(
                 producerExpiryMs,
                 budget,
                 allowed,
-                rewrite);
+                rewrite,
+                remote);
+    }
+
+    public LogConfig withRemote(RemoteStorage storage) {
+        return new LogConfig(
+                segmentBytesMin,
+                segmentBytesMax,
+                rollMs,
+                flush,
+                flushBytes,
+                flushIntervalMs,
+                checkpointMinBytes,
+                minFreeBytes,
+                producerExpiryMs,
+                state,
+                formats,
+                rewrite,
+                storage);
     }
 
     private static void require(boolean condition, String message) {

@@ -1,5 +1,8 @@
 package io.braid.log.copy;
 
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogFiles;
@@ -42,6 +45,7 @@ public final class LogSnapshot implements AutoCloseable {
     private final boolean hasAllEntries;
 
     private final SegmentManifest named;
+    private final OpenArchive archive;
     private final List<Segment> segments = new ArrayList<>();
     /** The number of the compaction run that each compacted segment belongs to. */
     private final Map<Segment, Integer> runs = new HashMap<>();
@@ -63,21 +67,36 @@ public final class LogSnapshot implements AutoCloseable {
 
     /** Pins the files. Must be called on the shard thread. */
     public LogSnapshot(
-            LogFiles files, FilePins pins, SegmentSet all, SegmentManifest named, long endLsn, long commitLsn) {
+            LogFiles files,
+            FilePins pins,
+            SegmentSet all,
+            SegmentManifest named,
+            OpenArchive archive,
+            long endLsn,
+            long commitLsn) {
         this.named = named;
+        this.archive = archive;
         this.files = files;
         this.pins = pins;
         this.endLsn = endLsn;
         this.commitLsn = Math.min(commitLsn, endLsn);
-        this.hasAllEntries = all.startLsn(endLsn) == 0;
+        this.hasAllEntries = all.startLsn(endLsn) == 0 && archive.state().frontierLsn() == 0;
         all.compacted().members().forEach(member -> runs.put(member.segment(), member.run()));
         pins.pin();
+        int replaced = archive.belowFrontier().lastReplaced();
         for (Segment segment : all.withCompacted()) {
-            if (segment.endPosition() > 0 && segment.file().tryRetain()) {
+            if (segment.endPosition() > 0
+                    && segment.ordinal() > replaced
+                    && segment.file().tryRetain()) {
                 segments.add(segment);
                 lengths.add(segment.endPosition());
             }
         }
+    }
+
+    /** Returns the catalog whose objects the files depend on, if the log has an archive. */
+    public Optional<Catalog> catalog() {
+        return archive.state().exists() ? Optional.of(archive.catalog()) : Optional.empty();
     }
 
     /** Returns the log's next LSN at the time of the snapshot. */
@@ -100,6 +119,7 @@ public final class LogSnapshot implements AutoCloseable {
                     found.add(file(files.properties()));
                 }
                 addManifest(found);
+                addArchive(found);
                 Optional<Path> checkpoint = checkpoint();
                 if (checkpoint.isPresent()) {
                     found.add(file(checkpoint.get()));
@@ -146,13 +166,27 @@ public final class LogSnapshot implements AutoCloseable {
         }
         SegmentManifest copied = new SegmentManifest(named.next(), named.goneLsn(), held, named.lost());
         if (!held.isEmpty() || copied.goneLsn() > 0) {
-            byte[] text = copied.text().getBytes(StandardCharsets.ISO_8859_1);
-            Source source = (target, position) -> {
-                target.put(text, (int) position, target.remaining());
-                return true;
-            };
-            found.add(file(files.manifest(), text.length, crc(source, text.length), source));
+            found.add(file(files.manifest(), copied.text().getBytes(StandardCharsets.ISO_8859_1)));
         }
+    }
+
+    /** Adds the archive's state and indexes, which stand in for the segments below its frontier. */
+    private void addArchive(List<SnapshotFile> found) throws IOException {
+        if (archive.state().exists()) {
+            found.add(file(files.archive(), archive.state().bytes()));
+        }
+        for (CatalogEntry entry : archive.catalog().entries()) {
+            Path index = archive.object(entry).indexFile();
+            found.add(file(index, entry.object().tailBytes(), entry.object().tailCrc(), fileSource(index)));
+        }
+    }
+
+    private SnapshotFile file(Path path, byte[] bytes) throws IOException {
+        Source source = (target, position) -> {
+            target.put(bytes, (int) position, target.remaining());
+            return true;
+        };
+        return file(path, bytes.length, crc(source, bytes.length), source);
     }
 
     private void addSegment(Segment segment, long length, List<SnapshotFile> found) throws IOException {

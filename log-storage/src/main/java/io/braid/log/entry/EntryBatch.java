@@ -119,6 +119,16 @@ public final class EntryBatch {
         idLsbs[i] = idLsb;
     }
 
+    /** Adds a cut, which must be the first entry. */
+    public void addArchiveCut(int leaderEpoch) {
+        add(EntryType.ARCHIVE_CUT, leaderEpoch, NO_PAYLOAD);
+    }
+
+    /** Adds an entry that names the archive's catalog. */
+    public void addArchiveCatalog(int catalogEpoch, long catalogId, int leaderEpoch) {
+        key(add(EntryType.ARCHIVE_CATALOG, leaderEpoch, NO_PAYLOAD), 0, catalogId, catalogEpoch);
+    }
+
     /** Adds the start of a leader epoch. */
     public void addEpochStart(int leaderEpoch) {
         add(EntryType.EPOCH_START, leaderEpoch, NO_PAYLOAD);

@@ -29,7 +29,13 @@ public final class EntryType {
      */
     public static final byte COPY_NOTE = 7;
 
-    private static final byte LAST = COPY_NOTE;
+    /** Starts a new segment on every replica. Requires {@code metadata.version} 13. */
+    public static final byte ARCHIVE_CUT = 8;
+
+    /** Names the archive's catalog: its epoch in the header's partition, and its id in the topic id's low half. */
+    public static final byte ARCHIVE_CATALOG = 9;
+
+    private static final byte LAST = ARCHIVE_CATALOG;
 
     private EntryType() {}
 
@@ -41,6 +47,8 @@ public final class EntryType {
             case LOG_START -> "log-start";
             case LOG_STARTS -> "log-starts";
             case COPY_NOTE -> "copy-note";
+            case ARCHIVE_CUT -> "archive-cut";
+            case ARCHIVE_CATALOG -> "archive-catalog";
             case TOPIC_DELETED -> "topic-deleted";
             case TRUNCATION -> "truncation";
             default -> "type-" + type;

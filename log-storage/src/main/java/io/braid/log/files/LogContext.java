@@ -2,6 +2,7 @@ package io.braid.log.files;
 
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
+import io.braid.log.remote.ShardObjects;
 import java.io.IOException;
 
 /**
@@ -11,8 +12,19 @@ import java.io.IOException;
  * @param files the files in the shard's directory
  * @param events the event listener
  * @param directory the enclosing log directory
+ * @param objects the archived segments
  */
-public record LogContext(int shard, LogFiles files, LogListener events, DirectoryState directory) {
+public record LogContext(
+        int shard, LogFiles files, LogListener events, DirectoryState directory, ShardObjects objects) {
+    public LogContext(int shard, LogFiles files, LogListener events, DirectoryState directory) {
+        this(
+                shard,
+                files,
+                events,
+                directory,
+                new ShardObjects(directory.config().remote(), shard, files.directory()));
+    }
+
     public LogConfig config() {
         return directory.config();
     }

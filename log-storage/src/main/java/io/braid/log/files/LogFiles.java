@@ -4,6 +4,7 @@ import io.braid.log.disk.CheckedProperties;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
+import io.braid.log.remote.ShardObjects;
 import io.braid.log.state.RunFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ public final class LogFiles implements SegmentStore {
     /** The file in which release 83ae5b0 listed the expected compacted segments. */
     public static final String LEGACY_COMPACTED = "compacted";
 
+    private static final String ARCHIVE = "archive";
     private static final String QUEUE_PREFIX = "queue-";
     private static final String VERSION = "version";
     private static final String FIRST_VERSION = "1";
@@ -116,6 +118,8 @@ public final class LogFiles implements SegmentStore {
     public static boolean isSnapshotName(String name) {
         return name.equals(PROPERTIES)
                 || name.equals(MANIFEST)
+                || name.equals(ARCHIVE)
+                || ShardObjects.ownerOf(name).isPresent()
                 || name.equals(LEGACY_COMPACTED)
                 || SORTED.matcher(name).matches()
                 || COMPACTED.matcher(name).matches()
@@ -155,6 +159,11 @@ public final class LogFiles implements SegmentStore {
     /** Returns the file name of a segment rewritten by release 83ae5b0. */
     public static String rewrittenName(long firstLsn, int segment, int rewrite) {
         return String.format("%020d-%010d-%010d%s", firstLsn, segment, rewrite, LOG_SUFFIX);
+    }
+
+    /** Returns the file that records how far the archive has replaced the segments. */
+    public Path archive() {
+        return directory.resolve(ARCHIVE);
     }
 
     public Path manifest() {

@@ -28,14 +28,14 @@ final class PartitionChain {
     }
 
     Optional<SegmentPart> newest() throws IOException {
-        return find(newestSegment, newestRow, Integer.MAX_VALUE);
+        return find(newestSegment, newestRow, -1);
     }
 
     /**
      * Returns the partition's batches in a segment.
      *
      * @param row the partition's newest row there; used if the segment is indexed in memory
-     * @param below the ordinal of the segment that links to it
+     * @param below the ordinal of the segment that links to it, or -1
      */
     Optional<SegmentPart> find(int segment, int row, int below) throws IOException {
         if (segment < 0) {
@@ -49,7 +49,7 @@ final class PartitionChain {
         if (index.isEmpty()) {
             return previousBeforeLost(segment);
         }
-        if (index.get().info().firstSegment() >= below) {
+        if (below >= 0 && !Ordinals.precedes(index.get().info().firstSegment(), below)) {
             throw new CorruptIndexException("segment " + below + " links to segment " + segment + ", found in "
                     + index.get().info());
         }
@@ -112,7 +112,7 @@ final class PartitionChain {
         }
 
         private boolean isAbove(SegmentPart part) {
-            return part.segment() > below;
+            return Ordinals.precedes(below, part.segment());
         }
     }
 }

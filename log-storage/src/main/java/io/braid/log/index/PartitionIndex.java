@@ -250,7 +250,7 @@ public class PartitionIndex {
 
     /** Returns the base offset of the oldest batch in this segment or a newer one, or {@code Long.MAX_VALUE}. */
     public long firstOffsetFromSegment(int segment) throws IOException {
-        return chain().oldestWhere(part -> part.segment() >= segment)
+        return chain().oldestWhere(part -> !Ordinals.precedes(part.segment(), segment))
                 .next()
                 .map(SegmentPart::firstOffset)
                 .orElse(Long.MAX_VALUE);

@@ -9,7 +9,8 @@ public interface SegmentIndexes {
     Optional<SegmentIndex> find(int segment) throws IOException;
 
     /**
-     * Resolves a link to a segment that does not hold the partition. If that segment lost batches, returns the newest
+     * Resolves a link to a segment that does not hold the partition. If the archive has replaced that segment, returns
+     * the archived ordinal. If it lost batches, returns the newest
      * older segment that holds the partition. Otherwise returns -1, because the partition starts after that segment.
      * Blocks.
      */

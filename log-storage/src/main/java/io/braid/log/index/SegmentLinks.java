@@ -43,6 +43,10 @@ final class SegmentLinks {
         if (previous == null) {
             return Links.NONE;
         }
+        if (Ordinals.isArchived(previousSegment) && !Ordinals.isArchived(linked)) {
+            // A link is stored as a distance, so it must keep the ordinal that the archive has replaced.
+            return new Links(linked, linked, 1, previous.runningMaxTimestamp());
+        }
         int jumpSegment = previousSegment;
         int rank = 1;
         if (previous.previousSegment() >= 0) {

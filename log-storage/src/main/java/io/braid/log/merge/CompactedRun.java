@@ -1,31 +1,23 @@
 package io.braid.log.merge;
 
 import io.braid.log.compact.CompactionBudget;
-import io.braid.log.files.LogFiles;
 import io.braid.log.index.ActiveIndex;
 import io.braid.log.index.PartitionKey;
-import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.CompactedSet;
-import io.braid.log.segment.Segment;
-import io.braid.log.segment.SegmentFile;
-import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedWriter;
 import io.braid.log.table.CopyState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes a <em>run</em>: the compacted segments that one compaction pass produces. Each segment takes effect as soon as
+ * Writes a <em>run</em>: the compacted segments that one compaction pass produces. A local segment takes effect as soon as
  * it is complete, even if its last partition continues in the next one. A large partition is therefore compacted piece
  * by piece and needs extra space for only one piece. Used by one thread; blocks.
  */
 final class CompactedRun implements AutoCloseable {
-    private final LogFiles files;
-    private final LiveManifest manifest;
-    private final int logTag;
+    private final RunTarget target;
     private final long maxFileBytes;
     private final long nowMs;
     private final CompactionBudget budget;
@@ -40,11 +32,9 @@ final class CompactedRun implements AutoCloseable {
 
     private Listener listener = created -> {};
     private SortedWriter writer;
-    private int number;
-    private Path file;
     private long bytes;
 
-    /** Receives each segment once the manifest lists it. */
+    /** Receives each segment once it is complete. */
     interface Listener {
         void take(CompactedSet.Member created) throws IOException;
     }
@@ -55,11 +45,8 @@ final class CompactedRun implements AutoCloseable {
      * @param maxFileBytes the size at which a new file starts
      * @param nowMs the wall-clock time
      */
-    CompactedRun(
-            LogFiles files, LiveManifest manifest, int logTag, long maxFileBytes, long nowMs, CompactionBudget budget) {
-        this.files = files;
-        this.manifest = manifest;
-        this.logTag = logTag;
+    CompactedRun(RunTarget target, long maxFileBytes, long nowMs, CompactionBudget budget) {
+        this.target = target;
         this.maxFileBytes = maxFileBytes;
         this.nowMs = nowMs;
         this.budget = budget;
@@ -84,9 +71,7 @@ final class CompactedRun implements AutoCloseable {
             complete();
         }
         if (writer == null) {
-            number = manifest.nextNumber();
-            file = files.sorted(number);
-            writer = new SortedWriter(file, ordinal(), logTag, List.of(), manifest.writesPacked(), manifest.step());
+            writer = target.create();
             started = false;
         }
         if (!started) {
@@ -100,21 +85,20 @@ final class CompactedRun implements AutoCloseable {
         bytes += batch.remaining();
     }
 
-    private int ordinal() {
-        return SegmentManifest.FIRST_COMPACTED + number;
+    /** Adds the compacted batches of the source's current partition unchanged, and returns their size. */
+    long copy(PartitionSource source) throws IOException {
+        long before = bytes;
+        begin(source.key(), source.state().copy());
+        source.forEach(source.state().logStartOffset(), source.dirtyOffset(), batch -> {
+            add(source.lsn(), batch);
+            return true;
+        });
+        return bytes - before;
     }
 
     private void complete() throws IOException {
-        int run = done.isEmpty() ? ordinal() : done.get(0).run();
-        SegmentInfo info = writer.finish(
-                new SegmentInfo(ordinal(), ordinal(), writer.firstLsn(), writer.endLsn(), 0, nowMs, number),
-                run,
-                CompactedSet.of(done));
+        CompactedSet.Member created = target.complete(writer, done, nowMs);
         writer = null;
-        manifest.change(now -> now.with(
-                List.of(SegmentManifest.Sorted.of(info, run, file.getFileName().toString()))));
-        CompactedSet.Member created =
-                CompactedSet.Member.of(Segment.sealed(info, SegmentFile.sealed(files, file)), run);
         done.add(created);
         listener.take(created);
     }

@@ -7,7 +7,6 @@ import io.braid.log.compact.OffsetMap;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
-import io.braid.log.segment.SegmentSlice;
 import io.braid.log.table.PartitionState;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
@@ -99,8 +98,8 @@ final class CompactionPass implements AutoCloseable {
                 if (!compact(job)) {
                     candidates.repeat();
                 }
-            } else if (isIn(obsolete)) {
-                copy();
+            } else if (source.isCleanIn(obsolete)) {
+                bytesRead += run.copy(source);
             }
         }
         if (key == null && !leftCleanBatches) {
@@ -109,24 +108,6 @@ final class CompactionPass implements AutoCloseable {
         }
         run.finish();
         return key == null;
-    }
-
-    private boolean isIn(Set<Segment> segments) {
-        for (SegmentSlice slice : source.clean()) {
-            if (segments.contains(slice.segment())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private void copy() throws IOException {
-        run.begin(source.key(), source.state().copy());
-        source.forEach(source.state().logStartOffset(), source.dirtyOffset(), batch -> {
-            bytesRead += batch.remaining();
-            run.add(source.lsn(), batch);
-            return true;
-        });
     }
 
     /** Compacts the source's current partition. Returns false if its keys did not fit in the map. */

@@ -8,6 +8,7 @@ import io.braid.log.compact.CompactionScan;
 import io.braid.log.compact.OffsetMap;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
+import io.braid.log.remote.RemoteWaits;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.write.GroupFlusher;
@@ -18,7 +19,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Compacts one log. Scans run one at a time on a background thread, and {@link #stop} waits for them. The shard thread
@@ -39,6 +42,8 @@ public final class Compactor {
     /** Segments that the manifest lists but the shard thread has not installed yet. */
     private final Queue<CompletedSegment> completed = new ConcurrentLinkedQueue<>();
 
+    private final AtomicBoolean localInUse = new AtomicBoolean();
+    private RunTarget lastTarget;
     private volatile boolean stopped;
     private final AtomicInteger round = new AtomicInteger();
 
@@ -88,6 +93,11 @@ public final class Compactor {
         seal.reset();
     }
 
+    /** Records changes that the shard thread has yet to apply. */
+    public void onPending(int changes) {
+        pendingChanges.addAndGet(changes);
+    }
+
     /** Records that the shard thread has applied changes of completed segments. */
     public void onApplied(int changes) {
         pendingChanges.addAndGet(-changes);
@@ -107,20 +117,38 @@ public final class Compactor {
         return !budget.isMerging(context.shard());
     }
 
-    public CompactionScan scan(CompactionView view) {
+    /** Prevents further passes that write to the log's own directory. Returns false while one is running. */
+    public boolean stopLocalPasses() {
+        return localInUse.compareAndSet(false, true);
+    }
+
+    /** Allows local passes again, because the log's first catalog entry was truncated. */
+    public void resumeLocalPasses() {
+        localInUse.set(false);
+    }
+
+    /** Returns the target for a log without an archive. */
+    public RunTarget localTarget(int logTag) {
+        return new LocalRun(context.files(), manifest, logTag, localInUse);
+    }
+
+    public CompactionScan scan(CompactionView view, RunTarget target) {
         int scheduledRound = round.get();
+        BooleanSupplier canceled = () -> stopped || scheduledRound != round.get() || target.isCanceled();
         return (policy, limits, allowed, nowMs) -> {
             synchronized (scanning) {
-                checkNotCanceled(scheduledRound);
+                checkNotCanceled(canceled);
                 if (!budget.enterCompaction(context.shard())) {
-                    throw new SegmentDeletedException("segments of shard " + context.shard() + " are being merged");
+                    throw busy();
                 }
                 try {
                     CompactionBudget paid = bytes -> {
-                        checkNotCanceled(scheduledRound);
+                        checkNotCanceled(canceled);
                         allowed.spend(bytes);
                     };
-                    return scan(view, policy, limits, paid, nowMs);
+                    return writeTo(
+                            target,
+                            () -> RemoteWaits.during(canceled, () -> scan(view, target, policy, limits, paid, nowMs)));
                 } finally {
                     budget.leaveCompaction(context.shard());
                 }
@@ -128,14 +156,41 @@ public final class Compactor {
         };
     }
 
-    private void checkNotCanceled(int scheduledRound) throws SegmentDeletedException {
-        if (stopped || scheduledRound != round.get()) {
+    private SegmentDeletedException busy() {
+        return new SegmentDeletedException("segments of shard " + context.shard() + " are being merged");
+    }
+
+    private CompactionResult writeTo(RunTarget target, RemoteWaits.Operation<CompactionResult> pass)
+            throws IOException {
+        if (!target.begin()) {
+            throw busy();
+        }
+        if (lastTarget != null && lastTarget.isCanceled()) {
+            reset(); // its last run may not have been published
+        }
+        lastTarget = target;
+        CompactionResult result = null;
+        try {
+            result = pass.run();
+            return result;
+        } finally {
+            target.end(result != null);
+        }
+    }
+
+    private void checkNotCanceled(BooleanSupplier canceled) throws SegmentDeletedException {
+        if (canceled.getAsBoolean()) {
             throw new SegmentDeletedException("the log of shard " + context.shard() + " was stopped");
         }
     }
 
     private CompactionResult scan(
-            CompactionView view, CompactionPolicy policy, CompactionLimits limits, CompactionBudget allowed, long nowMs)
+            CompactionView view,
+            RunTarget target,
+            CompactionPolicy policy,
+            CompactionLimits limits,
+            CompactionBudget allowed,
+            long nowMs)
             throws IOException {
         view.segments().compacted().verify();
         boolean done = false;
@@ -151,9 +206,14 @@ public final class Compactor {
             source.chargeTo(reads);
             PassSize work = candidates.survey();
             List<List<CompactedSet.Member>> absorbed = usage.absorb(view, source, work, nowMs);
-            CompactedRun run = new CompactedRun(
-                    context.files(), manifest, view.logTag(), context.config().segmentBytesMax(), nowMs, writes);
-            try (CompactionPass pass = new CompactionPass(source, run, map(limits), policy, nowMs, this::onCompleted)) {
+            CompactedRun run = new CompactedRun(target, context.config().segmentBytesMax(), nowMs, writes);
+            try (CompactionPass pass = new CompactionPass(
+                    source,
+                    run,
+                    map(limits),
+                    policy,
+                    nowMs,
+                    target.isImmediate() ? this::onCompleted : published -> {})) {
                 if (work.bytes() > 0 || !absorbed.isEmpty()) {
                     write(pass, candidates, absorbed);
                     reads.settle();
@@ -192,7 +252,7 @@ public final class Compactor {
 
     private void onCompleted(CompletedSegment created) {
         usage.onWritten(created.segment().segment(), created.bytes());
-        pendingChanges.addAndGet(created.changes().size());
+        onPending(created.changes().size());
         completed.add(created);
     }
 }

@@ -22,6 +22,9 @@ public interface MergeableLog {
 
     int logTag();
 
+    /** Returns whether the log has an archive, in which case the leader merges the objects instead. */
+    boolean hasArchive();
+
     /** Rolls the active segment. The next append starts a new one. */
     void rollActive();
 

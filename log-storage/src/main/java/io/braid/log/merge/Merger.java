@@ -160,6 +160,11 @@ public final class Merger {
         return !results.isEmpty();
     }
 
+    /** Returns whether no scan or merge is under way. */
+    public boolean isIdle() {
+        return !working && results.isEmpty() && job == null;
+    }
+
     /** Applies the results of finished tasks on the shard thread. */
     public void takeResults() {
         for (Runnable result = results.poll(); result != null; result = results.poll()) {
@@ -186,7 +191,7 @@ public final class Merger {
         if (job != null) {
             return copied ? Optional.empty() : copy(nowMs);
         }
-        if (budget.isClosed()) {
+        if (budget.isClosed() || log.hasArchive()) {
             if (pending != null) {
                 pending = null;
                 changed = true;
@@ -460,7 +465,8 @@ public final class Merger {
         }
     }
 
-    private void remove(List<Segment> old) throws IOException {
+    /** Deletes segments that have been replaced. Runs as housekeeping. */
+    public void remove(List<Segment> old) throws IOException {
         for (Segment segment : old) {
             segment.closeReplaced();
             Files.deleteIfExists(segment.file().path());

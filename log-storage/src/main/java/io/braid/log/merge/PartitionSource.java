@@ -7,6 +7,7 @@ import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedCursor;
+import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentList;
 import io.braid.log.segment.SegmentSlice;
 import io.braid.log.table.PartitionState;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.agrona.collections.LongHashSet;
 
 /**
@@ -112,6 +114,11 @@ final class PartitionSource implements BatchSource, AutoCloseable {
 
     List<SegmentSlice> clean() {
         return clean;
+    }
+
+    /** Returns whether any clean slice is in one of these segments. */
+    boolean isCleanIn(Set<Segment> candidates) {
+        return clean.stream().anyMatch(slice -> candidates.contains(slice.segment()));
     }
 
     List<SegmentSlice> dirty() {

@@ -21,11 +21,13 @@ final class PendingSegments {
     private final TreeMap<Integer, Long> dueMs = new TreeMap<>();
 
     private int knownBelow;
+    private int lastArchived;
     private long policyVersion;
 
     void reset() {
         dueMs.clear();
         knownBelow = 0;
+        lastArchived = 0;
     }
 
     /** Adds the segments that were sealed since the last call. */
@@ -36,6 +38,13 @@ final class PendingSegments {
         for (Segment segment : policy.compactsAny() ? view.segments().all() : List.<Segment>of()) {
             if (segment.lastOrdinal() >= knownBelow && segment.ordinal() < view.endOrdinal()) {
                 add(segment);
+            }
+        }
+        // An archived segment may replace segments that were still due.
+        for (Segment segment : policy.compactsAny() ? view.segments().archived().segments() : List.<Segment>of()) {
+            if (segment.lastOrdinal() > lastArchived) {
+                add(segment);
+                lastArchived = segment.lastOrdinal();
             }
         }
         knownBelow = view.endOrdinal();

@@ -4,6 +4,7 @@ import io.braid.log.disk.ReadAhead;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.rows.RowCursor;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.CorruptSegmentException;
 import io.braid.log.sorted.SortedFile;
@@ -46,7 +47,9 @@ final class SortedSource implements MergeSource {
         }
         try (SortedFile file =
                 SortedFile.open(segment.file().store(), segment.file().path(), logTag)) {
-            lsns = file.lsns(segment.ordinal(), segment.index().batches());
+            lsns = segment.isArchived()
+                    ? indexedLsns()
+                    : file.lsns(segment.ordinal(), segment.index().batches());
             for (ByteBuffer control : file.controls()) {
                 if (filter.keeps(control, 0)) {
                     controls.add(control);
@@ -54,6 +57,18 @@ final class SortedSource implements MergeSource {
             }
         }
         return (long) EntryHeader.SIZE * controls.size() + (long) Long.BYTES * lsns.length + 1;
+    }
+
+    /** Reads the LSNs from the local index, because the section tables are spread over the entire object. */
+    private long[] indexedLsns() throws IOException {
+        SegmentIndex index = segment.index();
+        long[] found = new long[index.batches()];
+        RowCursor cursor = new RowCursor();
+        index.forEach(entry -> {
+            index.forEachBatch(cursor, entry, (row, lsn, baseOffset, offsets, position, size) -> found[row] = lsn);
+            return true;
+        });
+        return found;
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class EntryView implements OrderedLog {
     public EntryView(SegmentSet set, Segment active, long nextLsn, int logTag, long countedFrom) {
         this.offsets = new LogOffsets(countedFrom);
         this.set = set;
-        this.segments = set.all();
+        this.segments = set.list().inLogOrder();
         this.compacted = set.compacted();
         this.truncations = set.truncations();
         this.logTag = logTag;

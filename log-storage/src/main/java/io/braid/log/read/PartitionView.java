@@ -201,7 +201,7 @@ public final class PartitionView implements ReadableRecords {
      * needs a new view to learn that offset.
      */
     private boolean mayHaveLostItsStart() {
-        return set.compacted().isEmpty() && segments.all().stream().anyMatch(Segment::isDropped);
+        return set.compacted().isEmpty() && segments.inLogOrder().stream().anyMatch(Segment::isDropped);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.braid.log.entry.EntryType;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.entry.PackedLogStarts;
 import io.braid.log.files.LogContext;
+import io.braid.log.remote.ObjectName;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.LogTables;
@@ -220,6 +221,10 @@ final class EntryReplay {
             tables.onCopyNote(row, EntryHeader.copyNote(buffer, header), TransactionTable.SETTLED);
         } else if (toTables && type == EntryType.TOPIC_DELETED) {
             tables.onTopicDeleted(msb, lsb);
+        } else if (toTables && type == EntryType.ARCHIVE_CUT) {
+            tables.archive.onCut(lsn);
+        } else if (toTables && type == EntryType.ARCHIVE_CATALOG) {
+            tables.archive.onCatalog(lsn, new ObjectName(partition, lsb), Long.MAX_VALUE);
         }
     }
 

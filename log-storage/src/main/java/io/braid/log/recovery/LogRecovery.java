@@ -1,5 +1,6 @@
 package io.braid.log.recovery;
 
+import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
@@ -55,6 +56,7 @@ public final class LogRecovery {
     private final LossReport report;
     private final SegmentSet segments = new SegmentSet();
     private final SealedSegments sealed;
+    private final ArchiveRecovery archived;
 
     private LogTables tables;
     private Checkpoint.Position from;
@@ -80,7 +82,8 @@ public final class LogRecovery {
             int nextOrdinal,
             long replayedBytes,
             SegmentManifest manifest,
-            Optional<LostEntries> lost) {}
+            Optional<LostEntries> lost,
+            OpenArchive archive) {}
 
     private LogRecovery(LogContext context, int logTag, long producerSeed, RunStore runs) throws IOException {
         this.context = context;
@@ -91,6 +94,7 @@ public final class LogRecovery {
         this.spill = new TableSpill(runs, context.config().state());
         this.forcedMark = FlushMark.read(files.flushMark());
         this.report = new LossReport(context);
+        this.archived = new ArchiveRecovery(context, report);
         this.sealed = new SealedSegments(files, segments, logTag, report);
     }
 
@@ -109,6 +113,7 @@ public final class LogRecovery {
                 IOException cause = e instanceof IOException checked ? checked : (IOException) e.getCause();
                 if (cause instanceof CorruptIndexException && !indexesVerified) {
                     indexesVerified = true;
+                    new ArchiveRecovery(context, new LossReport(context)).repairIndexes();
                     IndexRepair.removeCorrupt(context.files(), new LossReport(context));
                 } else if (!(cause instanceof CorruptStateException) || attempt >= MAX_ATTEMPTS) {
                     throw cause;
@@ -122,8 +127,10 @@ public final class LogRecovery {
         manifest = new UnfinishedMerges(files, logTag, report).finish();
         new UnfinishedTruncations(files, logTag).finish(this::indexedEndLsn);
         try {
+            manifest = archived.open(manifest);
             return recover();
         } catch (IOException | RuntimeException e) {
+            archived.archive().closeExcept(OpenArchive.NONE);
             segments.close();
             if (tables != null) {
                 tables.close();
@@ -146,12 +153,14 @@ public final class LogRecovery {
         FlushEvidence evidence = new FlushEvidence(files, forcedMark, paths, logTag);
         replay = new EntryReplay(context, logTag, tables, from, evidence, forcedMark, report);
         sealed.compacted(manifest);
+        segments.archive(archived.archive().belowFrontier(), archived.archive().compacted());
         tables.compactedEnds(new CurrentCompactedEnds(segments));
         boolean replaysAll = from.lsn() == 0;
         if (replaysAll) {
-            SortedReplay.replayCompacted(files, segments.compacted(), tables, false, logTag, spill);
+            SortedReplay.replayCompacted(segments.compacted(), tables, false, logTag, spill);
         }
         segments.lost(manifest.lost());
+        archived.replay(tables, from, spill);
         loadSealed();
         if (!manifest.lost().containsAll(sealed.incomplete())) {
             manifest = manifest.withLost(sealed.incomplete());
@@ -168,13 +177,15 @@ public final class LogRecovery {
             nextLsn = from.lsn();
         }
         if (replaysAll) {
-            SortedReplay.replayCompacted(files, segments.compacted(), tables, true, logTag, this::spillIfIndexed);
+            SortedReplay.replayCompacted(segments.compacted(), tables, true, logTag, this::spillIfIndexed);
         }
         forgetCompactedAborts();
+        archived.finish(tables);
         int nextOrdinal = nextOrdinal(nextLsn);
         context.events()
                 .onRecovered(context.shard(), nextLsn, replay.entries(), replay.bytes(), System.nanoTime() - started);
-        return new Recovered(tables, segments, nextLsn, nextOrdinal, replay.bytes(), manifest, report.lost());
+        return new Recovered(
+                tables, segments, nextLsn, nextOrdinal, replay.bytes(), manifest, report.lost(), archived.archive());
     }
 
     /** Forgets compacted aborts, which the checkpoint or the replay may list although their markers are gone. */
@@ -189,7 +200,9 @@ public final class LogRecovery {
 
     private int nextOrdinal(long nextLsn) {
         List<Segment> all = segments.all();
-        int last = all.isEmpty() ? -1 : all.get(all.size() - 1).lastOrdinal();
+        int last = all.isEmpty()
+                ? segments.list().archived().lastReplaced()
+                : all.get(all.size() - 1).lastOrdinal();
         if (LogPosition.segment(forcedMark) > last
                 && forcedMark > LogPosition.of(from.segment(), from.position())
                 && LogPosition.position(forcedMark) > 0) {

@@ -189,10 +189,15 @@ final class SealedSegments {
 
     /** Records a segment as the newest segment of each of its partitions. */
     static void setNewest(Segment segment, LogTables tables) throws IOException {
+        setNewest(segment, segment.ordinal(), tables);
+    }
+
+    /** Like {@link #setNewest(Segment, LogTables)}, for a segment that rows name by another ordinal. */
+    static void setNewest(Segment segment, int ordinal, LogTables tables) throws IOException {
         segment.index().forEach(entry -> {
             int row = tables.partitions.find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
             if (row >= 0) {
-                tables.partitions.setNewest(row, segment.ordinal(), -1);
+                tables.partitions.setNewest(row, ordinal, -1);
             }
             return true;
         });

@@ -1,10 +1,12 @@
 package io.braid.log.recovery;
 
+import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryType;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.CompactedSet;
+import io.braid.log.segment.SegmentFile;
 import io.braid.log.sorted.SortedFile;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.CopyState;
@@ -151,16 +153,13 @@ public final class SortedReplay {
      * @param knownOnly whether to skip partitions that are not in the table, because their topic was deleted
      */
     static void replayCompacted(
-            SegmentStore store,
-            CompactedSet set,
-            LogTables tables,
-            boolean knownOnly,
-            int logTag,
-            Checkpoint.Spill spill)
+            CompactedSet set, LogTables tables, boolean knownOnly, int logTag, Checkpoint.Spill spill)
             throws IOException {
         for (CompactedSet.Member member : set.members()) {
             spill.run(tables);
-            SortedFile.forEach(store, member.segment().file().path(), logTag, new PartitionReplay() {
+            SegmentFile file = member.segment().file();
+            int tag = member.segment().isArchived() ? CatalogEntry.SHARED : logTag;
+            SortedFile.forEach(file.store(), file.path(), tag, new PartitionReplay() {
                 @Override
                 public void onPartition(long idMsb, long idLsb, int partition, int previousSegment) {
                     start(

@@ -67,7 +67,7 @@ public final class DeadSegments {
         CompactedSet set = segments.compacted();
         List<Segment> dead = new ArrayList<>();
         try (TableReader partitions = tables.reader()) {
-            for (CompactedSet.Member member : set.members()) {
+            for (CompactedSet.Member member : set.own()) {
                 if (!member.segment().isDropped()
                         && !member.segment()
                                 .holdsLive(entry -> isKept(partitions, entry) && compacted.isCurrent(member, entry))) {

@@ -100,7 +100,7 @@ public final class PartitionRetention implements RetentionScan {
         this.revisits = progress.takeRevisits();
         this.belowSegment = log.firstUnsealed();
         this.search = new TimeSearch(log.index(), log.firstUnsealed());
-        log.segments().all().stream().filter(Segment::isSealed).forEach(segments::add);
+        log.segments().inLogOrder().stream().filter(Segment::isSealed).forEach(segments::add);
         log.segments().compacted().members().forEach(member -> segments.add(member.segment()));
     }
 

@@ -12,6 +12,11 @@ public interface RetentionPolicy {
      */
     Retention of(Uuid topic);
 
+    /** Returns how long replicas keep a copy of a topic's archived records, or empty if the topic is unknown. */
+    default Optional<LocalRetention> local(Uuid topic) {
+        return Optional.of(LocalRetention.UNLIMITED);
+    }
+
     /** Returns a number that identifies these settings in a later call of {@link #changedSince}. */
     default long version() {
         return 0;

@@ -5,6 +5,7 @@ import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.DirectorySearch;
 import io.braid.log.index.IndexSnapshot;
+import io.braid.log.index.Ordinals;
 import io.braid.log.index.PartitionIndex;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
@@ -80,7 +81,7 @@ final class TimeSearch {
         int first = firstReaching(cutoffMs);
         for (int i = first; i < segments.size(); i++) {
             Sealed segment = segments.get(i);
-            if (segment.index.info().firstSegment() > state.newestSegment()) {
+            if (Ordinals.precedes(state.newestSegment(), segment.index.info().firstSegment())) {
                 return Optional.empty();
             }
             DirectoryEntry entry = segment.newestMs < cutoffMs ? null : find(segment, key);

@@ -27,8 +27,17 @@ public final class CompactedCursor {
     /** Returns a partition's current compacted batches in offset order. The list is valid until the next call. */
     public List<SegmentSlice> slices(PartitionKey key) throws IOException {
         slices.clear();
-        for (int i = 0; i < runs.size(); i++) {
-            runs.get(i).addSlices(key, endOffset());
+        int i = 0;
+        while (i < runs.size() && runs.get(i).members.get(0).segment().isArchived()) {
+            runs.get(i++).addSlices(key, endOffset());
+        }
+        int archived = slices.size();
+        long archivedEnd = endOffset();
+        while (i < runs.size()) {
+            runs.get(i++).addSlices(key, slices.size() == archived ? 0 : endOffset());
+        }
+        if (archived > 0 && slices.size() > archived) {
+            (endOffset() > archivedEnd ? slices.subList(0, archived) : slices.subList(archived, slices.size())).clear();
         }
         return slices;
     }

@@ -12,13 +12,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of a log's compacted segments. Each segment belongs to a <em>run</em>: the output of one compaction pass,
  * sorted by partition and offset. A run holds all surviving batches of a partition up to the last offset that it has
  * for that partition. If several runs hold a partition, reads use the newest run up to its last offset, then the next
  * newest run that extends further, and finally the batches appended after all of them. This rule gives the right result
- * even after a crash during a pass or a deletion. Immutable and thread-safe.
+ * even after a crash during a pass or a deletion.
+ *
+ * <p>The archive's runs and a replica's own earlier runs may have dropped different tombstones, so a partition never
+ * mixes them: it uses the archive's runs unless its own extend further. Immutable and thread-safe.
  */
 public final class CompactedSet implements CompactedSegments {
     /** Supplies the log's current set; empty if this set never becomes stale. */
@@ -76,6 +80,18 @@ public final class CompactedSet implements CompactedSegments {
                         .toList());
     }
 
+    /** Returns the set with other archived members, or this set if they are unchanged. */
+    CompactedSet withArchived(List<Member> archived) {
+        List<Member> all = Stream.concat(own().stream(), archived.stream()).toList();
+        return all.equals(members) ? this : new CompactedSet(current, all);
+    }
+
+    /** Returns the members that are not archived. */
+    public List<Member> own() {
+        return members.subList(0, ArchivedSegments.firstWhere(members, member -> member.segment()
+                .isArchived()));
+    }
+
     public boolean isEmpty() {
         return members.isEmpty();
     }
@@ -100,6 +116,16 @@ public final class CompactedSet implements CompactedSegments {
     }
 
     private List<Run> runs(PartitionKey key) throws IOException {
+        List<Run> own = runs(own(), key);
+        List<Run> archived = runs(members.subList(own().size(), members.size()), key);
+        return endOf(own) > endOf(archived) ? own : archived;
+    }
+
+    private static long endOf(List<Run> runs) {
+        return runs.isEmpty() ? 0 : runs.get(runs.size() - 1).endOffset();
+    }
+
+    private static List<Run> runs(List<Member> members, PartitionKey key) throws IOException {
         List<Run> places = new ArrayList<>();
         long end = 0;
         int seenRun = -1;
@@ -137,8 +163,7 @@ public final class CompactedSet implements CompactedSegments {
      * compacted batches. Blocks.
      */
     public long endOffset(long idMsb, long idLsb, int partition) throws IOException {
-        List<Run> places = runs(idMsb, idLsb, partition);
-        return places.isEmpty() ? 0 : places.get(places.size() - 1).endOffset();
+        return endOf(runs(idMsb, idLsb, partition));
     }
 
     /** Returns a cursor, which is much cheaper than {@link #endOffset} for many partitions in key order. */
@@ -180,9 +205,9 @@ public final class CompactedSet implements CompactedSegments {
         return -1;
     }
 
-    /** Returns the total size of the segments. */
+    /** Returns the total size of the replica's own segments. */
     long sizeBytes() {
-        return members.stream()
+        return own().stream()
                 .mapToLong(member -> member.segment().endPosition())
                 .sum();
     }

@@ -6,6 +6,7 @@ import io.braid.log.index.ActiveIndex;
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.CorruptIndexException;
 import io.braid.log.index.DirectoryEntry;
+import io.braid.log.index.Ordinals;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.sorted.IndexFile;
@@ -236,6 +237,11 @@ public final class Segment {
     /** Returns whether compaction wrote the segment, which then covers a range of partitions instead of LSNs. */
     public boolean isCompacted() {
         return ordinal >= SegmentManifest.FIRST_COMPACTED;
+    }
+
+    /** Returns whether the segment is an object in the archive, which only the leader may delete. */
+    public boolean isArchived() {
+        return Ordinals.isArchived(ordinal);
     }
 
     /** Returns the in-memory state of a rolled segment, or null if the segment is active or sealed. */

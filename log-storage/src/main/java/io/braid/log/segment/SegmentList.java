@@ -1,6 +1,7 @@
 package io.braid.log.segment;
 
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.index.Ordinals;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentIndexes;
@@ -8,6 +9,7 @@ import io.braid.log.sorted.SegmentManifest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of a log's segments in order. Lookups need a snapshot to follow the links between segments, because a
@@ -18,9 +20,20 @@ public final class SegmentList implements SegmentIndexes {
     private final CompactedSet compacted;
     private final List<SegmentManifest.Lost> lost;
 
-    SegmentList(List<Segment> segments, CompactedSet compacted, List<SegmentManifest.Lost> lost) {
+    private final ArchivedSegments archived;
+    private final List<Segment> inLogOrder;
+
+    SegmentList(
+            ArchivedSegments archived,
+            List<Segment> segments,
+            CompactedSet compacted,
+            List<SegmentManifest.Lost> lost) {
         this.segments = List.copyOf(segments);
         this.lost = lost;
+        this.archived = archived;
+        this.inLogOrder = archived.segments().isEmpty()
+                ? this.segments
+                : Stream.concat(archived.segments().stream(), segments.stream()).toList();
         this.compacted = compacted;
     }
 
@@ -30,14 +43,32 @@ public final class SegmentList implements SegmentIndexes {
         return compacted;
     }
 
+    /** Returns the replica's own segments. */
     public List<Segment> all() {
         return segments;
+    }
+
+    public ArchivedSegments archived() {
+        return archived;
+    }
+
+    /** Returns the archived segments that readers use, followed by the replica's own. */
+    public List<Segment> inLogOrder() {
+        return inLogOrder;
+    }
+
+    /** Returns whether a segment has lost batches. */
+    public boolean hasLost(int ordinal) {
+        return !lost.isEmpty() && lost.stream().anyMatch(range -> range.covers(ordinal));
     }
 
     /** Returns the segment that covers an ordinal, or null if it was deleted. */
     public Segment get(int ordinal) {
         if (ordinal >= SegmentManifest.FIRST_COMPACTED) {
             return compacted.get(ordinal);
+        }
+        if (Ordinals.isArchived(ordinal)) {
+            return archived.get(ordinal);
         }
         int low = 0;
         int high = segments.size() - 1;
@@ -62,7 +93,7 @@ public final class SegmentList implements SegmentIndexes {
                 return segments.get(i).lastOrdinal();
             }
         }
-        return -1;
+        return archived.lastReplaced();
     }
 
     /**
@@ -89,8 +120,8 @@ public final class SegmentList implements SegmentIndexes {
 
     @Override
     public int previousBeforeLost(int ordinal, PartitionKey key) throws IOException {
-        if (lost.stream().noneMatch(range -> range.covers(ordinal))) {
-            return -1;
+        if (!hasLost(ordinal)) {
+            return archived.resolve(ordinal, key);
         }
         for (int i = segments.size() - 1; i >= 0; i--) {
             int older = segments.get(i).ordinal();
@@ -102,7 +133,7 @@ public final class SegmentList implements SegmentIndexes {
                 return older;
             }
         }
-        return -1;
+        return archived.newestIn(0, Long.MAX_VALUE, key);
     }
 
     /** Returns the indexes of the segments before an ordinal. */
@@ -110,7 +141,7 @@ public final class SegmentList implements SegmentIndexes {
         return new SegmentIndexes() {
             @Override
             public Optional<SegmentIndex> find(int segment) throws IOException {
-                return segment < ordinal ? SegmentList.this.find(segment) : Optional.empty();
+                return Ordinals.precedes(segment, ordinal) ? SegmentList.this.find(segment) : Optional.empty();
             }
 
             @Override

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The segments of a log in order. Only the shard thread changes it; any thread may read it. */
 public final class SegmentSet implements SegmentIndexes {
-    private volatile SegmentList segments =
-            new SegmentList(List.of(), new CompactedSet(Optional.of(this::compacted), List.of()), List.of());
+    private volatile SegmentList segments = new SegmentList(
+            ArchivedSegments.NONE, List.of(), new CompactedSet(Optional.of(this::compacted), List.of()), List.of());
     private volatile List<SegmentManifest.Lost> lost = List.of();
     private final AtomicInteger truncations = new AtomicInteger();
     /** The lowest LSN from which all entries up to the end of the last segment are readable. Shard thread only. */
@@ -24,10 +24,10 @@ public final class SegmentSet implements SegmentIndexes {
         return segments.all();
     }
 
-    /** Returns the segments in log order, followed by the compacted segments. */
+    /** Returns the replica's own segments in log order, followed by its own compacted segments. */
     public List<Segment> withCompacted() {
         List<Segment> both = new ArrayList<>(all());
-        compacted().members().forEach(member -> both.add(member.segment()));
+        compacted().own().forEach(member -> both.add(member.segment()));
         return both;
     }
 
@@ -60,7 +60,19 @@ public final class SegmentSet implements SegmentIndexes {
         set(next);
     }
 
+    /** Switches to another state of the archive in one step, and returns the replica's own segments that it replaces. */
+    public List<Segment> archive(ArchivedSegments archived, List<CompactedSet.Member> runs) {
+        List<Segment> own = all();
+        int kept = ArchivedSegments.firstWhere(own, segment -> segment.ordinal() > archived.lastReplaced());
+        set(archived, own.subList(kept, own.size()), compacted().withArchived(runs));
+        return own.subList(0, kept);
+    }
+
     private void set(List<Segment> next) {
+        set(segments.archived(), next, compacted());
+    }
+
+    private void set(ArchivedSegments archived, List<Segment> next, CompactedSet compacted) {
         if (!next.isEmpty()) {
             Segment last = next.get(next.size() - 1);
             int oldest = next.size() - 1;
@@ -74,7 +86,7 @@ public final class SegmentSet implements SegmentIndexes {
             long afterRewritten = follower == null ? last.endLsn() : follower.firstLsn();
             startLsn = merged ? afterRewritten : next.get(oldest).firstLsn();
         }
-        segments = new SegmentList(next, segments.compacted(), lost);
+        segments = new SegmentList(archived, next, compacted, lost);
     }
 
     /** Returns the compacted segments, which are not part of the log order. */
@@ -84,7 +96,7 @@ public final class SegmentSet implements SegmentIndexes {
     }
 
     public void compacted(CompactedSet set) {
-        segments = new SegmentList(all(), set, lost);
+        segments = new SegmentList(segments.archived(), all(), set, lost);
     }
 
     /**
@@ -140,6 +152,6 @@ public final class SegmentSet implements SegmentIndexes {
     /** Sets the ranges of segments that have lost batches. */
     public void lost(List<SegmentManifest.Lost> ranges) {
         lost = ranges;
-        segments = new SegmentList(all(), compacted(), ranges);
+        segments = new SegmentList(segments.archived(), all(), compacted(), ranges);
     }
 }

@@ -207,6 +207,22 @@ public final class SortedWriter implements AutoCloseable {
      * @return the metadata with the actual end position
      */
     public SegmentInfo finish(SegmentInfo info, int run, SegmentIndexes older) throws IOException {
+        SegmentInfo created = complete(info, run, older).info();
+        out.force();
+        out.close();
+        step.done();
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        finished = true;
+        step.done();
+        DurableFiles.force(file.getParent());
+        return created;
+    }
+
+    /** A complete file, whose index starts at the segment's end position. */
+    public record Written(Path file, SegmentInfo info, long indexBytes) {}
+
+    /** Like {@link #finish}, but leaves a temporary file that {@link #close} deletes. */
+    public Written complete(SegmentInfo info, int run, SegmentIndexes older) throws IOException {
         endBatches();
         out.zeros(SortedFormat.align(out.position()) - out.position());
         long start = out.position();
@@ -218,14 +234,8 @@ public final class SortedWriter implements AutoCloseable {
         long indexBytes = index.write(out.flushed(), indexAt, created, older);
         out.resumeAt(indexAt + indexBytes);
         out.write(SortedFormat.footer(indexAt, indexBytes, logTag));
-        out.force();
-        out.close();
-        step.done();
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        finished = true;
-        step.done();
-        DurableFiles.force(file.getParent());
-        return created;
+        out.flushed();
+        return new Written(temporary, created, indexBytes);
     }
 
     /** Closes the file, and deletes it unless it was finished. */

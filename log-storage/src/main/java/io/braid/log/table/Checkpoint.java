@@ -37,7 +37,8 @@ public record Checkpoint(Position at, LogTables tables) {
             EpochTable epochs,
             long countedFrom,
             boolean startsMoved,
-            boolean mayHaveAborts) {
+            boolean mayHaveAborts,
+            Optional<ArchiveMarks.CatalogMark> catalog) {
 
         /** Completes a snapshot of the rows, which must have just been taken. */
         public static Snapshot of(Position at, LogTables tables, TableSnapshot rows) {
@@ -47,7 +48,8 @@ public record Checkpoint(Position at, LogTables tables) {
                     tables.epochs.copy(),
                     tables.countedFrom(),
                     tables.partitions.startsMoved(),
-                    tables.transactions.mayHaveAborts());
+                    tables.transactions.mayHaveAborts(),
+                    tables.archive.catalog());
         }
     }
 

@@ -37,6 +37,11 @@ final class CheckpointFormat {
     static final int TAG_STARTS_MOVED = 7;
     static final int TAG_MAY_HAVE_ABORTS = 8;
 
+    // Only if the log has an archive.
+    static final int TAG_CATALOG_LSN = 9;
+    static final int TAG_CATALOG_EPOCH = 10;
+    static final int TAG_CATALOG_ID = 11;
+
     static final int RUN_BYTES = 8;
 
     // An open transaction's row in an incremental checkpoint starts with the topic id and partition.
@@ -93,6 +98,11 @@ final class CheckpointFormat {
         if (snapshot.countedFrom() != LogTables.NEVER) {
             tags.put(TAG_COUNTED_FROM, snapshot.countedFrom());
         }
+        snapshot.catalog().ifPresent(mark -> {
+            tags.put(TAG_CATALOG_LSN, mark.lsn());
+            tags.put(TAG_CATALOG_EPOCH, (long) mark.name().epoch());
+            tags.put(TAG_CATALOG_ID, mark.name().id());
+        });
         return tags;
     }
 

@@ -1,6 +1,7 @@
 package io.braid.log.table;
 
 import io.braid.log.disk.SegmentStore;
+import io.braid.log.remote.ObjectName;
 import io.braid.log.rows.Attributes;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
@@ -85,8 +86,19 @@ final class CheckpointReader {
             readPartitions(at.firstUnindexedSegment());
             readTransactions();
         }
-        tables.countedFrom(Attributes.read(file).get(CheckpointFormat.TAG_COUNTED_FROM, LogTables.NEVER));
+        readMarks(Attributes.read(file));
         return new Checkpoint(at, tables);
+    }
+
+    private void readMarks(Attributes tags) {
+        tables.countedFrom(tags.get(CheckpointFormat.TAG_COUNTED_FROM, LogTables.NEVER));
+        long catalogLsn = tags.get(CheckpointFormat.TAG_CATALOG_LSN, -1);
+        if (catalogLsn >= 0) {
+            ObjectName name = new ObjectName(
+                    (int) tags.get(CheckpointFormat.TAG_CATALOG_EPOCH, 0),
+                    tags.get(CheckpointFormat.TAG_CATALOG_ID, 0));
+            tables.archive.onCatalog(catalogLsn, name, Long.MAX_VALUE);
+        }
     }
 
     private void readIncremental() throws IOException {

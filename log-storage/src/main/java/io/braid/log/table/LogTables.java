@@ -26,6 +26,7 @@ public final class LogTables implements AutoCloseable {
     public final ProducerTable producers;
     public final TransactionTable transactions = new TransactionTable();
     public final EpochTable epochs = new EpochTable();
+    public final ArchiveMarks archive = new ArchiveMarks();
     private long countedFrom = NEVER;
     /** Whether an entry in the older format, with one LSN per batch, has been seen. */
     private boolean sawUncounted;
@@ -216,9 +217,10 @@ public final class LogTables implements AutoCloseable {
         }
     }
 
-    /** Removes the leader epochs and format changes starting at {@code lsn}. */
+    /** Removes the leader epochs, archive entries and format changes starting at {@code lsn}. */
     public void truncate(long lsn) {
         epochs.truncate(lsn);
+        archive.truncate(lsn);
         countedFrom = countedFrom >= lsn ? NEVER : countedFrom;
     }
 

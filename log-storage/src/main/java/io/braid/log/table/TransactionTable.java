@@ -367,7 +367,7 @@ public final class TransactionTable {
         return !mayHaveAborts() && open.isEmpty();
     }
 
-    boolean mayHaveAborts() {
+    public boolean mayHaveAborts() {
         return storedAborts || !aborted.isEmpty();
     }
 

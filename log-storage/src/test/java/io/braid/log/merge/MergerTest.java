@@ -102,6 +102,11 @@ class MergerTest {
         }
 
         @Override
+        public boolean hasArchive() {
+            return false;
+        }
+
+        @Override
         public int logTag() {
             return 0;
         }

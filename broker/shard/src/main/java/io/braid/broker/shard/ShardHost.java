@@ -71,6 +71,7 @@ final class ShardHost implements TransactionParticipant.Host {
     private final InSyncWithdrawal withdrawal;
     private final InSyncChanges inSync;
     private final LogMaintenance maintenance;
+    private final ShardArchiving archive;
     private final GroupFlush flush;
     private final FollowerWakeups wakeups;
     private final ShardThread thread;
@@ -107,6 +108,7 @@ final class ShardHost implements TransactionParticipant.Host {
                 context.config().brokerId(), log.lostEntries().isPresent());
         this.inSync = new InSyncChanges(shardId, replica, withdrawal, context.proposer(), thread, this::markDirty);
         this.maintenance = new LogMaintenance(log, replica, context.background(), () -> submit(nowMs -> markDirty()));
+        this.archive = new ShardArchiving(this, log, replica);
         this.wakeups = new FollowerWakeups(context.config().brokerId());
         this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
         log.rowUsers(row -> !replica.holds(row) && !appends.pins(row));
@@ -162,6 +164,10 @@ final class ShardHost implements TransactionParticipant.Host {
 
     ShardDeletions deletions() {
         return deletions;
+    }
+
+    ShardArchiving archive() {
+        return archive;
     }
 
     CopiedPartitions copies() {
@@ -373,7 +379,7 @@ final class ShardHost implements TransactionParticipant.Host {
         markDirty();
     }
 
-    /** Returns a scan for compaction. Followers compact their logs in the same way as the leader. */
+    /** Returns a scan for compaction. Without an archive, followers compact their logs in the same way as the leader. */
     Optional<CompactionScan> compactionScan() {
         return offline ? Optional.empty() : log.compactionScan();
     }
@@ -462,6 +468,7 @@ final class ShardHost implements TransactionParticipant.Host {
             maintenance.poll(nowMs);
             openTransactions.recount(log.transactions().openCount());
             appends.onMaintained(nowMs);
+            archive.maintain(nowMs);
         } catch (UncheckedIOException e) {
             goOffline(e);
         }

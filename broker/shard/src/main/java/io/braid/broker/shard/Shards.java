@@ -181,6 +181,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         open.submitToAll((host, nowMs) -> {
             if (selected.test(host.shardId())) {
                 host.deletions().retain(policy, nowMs);
+                host.log().archive().policy(policy);
             }
         });
     }

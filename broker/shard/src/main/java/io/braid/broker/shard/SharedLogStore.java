@@ -69,6 +69,16 @@ final class SharedLogStore implements ShardStore {
     }
 
     @Override
+    public boolean hasSmallSnapshot() {
+        return log.archive().forCopy().state().frontierLsn() > 0;
+    }
+
+    @Override
+    public long archiveAppliedLsn() {
+        return log.archive().appliedLsn();
+    }
+
+    @Override
     public long nextLsn() {
         return log.nextLsn();
     }

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -359,6 +360,17 @@ public final class ShardReplica {
         commitImmediately();
     }
 
+    /** Appends an entry that concerns no partition, as a document of its own. */
+    public void appendAlone(Consumer<EntryBatch> entry, long nowMs) throws IOException {
+        staging.startEpochIfNew(leader.leaderEpoch());
+        if (!staging.isEmpty()) {
+            appendEntries(nowMs);
+        }
+        entry.accept(staging.entries());
+        appendEntries(nowMs);
+        commitImmediately();
+    }
+
     /** Appends an entry that deletes a topic's data from this shard. It takes effect when it is committed. */
     public void appendTopicDeleted(Uuid topicId, long nowMs) throws IOException {
         staging.startEpochIfNew(leader.leaderEpoch());
@@ -501,6 +513,11 @@ public final class ShardReplica {
         return leader != null && leader.hasEnoughInSync(minInSyncReplicas);
     }
 
+    /** Returns whether this broker leads and every assigned replica is in the ISR. */
+    public boolean allInSync() {
+        return leader != null && leader.inSyncCount() == assignment.replicas().size();
+    }
+
     /** Returns whether the partition must keep its row number, because it has uncommitted entries. */
     public boolean holds(int row) {
         return commit.holds(row);
@@ -616,7 +633,7 @@ public final class ShardReplica {
         if (lsn >= store.nextLsn()) {
             return false;
         }
-        if (lsn < commit.commitLsn()) {
+        if (lsn < Math.max(commit.commitLsn(), store.archiveAppliedLsn())) {
             follower.onBeyondRepair();
             return false;
         }

@@ -53,6 +53,16 @@ public interface ShardStore {
     /** Returns the lowest LSN from which all entries can be read. */
     long startLsn();
 
+    /** Returns whether the archive lets a snapshot omit entries, so that an empty follower should copy one. */
+    default boolean hasSmallSnapshot() {
+        return false;
+    }
+
+    /** Returns the LSN below which the log cannot be truncated, because it has applied a catalog of the archive. */
+    default long archiveAppliedLsn() {
+        return 0;
+    }
+
     /** Returns the LSN of the next entry. */
     long nextLsn();
 

@@ -1,0 +1,89 @@
+package io.braid.broker.shard;
+
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.log.SharedLog;
+import io.braid.log.archive.ArchiveStatus;
+import io.braid.log.archive.Leader;
+import io.braid.log.remote.ObjectName;
+import java.io.IOException;
+
+/** Drives the archive of a shard's log, and appends its entries through the replica. Owned by the shard thread. */
+public final class ShardArchiving {
+    /** A busy shard is maintained after every append, which is far more often than the archive needs. */
+    private static final long POLL_INTERVAL_MS = 5;
+
+    private final ShardHost host;
+    private final SharedLog log;
+    private final ShardReplica replica;
+    private final Leader role = new Role();
+    private long polledMs;
+
+    ShardArchiving(ShardHost host, SharedLog log, ShardReplica replica) {
+        this.host = host;
+        this.log = log;
+        this.replica = replica;
+    }
+
+    void maintain(long nowMs) {
+        if (nowMs - polledMs >= POLL_INTERVAL_MS) {
+            poll(nowMs);
+        }
+    }
+
+    private void poll(long nowMs) {
+        polledMs = nowMs;
+        try {
+            if (!host.offline()) {
+                log.archive().poll(nowMs, role).ifPresent(this::inBackground);
+            }
+        } catch (IOException e) {
+            host.goOffline(e);
+        }
+    }
+
+    private void inBackground(Runnable job) {
+        log.archive().executor().execute(() -> {
+            job.run();
+            host.submit(this::poll);
+        });
+    }
+
+    public ArchiveStatus status() {
+        return log.archive().status();
+    }
+
+    /** See {@link LogArchive#uploadNow}. */
+    public void uploadNow() {
+        log.archive().uploadNow();
+    }
+
+    /** See {@link LogArchive#isCurrent}. */
+    public boolean isCurrent() {
+        return log.archive().isCurrent();
+    }
+
+    private final class Role implements Leader {
+        @Override
+        public int epoch() {
+            return replica.settled() ? replica.leaderEpoch() : -1;
+        }
+
+        @Override
+        public boolean allInSync() {
+            return replica.allInSync();
+        }
+
+        @Override
+        public void appendCut() throws IOException {
+            replica.appendAlone(entries -> entries.addArchiveCut(replica.leaderEpoch()), polledMs);
+            host.onControlEntry();
+        }
+
+        @Override
+        public void appendCatalog(ObjectName name) throws IOException {
+            replica.appendAlone(
+                    entries -> entries.addArchiveCatalog(name.epoch(), name.id(), replica.leaderEpoch()), polledMs);
+            host.onControlEntry();
+        }
+    }
+}

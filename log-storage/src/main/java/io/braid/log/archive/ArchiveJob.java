@@ -1,0 +1,56 @@
+package io.braid.log.archive;
+
+import java.io.IOException;
+
+/**
+ * One kind of background work on an archive, with its own backoff so that a failure does not hold up the other kinds. A
+ * log runs one job at a time. Owned by the shard thread, except while its task runs.
+ */
+abstract class ArchiveJob {
+    private static final long MIN_BACKOFF_MS = 100;
+
+    private long backoffMs;
+    private long retryMs;
+    private String failure;
+
+    /** The part of a job that blocks. */
+    interface Task {
+        /** Returns the step that applies the result on the shard thread. */
+        Runnable run() throws IOException;
+    }
+
+    abstract boolean isDue(long nowMs);
+
+    /** Takes the snapshots that the task needs. */
+    abstract Task start(long nowMs);
+
+    /** Returns whether the job writes segments. */
+    boolean uploads() {
+        return false;
+    }
+
+    /** Returns whether the job leaves the segments that a compaction pass reads or writes untouched. */
+    boolean allowsCompaction() {
+        return false;
+    }
+
+    final boolean isReady(long nowMs) {
+        return nowMs >= retryMs && isDue(nowMs);
+    }
+
+    /** Returns the reason for the last failure, or null after a success. */
+    final String failure() {
+        return failure;
+    }
+
+    final void onSucceeded() {
+        backoffMs = 0;
+        failure = null;
+    }
+
+    final void onFailed(String reason, long nowMs, long maxBackoffMs) {
+        failure = reason;
+        backoffMs = Math.max(MIN_BACKOFF_MS, Math.min(2 * backoffMs, maxBackoffMs));
+        retryMs = nowMs + backoffMs;
+    }
+}

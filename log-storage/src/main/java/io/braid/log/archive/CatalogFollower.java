@@ -1,0 +1,125 @@
+package io.braid.log.archive;
+
+import io.braid.log.catalog.ArchiveState;
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.OpenArchive;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.merge.CompactionView;
+import io.braid.log.merge.Compactor;
+import io.braid.log.segment.CompactedCursor;
+import io.braid.log.segment.CompactedSet;
+import io.braid.log.segment.Segment;
+import io.braid.log.segment.SegmentSlice;
+import io.braid.log.table.ArchiveMarks;
+import io.braid.log.table.PartitionState;
+import io.braid.log.table.TableReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Applies the newest catalog once its entry is committed, on the leader and on followers alike. */
+final class CatalogFollower extends ArchiveJob {
+    private final ReplicaArchive replica;
+    private final LocalCopies copies;
+    /** The catalog that this replica wrote or downloaded last. */
+    private Catalog known;
+
+    /** The frontier that {@link #known} requires, because one of its segments spans the current one. */
+    private long neededLsn;
+
+    CatalogFollower(ReplicaArchive replica, LocalCopies copies) {
+        this.replica = replica;
+        this.copies = copies;
+        this.known = replica.catalog();
+    }
+
+    void onKnown(Catalog catalog) {
+        known = catalog;
+        neededLsn = 0;
+    }
+
+    @Override
+    boolean allowsCompaction() {
+        return true; // the jobs that change what a pass reads exclude it until their catalog is applied
+    }
+
+    @Override
+    boolean isDue(long nowMs) {
+        if (replica.isCurrent()) {
+            return false;
+        }
+        ArchiveMarks.CatalogMark mark = replica.log.marks().catalog().orElseThrow();
+        return mark.lsn() < replica.log.committedLsn()
+                && (!mark.name().equals(known.name())
+                        || neededLsn <= Math.min(known.endLsn(), replica.log.replaceableLsn()));
+    }
+
+    @Override
+    Task start(long nowMs) {
+        ArchiveMarks.CatalogMark mark = replica.log.marks().catalog().orElseThrow();
+        if (!mark.name().equals(known.name())) {
+            return () -> {
+                Catalog loaded = Catalog.load(
+                        replica.remote().store(), replica.context.objects().keys(), mark.name());
+                return () -> onKnown(loaded);
+            };
+        }
+        replica.log.requestCheckpoint(known.endLsn());
+        ArchiveState state = replica.open().state().with(known, mark.lsn());
+        long frontier = state.boundaryFrom(state.frontierLsn(), replica.log.segments());
+        if (frontier > state.frontierLsn() && frontier > Math.min(known.endLsn(), replica.log.replaceableLsn())) {
+            return () -> () -> neededLsn = frontier;
+        }
+        CompactionView view = replica.log.view();
+        return () -> apply(state.advancedTo(frontier, view.segments().all()), view, nowMs);
+    }
+
+    private Runnable apply(ArchiveState state, CompactionView view, long nowMs) throws IOException {
+        OpenArchive before = replica.open();
+        if (!before.state().exists()) {
+            // Index files without this file then indicate that it was lost.
+            replica.unlessStopped(() -> before.state().write(replica.context.files()));
+        }
+        OpenArchive next = before;
+        try (TableReader partitions = view.tables().reader()) {
+            next = before.open(state, replica.context.objects());
+            copies.prepare(before, next, partitions, nowMs);
+            return replica.save(next, changes(before, next, view, partitions));
+        } catch (IOException | RuntimeException e) {
+            next.closeExcept(before);
+            throw e;
+        }
+    }
+
+    /** Derives the effects of the leader's compaction on the partition rows from the new segments' indexes. */
+    private static List<Compactor.Change> changes(
+            OpenArchive before, OpenArchive next, CompactionView view, TableReader partitions) throws IOException {
+        List<Compactor.Change> changes = new ArrayList<>();
+        CompactedCursor compacted = CompactedSet.of(next.compacted()).cursor();
+        for (Segment segment :
+                next.except(before).stream().filter(Segment::isCompacted).toList()) {
+            segment.index().forEach(entry -> {
+                PartitionKey key = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+                PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
+                List<SegmentSlice> slices = compacted.slices(key);
+                if (state != null && slices.get(slices.size() - 1).segment() == segment) {
+                    long end = entry.lastOffset() + 1;
+                    long oldBytes = end == state.nextOffset()
+                            ? state.sizeBytes()
+                            : view.index().of(state).bytesBetween(state.logStartOffset(), end);
+                    long bytes = Math.min(
+                            0,
+                            slices.stream()
+                                            .mapToLong(slice -> slice.entry().bytes())
+                                            .sum()
+                                    - oldBytes);
+                    if (bytes != 0 || !state.aborted().isEmpty()) {
+                        changes.add(new Compactor.Change(key.idMsb(), key.idLsb(), key.partition(), bytes, end));
+                    }
+                }
+                return true;
+            });
+        }
+        return changes;
+    }
+}

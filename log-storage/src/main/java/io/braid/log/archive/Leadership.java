@@ -1,0 +1,33 @@
+package io.braid.log.archive;
+
+import java.util.List;
+
+/** The jobs of one leader epoch. Their unpublished results are discarded with them. */
+record Leadership(
+        Publisher publisher,
+        ArchiveRun run,
+        CompactedUploads compacted,
+        Uploads uploads,
+        Rewrites rewrites,
+        Sweeps sweeps) {
+    static Leadership start(ReplicaArchive replica, Leader leader) {
+        Publisher publisher = new Publisher(replica, leader.epoch());
+        ArchiveRun run = new ArchiveRun(publisher);
+        CompactedUploads compacted = new CompactedUploads(publisher, run);
+        return new Leadership(
+                publisher,
+                run,
+                compacted,
+                new Uploads(publisher, compacted),
+                new Rewrites(publisher, run, compacted),
+                new Sweeps(publisher, leader));
+    }
+
+    int epoch() {
+        return publisher.writer.leaderEpoch();
+    }
+
+    List<ArchiveJob> jobs() {
+        return List.of(publisher, compacted, uploads, rewrites, sweeps);
+    }
+}

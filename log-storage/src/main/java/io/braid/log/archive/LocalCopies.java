@@ -1,0 +1,197 @@
+package io.braid.log.archive;
+
+import io.braid.log.catalog.ArchiveState;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.catalog.OpenArchive;
+import io.braid.log.merge.CompactionView;
+import io.braid.log.remote.ObjectFormat;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.retention.RetentionPolicy;
+import io.braid.log.segment.Segment;
+import io.braid.log.table.TableReader;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Applies local retention on a replica. It advances the frontier past the objects that need not stay on the disk
+ * entirely, and keeps the wanted blocks of all objects below the frontier. It also replaces corrupt index files.
+ */
+final class LocalCopies extends ArchiveJob {
+    /** The pause after reading directories, as a multiple of the time that it took. */
+    private static final int PAUSE_RATIO = 20;
+
+    private final ReplicaArchive replica;
+    private final Map<ObjectName, WantedBlocks> wanted = new HashMap<>();
+    private volatile RetentionPolicy newest;
+    private RetentionPolicy policy;
+    private boolean due;
+    private long checkedLsn;
+    private long notBeforeMs;
+
+    // The work of the running task.
+    private long scanMs;
+    private long writtenBytes;
+
+    LocalCopies(ReplicaArchive replica) {
+        this.replica = replica;
+    }
+
+    /** Requests a check. */
+    void policy(RetentionPolicy current) {
+        newest = current;
+        due = true;
+    }
+
+    @Override
+    boolean isDue(long nowMs) {
+        return due && !replica.catalog().entries().isEmpty();
+    }
+
+    @Override
+    Task start(long nowMs) {
+        CompactionView view = replica.log.view();
+        OpenArchive archive = replica.open();
+        long limitLsn = Math.min(archive.catalog().endLsn(), replica.log.replaceableLsn());
+        return () -> {
+            try (TableReader partitions = view.tables().reader()) {
+                repairIndexes(archive);
+                long timeMs = refresh(nowMs, view.asOfLsn());
+                wanted.keySet().retainAll(archive.catalog().names());
+                OpenArchive next = advance(archive, view.segments().all(), limitLsn, partitions, timeMs);
+                if (next != archive) {
+                    return replica.save(next, List.of());
+                }
+                for (CatalogEntry entry : archive.catalog().entries()) {
+                    if (archive.state().reads(entry) && !hasWrittenEnough()) {
+                        keep(archive, entry, partitions, timeMs);
+                    }
+                }
+                return () -> due = hasWrittenEnough();
+            } finally {
+                notBeforeMs = Math.max(notBeforeMs, nowMs + PAUSE_RATIO * scanMs);
+            }
+        };
+    }
+
+    private void repairIndexes(OpenArchive archive) throws IOException {
+        for (CatalogEntry entry : archive.catalog().entries()) {
+            if (archive.segment(entry).indexHealth() == Segment.IndexHealth.CORRUPT) {
+                archive.object(entry).downloadIndex();
+                archive.segment(entry).onIndexRebuilt();
+                replica.context
+                        .events()
+                        .onCorruption(
+                                replica.context.shard(),
+                                0,
+                                0,
+                                archive.object(entry).indexFile(),
+                                0,
+                                "corrupt index downloaded again");
+            }
+        }
+    }
+
+    /** Switches to the newest policy, forgets outdated results, and returns the time against which ages are measured. */
+    private long refresh(long nowMs, long nextLsn) {
+        RetentionPolicy current = newest;
+        if (policy != null
+                && !current.changedSince(policy.version()).map(Set::isEmpty).orElse(false)) {
+            wanted.clear();
+        }
+        policy = current;
+        long timeMs = policy.referenceTimeMs(nowMs);
+        boolean grown = nextLsn != checkedLsn && nowMs >= notBeforeMs;
+        checkedLsn = grown ? nextLsn : checkedLsn;
+        wanted.values().removeIf(blocks -> blocks.isOutdated(timeMs, grown));
+        scanMs = 0;
+        writtenBytes = 0;
+        return timeMs;
+    }
+
+    /** Returns the archive with a frontier that is closer to the newest object that should replace its segments. */
+    private OpenArchive advance(
+            OpenArchive archive, List<Segment> own, long limitLsn, TableReader partitions, long nowMs)
+            throws IOException {
+        ArchiveState state = archive.state();
+        long reachable = state.boundaryUpTo(limitLsn, own);
+        List<CatalogEntry> candidates = archive.catalog().inLogOrder().stream()
+                .filter(entry -> !state.reads(entry) && entry.info().endLsn() <= reachable)
+                .toList();
+        int last = candidates.size() - 1;
+        while (last >= 0 && !shouldReplace(archive, candidates.get(last), partitions, nowMs)) {
+            last--;
+        }
+        long frontier = state.frontierLsn();
+        for (int i = 0; i < candidates.size(); i++) {
+            CatalogEntry entry = candidates.get(i);
+            if (entry.info().endLsn() > frontier && (i > last || hasWrittenEnough())) {
+                break;
+            }
+            keep(archive, entry, partitions, nowMs);
+            frontier = Math.max(frontier, state.boundaryFrom(entry.info().endLsn(), own));
+        }
+        return frontier == state.frontierLsn() ? archive : archive.advancedTo(frontier, own);
+    }
+
+    private boolean shouldReplace(OpenArchive archive, CatalogEntry entry, TableReader partitions, long nowMs)
+            throws IOException {
+        return entry.replaceByMs() <= nowMs
+                || wanted(archive, entry, partitions, nowMs)
+                        .isWorthReducing(entry.object().blocks(), soonMs(nowMs));
+    }
+
+    private long soonMs(long nowMs) {
+        return nowMs + replica.remote().settings().uploadIntervalMs();
+    }
+
+    /** Ends a task early, so that other jobs get their turn and the replaced segments are deleted. */
+    private boolean hasWrittenEnough() {
+        return writtenBytes >= replica.remote().settings().objectBytes();
+    }
+
+    /** Downloads the wanted blocks of the objects that readers are about to use. Called by another job's task. */
+    void prepare(OpenArchive before, OpenArchive next, TableReader partitions, long nowMs) throws IOException {
+        if (newest == null) {
+            return;
+        }
+        long timeMs = refresh(nowMs, checkedLsn);
+        for (CatalogEntry entry : next.catalog().entries()) {
+            if (next.state().reads(entry)
+                    && !(before.has(entry) && before.state().reads(entry))) {
+                keep(next, entry, partitions, timeMs);
+            }
+        }
+    }
+
+    private void keep(OpenArchive archive, CatalogEntry entry, TableReader partitions, long nowMs) throws IOException {
+        WantedBlocks blocks = wanted(archive, entry, partitions, nowMs);
+        BitSet present = archive.object(entry).keptBlocks();
+        if (blocks.blocks().stream().allMatch(present::get)
+                && !blocks.isWorthReducing(present.cardinality(), soonMs(nowMs))) {
+            return;
+        }
+        long bytes =
+                Math.min(entry.object().dataBytes(), (long) blocks.blocks().cardinality() * ObjectFormat.BLOCK_BYTES);
+        // Without space, readers use the store until a later check finds some. Appends need the space more.
+        if (bytes == 0 || replica.context.directory().hasSpace(2 * bytes)) {
+            archive.object(entry).keep(blocks.blocks());
+            writtenBytes += bytes;
+        }
+    }
+
+    private WantedBlocks wanted(OpenArchive archive, CatalogEntry entry, TableReader partitions, long nowMs)
+            throws IOException {
+        WantedBlocks blocks = wanted.get(entry.name());
+        if (blocks == null) {
+            long startMs = replica.remote().monotonicMs();
+            blocks = new WantedBlocks(archive.segment(entry).index(), policy, partitions, nowMs);
+            wanted.put(entry.name(), blocks);
+            scanMs += replica.remote().monotonicMs() - startMs;
+        }
+        return blocks;
+    }
+}

@@ -1,0 +1,266 @@
+package io.braid.log.archive;
+
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.catalog.OpenArchive;
+import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.files.LogContext;
+import io.braid.log.merge.RunTarget;
+import io.braid.log.remote.RemoteStorage;
+import io.braid.log.remote.RemoteWaits;
+import io.braid.log.retention.RetentionPolicy;
+import io.braid.log.store.StoreException;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules the work on a log's archive, one {@link ArchiveJob} at a time and in turns. The shard thread owns this object
+ * and never waits for the store. A failed job changes nothing, and is repeated after a backoff.
+ */
+public final class LogArchive {
+    private static final Logger LOG = LoggerFactory.getLogger(LogArchive.class);
+    private static final long MAX_BACKOFF_MS = 30_000;
+
+    private final ReplicaArchive replica;
+    private final ArchivableLog log;
+    private final RemoteStorage remote;
+    private final LocalCopies copies;
+    private final CatalogFollower follower;
+    /** The least recently started job comes first. */
+    private final List<ArchiveJob> jobs;
+
+    /** Null unless this replica leads. */
+    private Leadership leadership;
+
+    private boolean working;
+    private volatile Runnable result;
+    private long polledMs;
+
+    public LogArchive(LogContext context, ArchivableLog log, OpenArchive recovered) {
+        this.replica = new ReplicaArchive(context, log, recovered);
+        this.log = log;
+        this.remote = replica.remote();
+        this.copies = new LocalCopies(replica);
+        this.follower = new CatalogFollower(replica, copies);
+        this.jobs = new ArrayList<>(List.of(replica, follower, copies));
+        log.requestCheckpoint(recovered.catalog().endLsn());
+    }
+
+    /** Returns whether the log has an archive or should get one. If not, {@link #poll} has nothing to do. */
+    public boolean isEnabled() {
+        return remote.allowsArchives() || log.marks().catalog().isPresent();
+    }
+
+    /**
+     * Applies the last job's result, appends due entries, and returns the next job. The caller must run it on a thread
+     * that may wait for the store, such as {@link #executor}'s, and should poll again afterward.
+     *
+     * @throws IOException if an append fails for another reason than a full disk
+     */
+    public Optional<Runnable> poll(long nowMs, Leader leader) throws IOException {
+        if (replica.isStopped() || !isEnabled()) {
+            return Optional.empty();
+        }
+        polledMs = nowMs;
+        updateRole(leader);
+        Runnable done = result;
+        if (done != null) {
+            result = null;
+            working = false;
+            done.run();
+        }
+        if (leadership != null) {
+            append(leader, nowMs);
+        }
+        return working || (log.marks().catalog().isPresent() && !log.stopRewriting()) ? Optional.empty() : next(nowMs);
+    }
+
+    public Executor executor() {
+        return remote.jobs();
+    }
+
+    private void updateRole(Leader leader) {
+        if (leadership != null && leadership.epoch() != leader.epoch()) {
+            leadership.publisher().end();
+            jobs.removeAll(leadership.jobs());
+            leadership = null;
+        }
+        if (leadership == null && leader.epoch() >= 0) {
+            leadership = Leadership.start(replica, leader);
+            jobs.addAll(leadership.jobs());
+        }
+    }
+
+    private void append(Leader leader, long nowMs) throws IOException {
+        try {
+            leadership.publisher().append(leader).ifPresent(catalog -> {
+                follower.onKnown(catalog);
+                leadership.sweeps().onReplaced(replica.catalog());
+            });
+            leadership.uploads().cut(leader, nowMs);
+        } catch (LogFullException e) {
+            // Nothing was appended, and the next poll tries again.
+        }
+    }
+
+    private Optional<Runnable> next(long nowMs) {
+        if (leadership != null
+                && leadership.publisher().canPublish()
+                && leadership.compacted().ownRunsAreArchived()) {
+            leadership.run().release(replica.catalog());
+        }
+        for (ArchiveJob job : jobs) {
+            Semaphore permits = remote.permits(job.uploads());
+            if (job.isReady(nowMs) && permits.tryAcquire()) {
+                if (leadership == null
+                        || job.allowsCompaction()
+                        || leadership.run().hold()) {
+                    return Optional.of(start(job, permits, nowMs));
+                }
+                permits.release();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Runnable start(ArchiveJob job, Semaphore permits, long nowMs) {
+        jobs.remove(job);
+        jobs.add(job);
+        ArchiveJob.Task task = job.start(nowMs);
+        BooleanSupplier canceled = leadership != null && leadership.jobs().contains(job)
+                ? leadership.publisher()::hasEnded
+                : replica::isStopped;
+        working = true;
+        return () -> {
+            try {
+                Runnable step = RemoteWaits.during(canceled, task::run);
+                result = () -> {
+                    job.onSucceeded();
+                    step.run();
+                };
+            } catch (IOException | RuntimeException e) {
+                result = () -> onFailed(job, e);
+            } finally {
+                permits.release();
+            }
+        };
+    }
+
+    private void onFailed(ArchiveJob job, Exception cause) {
+        boolean outdated = cause instanceof SegmentDeletedException || cause instanceof ClosedChannelException;
+        String reason =
+                outdated ? job.failure() : cause instanceof StoreException ? cause.getMessage() : cause.toString();
+        if (reason != null && failure() == null) {
+            LOG.atWarn()
+                    .setCause(cause instanceof RuntimeException ? cause : null)
+                    .log("event=archive_failed shard={} reason=\"{}\"", replica.context.shard(), reason);
+        }
+        job.onFailed(
+                reason, polledMs, Math.min(MAX_BACKOFF_MS, remote.settings().uploadIntervalMs()));
+        if (cause instanceof StoreException && leadership != null) {
+            leadership.publisher().onStoreFailed();
+        }
+    }
+
+    /** Supplies the topics' settings, and requests a check of local retention and of the dead bytes in the archive. */
+    public void policy(RetentionPolicy policy) {
+        copies.policy(policy);
+        if (leadership != null) {
+            leadership.rewrites().request();
+        }
+    }
+
+    /** Makes a leader upload all current entries without waiting for more. */
+    public void uploadNow() {
+        if (leadership != null) {
+            leadership.uploads().cutNow();
+        }
+    }
+
+    /** Returns whether the replica has applied the last catalog that its log names. */
+    public boolean isCurrent() {
+        return replica.isCurrent();
+    }
+
+    /** Returns the destination for a compaction pass, or empty if this replica must not compact now. */
+    public Optional<RunTarget> compactionTarget() {
+        return leadership != null && leadership.run().isFree() ? Optional.of(leadership.run()) : Optional.empty();
+    }
+
+    /** Returns the LSN below which the log cannot be truncated, because readers use the catalog that it names. */
+    public long appliedLsn() {
+        return replica.open().state().catalogLsn() + 1;
+    }
+
+    /** Returns the archive for a copy of the log, in which it replaces as many segments as possible. */
+    public OpenArchive forCopy() {
+        OpenArchive open = replica.open();
+        return open.advancedTo(open.state().boundaryUpTo(log.replaceableLsn(), log.segments()), log.segments());
+    }
+
+    /** Returns the size of the objects' local indexes and kept blocks. */
+    public long localBytes() {
+        return replica.catalog().entries().stream()
+                .mapToLong(entry -> replica.open().object(entry).localBytes())
+                .sum();
+    }
+
+    /** Returns the status. The cost grows with the number of objects. */
+    public ArchiveStatus status() {
+        Catalog catalog = replica.catalog();
+        boolean leads = leadership != null;
+        boolean complete = log.marks().isQuiet(log.nextLsn())
+                && log.marks().cutsFrom(catalog.endLsn()).higher(catalog.endLsn()) == null;
+        return new ArchiveStatus(
+                catalog.entries().size(),
+                catalog.entries().stream()
+                        .mapToLong(entry -> entry.object().sizeBytes())
+                        .sum(),
+                catalog.entries().stream()
+                        .mapToLong(entry -> entry.object().dataBytes())
+                        .sum(),
+                catalog.endLsn(),
+                replica.open().state().frontierLsn(),
+                complete ? 0 : Uploads.bytesFrom(log.segments(), catalog.endLsn()),
+                leads ? leadership.uploads().pendingSinceMs() : -1,
+                localBytes(),
+                leads ? leadership.rewrites().deadBytes() : 0,
+                leads ? leadership.rewrites().scannedMs(polledMs) : -1,
+                catalog.entries().stream().mapToLong(this::erasedByMs).max().orElse(-1),
+                leads ? leadership.sweeps().garbageObjects() : 0,
+                failure());
+    }
+
+    private long erasedByMs(CatalogEntry entry) {
+        if (entry.deadSinceMs() != CatalogEntry.NEVER) {
+            return entry.deadSinceMs() + remote.settings().eraseAfterMs();
+        }
+        return entry.replaceByMs() == CatalogEntry.NEVER
+                        || replica.open().state().reads(entry)
+                ? -1
+                : Math.max(entry.replaceByMs(), polledMs);
+    }
+
+    private String failure() {
+        return jobs.stream()
+                .map(ArchiveJob::failure)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Stops for good, without waiting for the store. */
+    public void stop() throws IOException {
+        replica.stop();
+    }
+}

@@ -1,0 +1,51 @@
+package io.braid.log.archive;
+
+import io.braid.log.index.DirectoryEntry;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.index.SegmentWalk;
+import io.braid.log.segment.CompactedCursor;
+import io.braid.log.segment.Segment;
+import io.braid.log.segment.SegmentSlice;
+import io.braid.log.table.PartitionState;
+import io.braid.log.table.TableReader;
+import java.io.IOException;
+
+/** The sizes of the live and dead batches in an archived segment. */
+public record ObjectUsage(long liveBytes, long deadBytes) {
+    /** Reads a segment's entire directory. Blocks, but never for the store. */
+    static ObjectUsage of(Segment segment, TableReader partitions, CompactedCursor compacted) throws IOException {
+        long bytes = 0;
+        long deadBytes = 0;
+        SegmentWalk walk = new SegmentWalk(segment.index());
+        for (DirectoryEntry entry = walk.next().orElse(null);
+                entry != null;
+                entry = walk.next().orElse(null)) {
+            PartitionKey key = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+            PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
+            long start = state == null
+                    ? Long.MAX_VALUE
+                    : Math.max(state.logStartOffset(), supersededBelow(segment, key, compacted));
+            bytes += entry.bytes();
+            if (entry.lastOffset() < start) {
+                deadBytes += entry.bytes();
+            } else {
+                for (int i = 0; entry.firstOffset() < start && walk.batch(i).lastOffset() < start; i++) {
+                    deadBytes += walk.batch(i).sizeBytes();
+                }
+            }
+        }
+        return new ObjectUsage(bytes - deadBytes, deadBytes);
+    }
+
+    private static long supersededBelow(Segment segment, PartitionKey key, CompactedCursor compacted)
+            throws IOException {
+        if (!segment.isCompacted()) {
+            return compacted.endOffset(key.idMsb(), key.idLsb(), key.partition());
+        }
+        return compacted.slices(key).stream()
+                .filter(slice -> slice.segment() == segment)
+                .mapToLong(SegmentSlice::fromOffset)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,118 @@
+package io.braid.log.archive;
+
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.OpenArchive;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.files.LogContext;
+import io.braid.log.merge.Compactor;
+import io.braid.log.merge.Merger;
+import io.braid.log.remote.RemoteStorage;
+import io.braid.log.segment.Segment;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The archive as a replica has applied it, from one recovery of the log to the next. As a job, it deletes the files that
+ * are no longer needed. Owned by the shard thread unless a method says "any thread".
+ */
+final class ReplicaArchive extends ArchiveJob {
+    final LogContext context;
+    final ArchivableLog log;
+
+    private final List<Segment> retired = new ArrayList<>();
+    private OpenArchive open;
+    /** The result of {@link #save} that the shard thread has not installed yet. */
+    private volatile OpenArchive saved = OpenArchive.NONE;
+
+    private volatile boolean stopped;
+
+    ReplicaArchive(LogContext context, ArchivableLog log, OpenArchive open) {
+        this.context = context;
+        this.log = log;
+        this.open = open;
+    }
+
+    OpenArchive open() {
+        return open;
+    }
+
+    Catalog catalog() {
+        return open.catalog();
+    }
+
+    RemoteStorage remote() {
+        return context.objects().remote();
+    }
+
+    /** Returns whether the log names no newer catalog, committed or not. */
+    boolean isCurrent() {
+        return log.marks()
+                .catalog()
+                .map(mark -> mark.name().equals(catalog().name()))
+                .orElse(true);
+    }
+
+    /** Makes a state durable, and returns the step that switches readers to it. Any thread. */
+    Runnable save(OpenArchive next, List<Compactor.Change> changes) throws IOException {
+        log.flush(); // the catalog's entry, and those that made the omitted batches dead
+        unlessStopped(() -> {
+            next.state().write(context.files());
+            saved = next;
+        });
+        return () -> {
+            retired.addAll(open.except(next));
+            retired.addAll(log.install(next, changes));
+            open = next;
+            saved = OpenArchive.NONE;
+        };
+    }
+
+    /** Changes the log's files, unless the log has been closed. Any thread. */
+    void unlessStopped(Merger.Task task) throws IOException {
+        log.exclusively(() -> {
+            if (stopped) {
+                throw new SegmentDeletedException("the log of shard " + context.shard() + " was closed");
+            }
+            task.run();
+        });
+    }
+
+    @Override
+    boolean isDue(long nowMs) {
+        return !retired.isEmpty() && !log.isPinned();
+    }
+
+    @Override
+    Task start(long nowMs) {
+        return () -> {
+            unlessStopped(() -> {
+                for (Segment segment : retired) {
+                    segment.closeReplaced();
+                }
+                log.delete(retired.stream()
+                        .filter(segment -> !segment.isArchived())
+                        .toList());
+                context.objects().keepOnly(catalog().names());
+            });
+            return retired::clear;
+        };
+    }
+
+    /** Any thread. */
+    boolean isStopped() {
+        return stopped;
+    }
+
+    /** Closes the segments without waiting for the store. A running task can no longer change anything. */
+    void stop() throws IOException {
+        stopped = true;
+        log.exclusively(() -> {
+            saved.closeExcept(open);
+            open.closeExcept(OpenArchive.NONE);
+            for (Segment segment : retired) {
+                segment.closeReplaced();
+            }
+        });
+    }
+}

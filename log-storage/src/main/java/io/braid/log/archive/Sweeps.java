@@ -1,0 +1,58 @@
+package io.braid.log.archive;
+
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.remote.RemoteStorage;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Runs the {@link Sweeper} whenever its preconditions hold. */
+final class Sweeps extends ArchiveJob {
+    private final Publisher publisher;
+    private final Leader leader;
+    private final Sweeper sweeper;
+    /** The segments that have been published since the last sweep. */
+    private final Set<ObjectName> unlisted = new HashSet<>();
+
+    Sweeps(Publisher publisher, Leader leader) {
+        RemoteStorage remote = publisher.replica.remote();
+        this.publisher = publisher;
+        this.leader = leader;
+        this.sweeper = new Sweeper(
+                publisher.writer.objects().keys(),
+                leader.epoch(),
+                remote.settings().deleteGraceMs(),
+                remote::monotonicMs);
+    }
+
+    /** Records the segments of a catalog that is about to be replaced. */
+    void onReplaced(Catalog catalog) {
+        catalog.entries().stream()
+                .map(CatalogEntry::name)
+                .filter(name -> !sweeper.storedSegments().contains(name))
+                .forEach(unlisted::add);
+    }
+
+    int garbageObjects() {
+        Set<ObjectName> needed = publisher.replica.catalog().names();
+        return (int) Stream.concat(unlisted.stream(), sweeper.storedSegments().stream())
+                .filter(name -> !needed.contains(name))
+                .distinct()
+                .count();
+    }
+
+    @Override
+    boolean isDue(long nowMs) {
+        return publisher.canPublish() && sweeper.isDue(publisher.replica.catalog()) && leader.allInSync();
+    }
+
+    @Override
+    Task start(long nowMs) {
+        return () -> {
+            sweeper.sweep(publisher.replica.remote().store(), publisher.replica.catalog());
+            return unlisted::clear;
+        };
+    }
+}

@@ -1,0 +1,176 @@
+package io.braid.log.merge;
+
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.catalog.OpenArchive;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.entry.EntryHeader;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.index.SegmentIndex;
+import io.braid.log.index.SegmentInfo;
+import io.braid.log.retention.BatchSelector;
+import io.braid.log.retention.RetentionSelector;
+import io.braid.log.segment.ArchivedSegments;
+import io.braid.log.segment.Segment;
+import io.braid.log.segment.SegmentFile;
+import io.braid.log.sorted.SortedWriter;
+import io.braid.log.table.PartitionState;
+import io.braid.log.table.TableReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Merges adjacent segments into one archived segment. The inputs are either the leader's own segments that follow the
+ * archive, or archived segments. Used once, by one thread; blocks.
+ */
+public final class ArchiveMerge implements MergeOutput {
+    private static final long STEP_BYTES = 4 << 20;
+
+    private final CompactionView view;
+    private final Catalog catalog;
+    private final List<Segment> inputs;
+    private final ObjectWriter objects;
+    /** The entire archive, as if it had replaced the leader's own segments. */
+    private final ArchivedSegments archived;
+
+    private final boolean rewrites;
+    private final SegmentInfo info;
+    private final List<MergeSource> sources = new ArrayList<>();
+    private TableReader partitions;
+    private SortedWriter writer;
+    private PartitionKey partition;
+    private int previousSegment;
+    private long droppedBytes;
+
+    /** @param inputs in log order. The first may start below the archive's end, if another leader chose that end */
+    public ArchiveMerge(CompactionView view, OpenArchive archive, List<Segment> inputs, ObjectWriter objects) {
+        this.view = view;
+        this.catalog = archive.catalog();
+        this.inputs = inputs;
+        this.objects = objects;
+        this.archived =
+                archive.advancedTo(catalog.endLsn(), view.segments().all()).belowFrontier();
+        Segment first = inputs.get(0);
+        Segment last = inputs.get(inputs.size() - 1);
+        this.rewrites = first.isArchived();
+        this.info = new SegmentInfo(
+                rewrites ? first.ordinal() : catalog.nextOrdinal(),
+                rewrites ? last.lastOrdinal() : catalog.nextOrdinal(),
+                rewrites ? first.firstLsn() : Math.max(first.firstLsn(), catalog.endLsn()),
+                last.endLsn(),
+                0,
+                inputs.stream()
+                        .mapToLong(segment -> segment.info().sealedMs())
+                        .max()
+                        .orElseThrow(),
+                CatalogEntry.SHARED);
+    }
+
+    /** Uploads the live batches. Returns empty if there are none. */
+    public Optional<CatalogEntry> run(long nowMs, BooleanSupplier canceled) throws IOException {
+        List<SegmentFile> retained = new ArrayList<>();
+        try (TableReader reader = view.tables().reader()) {
+            partitions = reader;
+            for (Segment segment : inputs) {
+                if (!segment.file().tryRetain()) {
+                    throw segment.deleted();
+                }
+                retained.add(segment.file());
+                prepare(segment);
+            }
+            RetentionSelector live =
+                    new RetentionSelector(reader, view.segments().compacted());
+            SegmentMerge merge = new SegmentMerge(new AdjacentSegments(sources), batch -> keeps(live, batch), this);
+            while (!merge.advance(STEP_BYTES)) {
+                if (canceled.getAsBoolean()) {
+                    throw new SegmentDeletedException("the upload was canceled");
+                }
+            }
+            return writer == null
+                    ? Optional.empty()
+                    : Optional.of(objects.upload(writer, info, 0, this::olderIndex, replaceByMs(nowMs)));
+        } finally {
+            retained.forEach(SegmentFile::release);
+            if (writer != null) {
+                writer.close();
+            }
+        }
+    }
+
+    private void prepare(Segment segment) throws IOException {
+        boolean atLogStart =
+                archived.segments().isEmpty() || archived.segments().get(0) == inputs.get(0);
+        ControlFilter filter = new ControlFilter(partitions, false, atLogStart);
+        int logTag = rewrites ? CatalogEntry.SHARED : view.logTag();
+        MergeSource source = segment.isSorted()
+                ? new SortedSource(segment, logTag, filter)
+                : new AppendedSource(segment, logTag, filter);
+        source.prepare(Long.MAX_VALUE);
+        sources.add(source);
+    }
+
+    private boolean overlapsArchive() {
+        return inputs.get(0).firstLsn() < info.firstLsn();
+    }
+
+    private boolean keeps(RetentionSelector live, BatchSelector.Candidate batch) throws IOException {
+        if (!live.keeps(batch)) {
+            droppedBytes += batch.at().sizeBytes();
+            return false;
+        }
+        return !overlapsArchive() || batch.lsn() >= info.firstLsn();
+    }
+
+    private long replaceByMs(long nowMs) {
+        if (rewrites || droppedBytes >= writer.batchBytes()) {
+            return 0;
+        }
+        return droppedBytes == 0
+                ? CatalogEntry.NEVER
+                : nowMs + objects.objects().remote().settings().eraseAfterMs();
+    }
+
+    private Optional<SegmentIndex> olderIndex(int ordinal) throws IOException {
+        Segment segment = archived.get(ordinal);
+        return segment == null ? Optional.empty() : Optional.of(segment.index());
+    }
+
+    @Override
+    public void begin(PartitionKey key, int previous) {
+        partition = key;
+        previousSegment = previous;
+    }
+
+    @Override
+    public void add(long lsn, ByteBuffer batch) throws IOException {
+        if (writer == null) {
+            List<ByteBuffer> controls = new ArrayList<>();
+            for (MergeSource source : sources) {
+                controls.addAll(source.controls());
+            }
+            controls.removeIf(entry -> EntryHeader.lsn(entry, 0) < info.firstLsn());
+            writer = objects.create(info.firstSegment(), controls);
+        }
+        if (partition != null) {
+            PartitionState state = partitions.find(partition.idMsb(), partition.idLsb(), partition.partition());
+            writer.begin(partition, rewrites ? previousSegment : previousInArchive(), state.copy());
+            partition = null;
+        }
+        writer.add(lsn, batch);
+    }
+
+    /** Translates the current partition's link from the leader's ordinals to the archive's. */
+    private int previousInArchive() throws IOException {
+        int found = overlapsArchive() ? archived.newestIn(inputs.get(0).firstLsn(), info.firstLsn(), partition) : -1;
+        if (found >= 0) {
+            return found;
+        }
+        return view.segments().hasLost(previousSegment)
+                ? archived.newestIn(0, info.firstLsn(), partition)
+                : archived.resolve(previousSegment, partition);
+    }
+}

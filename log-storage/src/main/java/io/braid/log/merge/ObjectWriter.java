@@ -1,0 +1,34 @@
+package io.braid.log.merge;
+
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.disk.FileStep;
+import io.braid.log.index.SegmentIndexes;
+import io.braid.log.index.SegmentInfo;
+import io.braid.log.remote.RemoteObject;
+import io.braid.log.remote.ShardObjects;
+import io.braid.log.sorted.SortedWriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Writes sorted segments to the archive for one leader epoch. Requires {@link RemoteWaits}; blocks. */
+public record ObjectWriter(ShardObjects objects, int leaderEpoch) {
+    /** Starts a segment in the scratch directory. */
+    public SortedWriter create(int ordinal, List<ByteBuffer> controls) throws IOException {
+        Path file = objects.remote()
+                .scratchFile(objects.remote().newName(leaderEpoch).toString());
+        return new SortedWriter(file, ordinal, CatalogEntry.SHARED, controls, true, FileStep.NONE);
+    }
+
+    /** Completes and uploads a segment; see {@link SortedWriter#finish} and {@link CatalogEntry}. */
+    public CatalogEntry upload(SortedWriter writer, SegmentInfo info, int run, SegmentIndexes older, long replaceByMs)
+            throws IOException {
+        try (writer) {
+            SortedWriter.Written written = writer.complete(info, run, older);
+            RemoteObject object = objects.upload(
+                    written.file(), leaderEpoch, written.info().endPosition(), Math.toIntExact(written.indexBytes()));
+            return new CatalogEntry(object.stored(), written.info(), run, CatalogEntry.NEVER, replaceByMs);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.braid.log.merge;
+
+import io.braid.log.compact.CompactionBudget;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.segment.CompactedSet;
+import io.braid.log.segment.Segment;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Copies the live batches of compacted segments to a new run, without compacting them further. Stateless; blocks. */
+public final class RunCopy {
+    private RunCopy() {}
+
+    /** Writes a run that supersedes all of the given segments. */
+    public static void write(
+            CompactionView view, List<CompactedSet.Member> members, RunTarget target, long maxFileBytes, long nowMs)
+            throws IOException {
+        PartitionKeys keys = new PartitionKeys(view.segments());
+        for (List<CompactedSet.Member> run : CompactedSet.of(members).byRun()) {
+            keys.add(run);
+        }
+        Set<Segment> obsolete =
+                members.stream().map(CompactedSet.Member::segment).collect(Collectors.toSet());
+        try (PartitionSource source = new PartitionSource(view);
+                CompactedRun run = new CompactedRun(target, maxFileBytes, nowMs, CompactionBudget.UNLIMITED)) {
+            for (PartitionKey key = keys.next(); key != null; key = keys.next()) {
+                if (source.moveTo(key) && source.isCleanIn(obsolete)) {
+                    run.copy(source);
+                }
+            }
+            run.finish();
+        }
+    }
+}

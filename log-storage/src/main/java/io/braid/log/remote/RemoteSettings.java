@@ -1,0 +1,20 @@
+package io.braid.log.remote;
+
+/**
+ * The settings of a node's archives.
+ *
+ * @param objectBytes the amount of log that the leader uploads as one object
+ * @param uploadIntervalMs the longest time that the leader waits for that amount
+ * @param deleteGraceMs the time for which an object outlives its last catalog
+ * @param eraseAfterMs the time after which the leader rewrites an object, however few of its bytes are dead
+ */
+public record RemoteSettings(
+        boolean compress,
+        long objectBytes,
+        long uploadIntervalMs,
+        long cacheBytes,
+        long deleteGraceMs,
+        long eraseAfterMs) {
+    public static final RemoteSettings DEFAULTS =
+            new RemoteSettings(true, 128 << 20, 300_000, 1 << 30, 600_000, 5 * 86_400_000L);
+}

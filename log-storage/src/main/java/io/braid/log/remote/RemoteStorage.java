@@ -1,0 +1,187 @@
+package io.braid.log.remote;
+
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** The object store of a node, with the threads, cache and scratch directory that its logs share. Thread-safe. */
+public final class RemoteStorage implements AutoCloseable {
+    /** The storage of a node without {@code remote.storage.url}. */
+    public static final RemoteStorage NONE = new RemoteStorage(null, RemoteSettings.DEFAULTS, null, () -> "", () -> 0);
+
+    private static final int REQUEST_THREADS = 32;
+    private static final int UPLOADS = 2;
+    private static final int OTHER_JOBS = 4;
+    private static final long IDLE_THREAD_S = 60;
+
+    private final ObjectStore store;
+    private final RemoteSettings settings;
+    private final Supplier<Path> scratch;
+    private final Supplier<String> clusterId;
+    private final LongSupplier monotonicMs;
+    private final BlockCache cache;
+    private final Semaphore uploads = new Semaphore(UPLOADS);
+    private final Semaphore otherJobs = new Semaphore(OTHER_JOBS);
+    private final ExecutorService requests = threads("braid-store", REQUEST_THREADS);
+    private final ExecutorService jobs = threads("braid-archive", UPLOADS + OTHER_JOBS);
+    private volatile boolean writable;
+    private boolean scratchReady;
+    private boolean closed;
+
+    /** A call to the store. */
+    interface Request {
+        void run() throws IOException;
+    }
+
+    /**
+     * Creates the storage without any I/O. The caller closes the store.
+     *
+     * @param scratch a directory for the cache and unfinished objects, whose contents are discarded
+     * @param clusterId is called only for a log that has entries
+     */
+    public RemoteStorage(
+            ObjectStore store,
+            RemoteSettings settings,
+            Supplier<Path> scratch,
+            Supplier<String> clusterId,
+            LongSupplier monotonicMs) {
+        this.store = store;
+        this.settings = settings;
+        this.scratch = scratch;
+        this.clusterId = clusterId;
+        this.monotonicMs = monotonicMs;
+        this.cache = new BlockCache(this, settings.cacheBytes());
+    }
+
+    private static ExecutorService threads(String name, int count) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                count, count, IDLE_THREAD_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                    Thread thread = new Thread(task, name);
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    public ObjectStore store() throws StoreException {
+        if (store == null) {
+            throw new StoreException(
+                    StoreException.Kind.MISCONFIGURED,
+                    "the cluster has archived data, but remote.storage.url is not set on this node");
+        }
+        return store;
+    }
+
+    public RemoteSettings settings() {
+        return settings;
+    }
+
+    public BlockCache cache() {
+        return cache;
+    }
+
+    public ShardKeys keys(int shard) {
+        return new ShardKeys(clusterId.get(), shard);
+    }
+
+    public long monotonicMs() {
+        return monotonicMs.getAsLong();
+    }
+
+    public ObjectName newName(int leaderEpoch) {
+        UUID random = UUID.randomUUID();
+        return new ObjectName(leaderEpoch, random.getMostSignificantBits() ^ random.getLeastSignificantBits());
+    }
+
+    /** Lets leaders create archives, once the cluster's {@code metadata.version} allows their log entries. */
+    public void allowArchives() {
+        writable = store != null;
+    }
+
+    public boolean allowsArchives() {
+        return writable;
+    }
+
+    /** Returns the permits that limit the archive jobs of all logs. Uploads have their own, because they take long. */
+    public Semaphore permits(boolean upload) {
+        return upload ? uploads : otherJobs;
+    }
+
+    /** Returns the threads for the jobs that hold a permit. */
+    public Executor jobs() {
+        return jobs;
+    }
+
+    /** Runs a request on another thread, so that the caller can stop waiting for it. */
+    CompletableFuture<Void> request(Request request) {
+        try {
+            return CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            request.run();
+                        } catch (IOException e) {
+                            throw new CompletionException(e);
+                        }
+                    },
+                    requests);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(new ClosedChannelException());
+        }
+    }
+
+    /** Returns a path in the scratch directory. The first call empties that directory. */
+    public synchronized Path scratchFile(String name) throws IOException {
+        if (closed || scratch == null) {
+            throw new ClosedChannelException();
+        }
+        if (!scratchReady) {
+            Files.createDirectories(scratch.get());
+            emptyScratch();
+            scratchReady = true;
+        }
+        return scratch.get().resolve(name);
+    }
+
+    private void emptyScratch() throws IOException {
+        for (Path file : DurableFiles.list(scratch.get())) {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    /** Stops all requests. Call this after closing the logs. */
+    @Override
+    public void close() throws IOException {
+        jobs.shutdownNow();
+        requests.shutdownNow();
+        try {
+            jobs.awaitTermination(1, TimeUnit.SECONDS);
+            requests.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        cache.close();
+        synchronized (this) {
+            closed = true;
+            if (scratchReady) {
+                emptyScratch();
+            }
+        }
+    }
+}

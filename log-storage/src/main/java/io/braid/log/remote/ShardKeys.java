@@ -1,0 +1,41 @@
+package io.braid.log.remote;
+
+import java.util.Optional;
+
+/** The keys of one shard's objects in the store. */
+public record ShardKeys(String clusterId, int shard) {
+    private static final String SEGMENT = ".segment";
+    private static final String CATALOG = ".catalog";
+    private static final String PINS = "pins/";
+
+    public String prefix() {
+        return clusterId + "/shards/" + shard + "/";
+    }
+
+    public String segment(ObjectName name) {
+        return prefix() + name + SEGMENT;
+    }
+
+    public String catalog(ObjectName name) {
+        return prefix() + name + CATALOG;
+    }
+
+    /** Returns the key of an empty object that protects a catalog and its segments from deletion. */
+    public String pin(String owner, ObjectName catalog) {
+        return prefix() + PINS + owner + "/" + catalog;
+    }
+
+    /** Returns the name in the key of a segment or catalog, or empty for any other key. */
+    public Optional<ObjectName> objectOf(String key) {
+        return key.startsWith(prefix()) && (key.endsWith(SEGMENT) || key.endsWith(CATALOG))
+                ? ObjectName.parse(key.substring(prefix().length(), key.lastIndexOf('.')))
+                : Optional.empty();
+    }
+
+    /** Returns the catalog that a key pins, or empty if the key is not a pin. */
+    public Optional<ObjectName> pinnedBy(String key) {
+        return key.startsWith(prefix() + PINS)
+                ? ObjectName.parse(key.substring(key.lastIndexOf('/') + 1))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,28 @@
+package io.braid.log.remote;
+
+/**
+ * The layout of a segment in the store; see {@link ObjectFormat}.
+ *
+ * @param sizeBytes the size of the entire object
+ * @param dataBytes the size of its blocks before compression
+ * @param tailCrc the CRC32C of the index and the block table
+ */
+public record StoredObject(ObjectName name, long sizeBytes, long dataBytes, int indexBytes, int tailCrc) {
+    public int blocks() {
+        return ObjectFormat.blockOf(dataBytes - 1) + 1;
+    }
+
+    /** Returns the size of a block before compression. */
+    public int blockBytes(int block) {
+        return (int) Math.min(ObjectFormat.BLOCK_BYTES, dataBytes - (long) block * ObjectFormat.BLOCK_BYTES);
+    }
+
+    /** Returns the size of the index and the block table. */
+    public int tailBytes() {
+        return indexBytes + blocks() * ObjectFormat.ROW_BYTES;
+    }
+
+    long tailPosition() {
+        return sizeBytes - tailBytes();
+    }
+}
