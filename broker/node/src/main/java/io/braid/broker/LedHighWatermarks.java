@@ -11,6 +11,7 @@ import io.braid.broker.view.ViewReader;
 import io.braid.broker.view.ViewedLog;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.log.remote.RemoteWaits;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
@@ -40,6 +41,9 @@ final class LedHighWatermarks implements HighWatermarks {
      * out.
      */
     private static final long VIEWS_TIMEOUT_MS = 4000;
+
+    /** Leaves time for the views whose records are local. */
+    private static final long STORE_WAIT_MS = VIEWS_TIMEOUT_MS / 2;
 
     private static final int MAX_QUEUED_REQUESTS = 256;
 
@@ -129,17 +133,19 @@ final class LedHighWatermarks implements HighWatermarks {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STORE_WAIT_MS);
         counter.execute(() -> {
             for (View view = views.poll(); view != null && !done.isDone(); view = views.poll()) {
-                found.set(view.index(), measure(view, partitions.get(view.index())));
+                found.set(view.index(), measure(view, partitions.get(view.index()), deadlineNs));
             }
             done.complete(null);
         });
         return done.completeOnTimeout(null, VIEWS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private static PartitionEnd measure(View view, Partition partition) {
-        try {
+    private static PartitionEnd measure(View view, Partition partition, long deadlineNs) {
+        RemoteWaits waits = RemoteWaits.allow(() -> System.nanoTime() - deadlineNs >= 0);
+        try (waits) {
             long end = view.log().highWatermark(view.shardHighWatermark());
             return partition.committed() < 0
                     ? PartitionEnd.at(end)

@@ -18,4 +18,10 @@ public final class NotCachedException extends IOException {
     public CompletableFuture<Void> loaded() {
         return loaded;
     }
+
+    /** Omits the stack trace, because one fetch may miss for thousands of partitions. */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
+    }
 }

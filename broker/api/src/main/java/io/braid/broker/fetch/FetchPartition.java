@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -60,6 +61,8 @@ final class FetchPartition implements FetchInterest {
     private long endOffset = -1;
     private boolean committed;
     private List<AbortedTransaction> aborted = List.of();
+    private CompletableFuture<Void> download;
+    private boolean storeFailed;
 
     FetchPartition(FetchSession session, FetchKey key) {
         this.session = session;
@@ -140,6 +143,8 @@ final class FetchPartition implements FetchInterest {
         shardId = shard;
         error = cause;
         snapshot = null;
+        download = null;
+        storeFailed = false;
         preferredReplica = ReplicaSelector.LEADER;
         divergence = Optional.empty();
         aborted = List.of();
@@ -224,6 +229,24 @@ final class FetchPartition implements FetchInterest {
 
     void fail(Errors cause) {
         error = cause;
+    }
+
+    /** Returns the download from the object store that the records wait for, or null. */
+    CompletableFuture<Void> download() {
+        return download;
+    }
+
+    void onDownloading(CompletableFuture<Void> loaded) {
+        download = loaded;
+    }
+
+    void onStoreFailed() {
+        error = Errors.KAFKA_STORAGE_ERROR;
+        storeFailed = true;
+    }
+
+    boolean hasStoreFailed() {
+        return storeFailed;
     }
 
     Uuid topicId() {

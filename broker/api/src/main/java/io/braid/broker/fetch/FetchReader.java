@@ -2,6 +2,8 @@ package io.braid.broker.fetch;
 
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.ReadableRecords;
+import io.braid.log.remote.NotCachedException;
+import io.braid.log.store.StoreException;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
@@ -188,6 +190,9 @@ final class FetchReader {
             // Retention deleted the segment after the snapshot. The client retries and learns the new log start
             // offset.
             return FetchedRecords.EMPTY;
+        } catch (NotCachedException e) {
+            p.onDownloading(e.loaded());
+            return FetchedRecords.EMPTY;
         } catch (IOException | RuntimeException | StackOverflowError | OutOfMemoryError e) {
             // A shortage of buffer memory is temporary, so the client can retry.
             fail(p, e);
@@ -208,6 +213,10 @@ final class FetchReader {
     }
 
     private static void fail(FetchPartition p, Throwable e) {
+        if (e instanceof StoreException || e instanceof NotCachedException) {
+            p.onStoreFailed(); // the cache logs the cause
+            return;
+        }
         LOG.error(
                 "event=fetch_failed topic={} partition={}", p.topicId(), p.key().partition(), e);
         p.fail(Errors.KAFKA_STORAGE_ERROR);

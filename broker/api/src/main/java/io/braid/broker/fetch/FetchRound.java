@@ -52,6 +52,9 @@ final class FetchRound {
     /** The event loop itself takes the snapshots of up to this many partitions if their shard threads are idle. */
     private static final int FEW_PARTITIONS = 128;
 
+    /** The time for which a fetch without a minimum size waits for its first archived records. */
+    private static final int DOWNLOAD_WAIT_MS = 5_000;
+
     private final FetchService service;
     private final FetchSession session;
     private final EventExecutor eventLoop;
@@ -78,6 +81,11 @@ final class FetchRound {
 
     /** Fires at the deadline; null unless the round has started to wait for data. */
     private Future<?> timer;
+
+    /** Null unless the round has waited for the object store. */
+    private DownloadWatch downloads;
+
+    private boolean expired;
 
     FetchRound(
             FetchService service,
@@ -258,7 +266,17 @@ final class FetchRound {
         }
         boolean mustRespond =
                 found.full() || allRejected() || candidates.stream().anyMatch(this::endsWait);
-        if (mustRespond || found.bytes() >= params.minBytes() || System.nanoTime() - deadlineNs >= 0) {
+        boolean downloading = candidates.stream().anyMatch(p -> p.download() != null);
+        // A client that does not long-poll would take an empty response for the end of the data.
+        boolean needsDownload = downloading && found.bytes() == 0 && params.minBytes() <= 0;
+        if (needsDownload && downloads == null && !expired) {
+            deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DOWNLOAD_WAIT_MS);
+        }
+        boolean enough = found.bytes() >= params.minBytes() && !needsDownload;
+        if (mustRespond || enough || System.nanoTime() - deadlineNs >= 0) {
+            if (needsDownload && !mustRespond) {
+                candidates.stream().filter(p -> p.download() != null).forEach(FetchPartition::onStoreFailed);
+            }
             respond(found);
         } else {
             releaseRecords(found);
@@ -267,6 +285,10 @@ final class FetchRound {
                     session.markReady(p);
                 }
             });
+            if (downloading) {
+                downloads = downloads == null ? new DownloadWatch(session) : downloads;
+                downloads.watch(candidates);
+            }
             await(params.minBytes() - found.bytes());
         }
     }
@@ -282,7 +304,8 @@ final class FetchRound {
         if (p.error() == Errors.NONE) {
             return p.isRedirected();
         }
-        return p.shardId() != FetchPartition.NO_SHARD || !rejected.contains(p);
+        // Clients retry a storage error without a backoff, so a failure of the object store waits for the deadline.
+        return !p.hasStoreFailed() && (p.shardId() != FetchPartition.NO_SHARD || !rejected.contains(p));
     }
 
     private void respond(FetchReader.ReadResult found) {
@@ -362,6 +385,7 @@ final class FetchRound {
 
     /** Moves the deadline to now. A pass that is in flight then responds with whatever it finds. */
     void expire() {
+        expired = true;
         deadlineNs = System.nanoTime();
         if (state == State.AWAITING_DATA) {
             session.stopWaiting();
@@ -372,6 +396,9 @@ final class FetchRound {
     private void end() {
         state = State.DONE;
         session.stopWaiting();
+        if (downloads != null) {
+            downloads.close();
+        }
         if (timer != null) {
             service.waiting().decrementAndGet();
             timer.cancel(false);

@@ -8,6 +8,8 @@ import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.TopicImage;
 import io.braid.log.read.ReadableRecords;
+import io.braid.log.remote.NotCachedException;
+import io.braid.log.store.StoreException;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -132,15 +134,19 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
         } else if (snapshot.view().isEmpty()) {
             sink.end(0, 0);
         } else {
-            try {
-                readers.execute(() -> readAll(snapshot.view().get(), fromOffset, sink));
-            } catch (RejectedExecutionException e) {
-                sink.failed(Errors.COORDINATOR_NOT_AVAILABLE); // the node is stopping
-            }
+            readLater(snapshot.view().get(), fromOffset, sink);
         }
     }
 
-    private static void readAll(ReadableRecords view, long fromOffset, Sink sink) {
+    private void readLater(ReadableRecords view, long fromOffset, Sink sink) {
+        try {
+            readers.execute(() -> readAll(view, fromOffset, sink));
+        } catch (RejectedExecutionException e) {
+            sink.failed(Errors.COORDINATOR_NOT_AVAILABLE); // the node is stopping
+        }
+    }
+
+    private void readAll(ReadableRecords view, long fromOffset, Sink sink) {
         long offset = Math.max(fromOffset, view.logStartOffset());
         try {
             while (offset < view.nextOffset()) {
@@ -155,6 +161,17 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
                 }
             }
             sink.end(view.logStartOffset(), view.nextOffset());
+        } catch (NotCachedException e) {
+            long next = offset;
+            var unused = e.loaded().whenComplete((done, failure) -> {
+                if (failure == null) {
+                    readLater(view, next, sink);
+                } else {
+                    sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+                }
+            });
+        } catch (StoreException e) {
+            sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // the cache logs the cause
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             LOG.error("event=coordinator_log_unreadable offset={}", offset, e);
             sink.failed(Errors.KAFKA_STORAGE_ERROR);

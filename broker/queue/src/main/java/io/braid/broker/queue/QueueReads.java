@@ -11,17 +11,21 @@ import io.braid.broker.view.ViewReader;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.remote.NotCachedException;
+import io.braid.log.remote.RemoteScans;
+import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Takes snapshots of the queues' logs on their shard threads, and runs reads on them. Thread-safe. */
 final class QueueReads {
-    /** A read of one snapshot. */
+    /** A read of one snapshot. It runs again from the start if it needs records from the object store. */
     @FunctionalInterface
     interface Read<T> {
         /** Reads the log. {@code mayBlock} is false on the shard thread. */
@@ -39,6 +43,9 @@ final class QueueReads {
             return new Request(id, fromOffset, false, quick, null);
         }
     }
+
+    /** The time for which a read waits for archived records. */
+    private static final long STORE_WAIT_MS = 5_000;
 
     private final ShardAccess shards;
     private final Supplier<ClusterImage> image;
@@ -115,7 +122,7 @@ final class QueueReads {
 
         private void run(boolean mayBlock) {
             try {
-                if (!cold.isEmpty()) {
+                if (log == null && !cold.isEmpty()) {
                     cold.load();
                 }
                 if (log == null) {
@@ -123,12 +130,20 @@ final class QueueReads {
                 } else {
                     result.complete(read.run(log, mayBlock));
                 }
-            } catch (SegmentDeletedException | ClosedChannelException e) {
-                failForNow();
+            } catch (NotCachedException e) {
+                if (!RemoteScans.tryRun(STORE_WAIT_MS, () -> run(true))) {
+                    failForNow(e);
+                }
+            } catch (SegmentDeletedException | ClosedChannelException | StoreException e) {
+                failForNow(e);
             } catch (IOException | RuntimeException | OutOfMemoryError | InternalError e) {
                 // The errors mean exhausted direct memory and an unreadable mapped page.
                 result.completeExceptionally(e);
             }
+        }
+
+        private void failForNow(IOException cause) {
+            result.completeExceptionally(new NotLeaderOrFollowerException(cause.getMessage(), cause));
         }
 
         private void failForNow() {

@@ -196,9 +196,10 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
         return reads.read(
                         QueueReads.Request.of(summary.status().id(), summary.oldestOffset(), !details),
                         (log, mayBlock) -> StatusReader.read(log, summary, details))
-                .exceptionallyCompose(thrown -> thrown instanceof IOException
-                        ? CompletableFuture.completedFuture(summary.status())
-                        : CompletableFuture.failedFuture(thrown));
+                .exceptionallyCompose(
+                        thrown -> thrown instanceof IOException || thrown.getCause() instanceof IOException
+                                ? CompletableFuture.completedFuture(summary.status())
+                                : CompletableFuture.failedFuture(thrown));
     }
 
     @Override

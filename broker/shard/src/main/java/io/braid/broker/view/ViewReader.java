@@ -11,6 +11,9 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.LogOrderReader;
+import io.braid.log.remote.NotCachedException;
+import io.braid.log.store.StoreException;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
@@ -194,8 +197,18 @@ public final class ViewReader {
 
     private long readLog(SharedLogSnapshot sharedLog, long endOffset, ViewTopics topics, ViewPass pass)
             throws IOException {
+        long[] reached = {scannedTo};
         try {
-            return sharedLog.entries().read(log, scannedTo, endOffset, MAX_SCAN_BYTES, topics, pass);
+            return sharedLog.entries().read(log, scannedTo, endOffset, MAX_SCAN_BYTES, topics, batch -> {
+                reached[0] = batch.offset() + BatchHeader.lastOffsetDelta(batch.bytes(), batch.at()) + 1;
+                return pass.take(batch);
+            });
+        } catch (NotCachedException | StoreException e) {
+            if (reached[0] == scannedTo) {
+                throw e;
+            }
+            return reached[0]; // The next read starts with the missing batch.
+
         } catch (SegmentDeletedException e) {
             return pass.nextOffset(); // The client fetches again and reads the current log.
         }

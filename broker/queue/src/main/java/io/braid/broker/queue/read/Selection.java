@@ -76,6 +76,13 @@ public final class Selection implements OffsetSelection {
         }
     }
 
+    /** Forgets the results of an unfinished read. */
+    public Selection restart() {
+        found.clear();
+        fullAt = Long.MAX_VALUE;
+        return this;
+    }
+
     @Override
     public void onFull(long offset) {
         fullAt = offset;
