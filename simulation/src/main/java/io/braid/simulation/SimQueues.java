@@ -1,5 +1,6 @@
 package io.braid.simulation;
 
+import io.braid.broker.view.TopicNames;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorMemory;
@@ -49,7 +50,7 @@ final class SimQueues {
                 broker.id(),
                 broker.session()::image,
                 (topic, shardId) -> new SimCoordinatorLog(cluster, broker, topic, () -> leaderClockMs(shardId)),
-                this::read,
+                this::read, new TopicNames(),
                 this::inBackground,
                 timer,
                 clock::nowMs,

@@ -52,7 +52,7 @@ final class QueueRole implements AutoCloseable {
     private final ClusterQueues cluster;
     private final ShareFetchHandler shares;
 
-    /** @param fetch provides the limits and budgets that share fetches have in common with Fetch */
+    /** @param fetch provides the limits, budgets and caches that share fetches have in common with Fetch */
     QueueRole(
             Node node,
             QueueStateTopic stateTopic,
@@ -69,7 +69,7 @@ final class QueueRole implements AutoCloseable {
                 nodeId,
                 metadata::image,
                 this::stateLog,
-                node.shards(),
+                node.shards(), fetch.topicNames(),
                 node.readers(),
                 new ThreadTimer("braid-queues"),
                 SteadyClock.SYSTEM::nowMs,

@@ -94,7 +94,10 @@ public final class FetchHandler implements ApiHandler {
         return service.budget().heldBytes();
     }
 
-    public FetchLimits limits() {
+    /** Returns the cache of the views' topic names, which queues also use. */
+public TopicNames topicNames() { return service.names(); }
+
+public FetchLimits limits() {
         return service.limits();
     }
 

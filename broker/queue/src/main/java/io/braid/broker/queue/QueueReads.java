@@ -50,11 +50,11 @@ final class QueueReads {
     private final ShardAccess shards;
     private final Supplier<ClusterImage> image;
     private final Executor readers;
-    private final TopicNames names = new TopicNames();
+    private final TopicNames names;
 
-    QueueReads(ShardAccess shards, Supplier<ClusterImage> image, Executor readers) {
+    QueueReads(ShardAccess shards, Supplier<ClusterImage> image, TopicNames names, Executor readers) {
         this.shards = shards;
-        this.image = image;
+        this.image = image; this.names = names;
         this.readers = readers;
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker.queue;
 
+import io.braid.broker.view.TopicNames;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorLog;
@@ -68,7 +69,7 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
             int nodeId,
             Supplier<ClusterImage> image,
             BiFunction<TopicImage, Integer, CoordinatorLog> logs,
-            ShardAccess shards,
+            ShardAccess shards, TopicNames topicNames,
             Executor readers,
             CoordinatorTimer timer,
             LongSupplier clockMs,
@@ -89,7 +90,7 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
 
     public QueueService(Node node) {
         this.node = node;
-        reads = new QueueReads(node.shards(), node.image(), node.readers());
+        reads = new QueueReads(node.shards(), node.image(), node.topicNames(), node.readers());
         partitions = new CoordinatorPartitions<>(
                 QueueStateTopic.NAME, node.timer(), node.nodeId(), node.image(), this::createPartition);
         node.timer().every(FOLLOW_METADATA_MS, nowMs -> followMetadata());
