@@ -5,9 +5,7 @@ import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.LocalCluster;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
@@ -72,7 +70,8 @@ public final class QueueCommand extends QueueBenchmark {
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "20",
-            description = "Unmeasured load on each new node (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Unmeasured load on each new node, and before each side of the ordering comparison (default: ${DEFAULT-VALUE}).")
     private int warmUp;
 
     private record Result(QueueLoad.Drained drained, double p99Ms, ResultLine line, boolean good) {}
@@ -95,7 +94,7 @@ public final class QueueCommand extends QueueBenchmark {
     private void measureKafka(Series series) throws Exception {
         series.warmUp();
         for (int size : groupSizes) {
-            Result result = series.measure(size, false, seconds);
+            Result result = series.measure(size, false, 1, seconds);
             kafkaResults.put(size, result);
             print(result.line().put("good", result.good()));
         }
@@ -103,9 +102,9 @@ public final class QueueCommand extends QueueBenchmark {
 
     private void measureBraid(Series series) throws Exception {
         series.warmUp();
-        List<Result> unordered = new ArrayList<>();
+
         for (int size : groupSizes) {
-            Result result = series.measure(size, false, seconds);
+            Result result = series.measure(size, false, 1, seconds);
             Result kafka = kafkaResults.get(size);
             if (kafka != null) {
                 result.line()
@@ -118,14 +117,22 @@ public final class QueueCommand extends QueueBenchmark {
                                 result.drained().recordsPerS() / kafka.drained().recordsPerS())
                         .put("p99OfKafka", result.p99Ms() / kafka.p99Ms());
             }
-            unordered.add(result);
+
             report(result.line(), result.good());
         }
-        int middle = groupSizes.length / 2;
-        Result ordered = series.measure(groupSizes[middle], true, seconds);
-        double ratio = ordered.drained().recordsPerS()
-                / unordered.get(middle).drained().recordsPerS();
-        report(ordered.line().put("throughputOfUnordered", ratio), ordered.good());
+        compareOrderings(series, groupSizes[groupSizes.length / 2]);
+    }
+
+    /** Both modes get the same warm-up. The unordered one runs last, so that JIT compilation cannot raise the ratio. */
+    private void compareOrderings(Series series, int size) throws Exception {
+        Result ordered = series.measure(size, true, Math.max(1, warmUp), seconds);
+        Result unordered = series.measure(size, false, Math.max(1, warmUp), seconds);
+        QueueLoad.Drained baseline = unordered.drained();
+        ordered.line()
+                .put("unorderedRecordsPerS", baseline.recordsPerS())
+                .put("unorderedCpuMicrosPerRecord", baseline.cpuMicrosPerRecord())
+                .put("throughputOfUnordered", ordered.drained().recordsPerS() / baseline.recordsPerS());
+        report(ordered.line(), ordered.good() && unordered.good());
     }
 
     /** The measurements on one node, each with a new topic and group. */
@@ -145,11 +152,11 @@ public final class QueueCommand extends QueueBenchmark {
         void warmUp() throws Exception {
             if (warmUp > 0) {
                 log(broker + ": warming up");
-                measure(WARM_UP_WORKERS, false, (warmUp + 1) / 2);
+                measure(WARM_UP_WORKERS, false, 1, (warmUp + 1) / 2);
             }
         }
 
-        Result measure(int size, boolean ordered, int duration) throws Exception {
+        Result measure(int size, boolean ordered, int unmeasured, int duration) throws Exception {
             log(broker + ": " + size + " workers" + (ordered ? ", ordered by key" : ""));
             String name = "queue-" + queues++;
             createQueue(
@@ -160,8 +167,7 @@ public final class QueueCommand extends QueueBenchmark {
             try (Workers workers = new Workers(name, load.ledger(), load::onDelivered)) {
                 workers.start(node, admin, size, properties);
                 load.atRate(workers, rate, 1); // opens every session
-                // The node's warm-up did not run the code for ordering.
-                load.drain(workers, node.pids(), ordered ? Math.max(1, warmUp) : 1);
+                load.drain(workers, node.pids(), unmeasured);
                 QueueLoad.Drained drained = load.drain(workers, node.pids(), duration);
                 load.atRate(workers, rate, 1);
                 UsageWindow window = UsageWindow.start(node.pids());
