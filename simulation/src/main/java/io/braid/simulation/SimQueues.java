@@ -1,6 +1,5 @@
 package io.braid.simulation;
 
-import io.braid.broker.view.TopicNames;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorMemory;
@@ -12,6 +11,7 @@ import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +50,8 @@ final class SimQueues {
                 broker.id(),
                 broker.session()::image,
                 (topic, shardId) -> new SimCoordinatorLog(cluster, broker, topic, () -> leaderClockMs(shardId)),
-                this::read, new TopicNames(),
+                this::read,
+                new TopicNames(),
                 this::inBackground,
                 timer,
                 clock::nowMs,

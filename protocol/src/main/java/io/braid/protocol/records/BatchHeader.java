@@ -204,6 +204,12 @@ public final class BatchHeader {
         buffer.putInt(batch + CRC, computeCrc(buffer, batch, sizeInBytes));
     }
 
+    /** Updates the count, length, codec and CRC after the records have been replaced with an uncompressed subset. */
+    public static void setUncompressed(ByteBuffer buffer, int batch, int count, int sizeInBytes) {
+        buffer.putInt(batch + COUNT, count);
+        setCompression(buffer, batch, 0, sizeInBytes);
+    }
+
     /**
      * Writes the header of a batch that the broker creates: uncompressed, without a producer id, and with CreateTime
      * timestamps. The records must already be in the buffer.

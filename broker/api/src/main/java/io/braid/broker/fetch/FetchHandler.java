@@ -95,9 +95,11 @@ public final class FetchHandler implements ApiHandler {
     }
 
     /** Returns the cache of the views' topic names, which queues also use. */
-public TopicNames topicNames() { return service.names(); }
+    public TopicNames topicNames() {
+        return service.names();
+    }
 
-public FetchLimits limits() {
+    public FetchLimits limits() {
         return service.limits();
     }
 

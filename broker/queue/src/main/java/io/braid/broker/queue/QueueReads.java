@@ -54,7 +54,8 @@ final class QueueReads {
 
     QueueReads(ShardAccess shards, Supplier<ClusterImage> image, TopicNames names, Executor readers) {
         this.shards = shards;
-        this.image = image; this.names = names;
+        this.image = image;
+        this.names = names;
         this.readers = readers;
     }
 

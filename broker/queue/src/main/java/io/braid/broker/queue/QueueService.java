@@ -1,6 +1,5 @@
 package io.braid.broker.queue;
 
-import io.braid.broker.view.TopicNames;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorLog;
@@ -29,6 +28,7 @@ import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.share.QueueStatus;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.io.IOException;
@@ -69,7 +69,8 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
             int nodeId,
             Supplier<ClusterImage> image,
             BiFunction<TopicImage, Integer, CoordinatorLog> logs,
-            ShardAccess shards, TopicNames topicNames,
+            ShardAccess shards,
+            TopicNames topicNames,
             Executor readers,
             CoordinatorTimer timer,
             LongSupplier clockMs,

@@ -53,6 +53,7 @@ final class Lanes {
         Lane lane = byHash.computeIfAbsent(range.lane, hash -> new Lane(hash, range.tenant));
         if (lane.head == null && range.state != RecordRange.State.BLOCKED) {
             lane.head = range;
+            range.headOf = lane;
             if (lane.needsRescan()) {
                 starving.remove(lane);
             }
@@ -94,19 +95,23 @@ final class Lanes {
 
     /** Moves a lane past its finished head. */
     void onFinished(RecordRange head) {
-        if (head.lane != ScanResult.NONE) {
-            advance(byHash.get(head.lane));
+        Lane lane = head.headOf;
+        if (lane != null) {
+            head.headOf = null;
+            advance(lane);
         }
     }
 
     private void advance(Lane lane) {
         lane.head = lane.redriven == null ? null : lane.redriven.poll();
         if (lane.head != null) {
+            lane.head.headOf = lane;
             changes.put(lane.head);
             onHead.accept(lane.head);
         } else if (lane.cached() > 0) {
             cacheBytes -= lane.cacheBytes();
             lane.head = lane.takeCached();
+            lane.head.headOf = lane;
             cacheBytes += lane.cacheBytes();
             lane.store(changes);
             ranges.add(lane.head);

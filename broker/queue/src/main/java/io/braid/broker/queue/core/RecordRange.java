@@ -35,6 +35,9 @@ final class RecordRange extends Stored {
 
     long dueMs;
     DeadLetterBatch.Cause cause = DeadLetterBatch.Cause.NONE;
+    /** The lane whose head this range is, or null. */
+    Lane headOf;
+
     /** The position in {@link Ranges}. */
     int index;
     /** The number of records that were first delivered together with these, or 0 if unknown. */

@@ -121,8 +121,9 @@ final class ShareQueue {
             waiter.watchUrgency(urgent);
         }
         memory.chargeTo(allowance.demand.principal());
-        intake.fill(Math.min(allowance.records(), settings.maxRecordLocks()));
         Locks locks = unfinished().locks;
+        // Searching for more free keys than can be locked would scatter later deliveries over the log.
+        intake.fill(Math.max(1, Math.min(allowance.records(), settings.maxRecordLocks() - locks.records())));
         List<AcquiredRange> acquired = locks.acquire(allowance);
         if (!acquired.isEmpty() || locks.canAcquire()) {
 
@@ -260,7 +261,7 @@ final class ShareQueue {
     }
 
     private QueueRecord takeChanges() {
-        List<Row> rows = new ArrayList<>();
+        List<Row> rows = new ArrayList<>(1 + (unfinished == null ? 0 : unfinished.changes.size()));
         rows.add(intake.toRow());
         if (unfinished != null) {
             unfinished.changes.drainTo(rows);

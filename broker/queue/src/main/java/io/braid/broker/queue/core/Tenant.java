@@ -1,12 +1,11 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.queue.store.Row;
-import java.util.PriorityQueue;
 
 /** The topics of a view that share a name segment. Any other queue has a single tenant. Owned by the shard thread. */
 final class Tenant extends Trail {
 
-    final PriorityQueue<RecordRange> ready = new PriorityQueue<>(2, RecordRange.BY_OFFSET);
+    final ReadyRanges ready = new ReadyRanges();
     int lockedRecords;
     int waitingRanges;
     boolean inRotation;

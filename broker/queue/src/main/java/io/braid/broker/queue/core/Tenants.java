@@ -15,7 +15,7 @@ import java.util.Set;
  * records in a {@link Trail}, so that the cursor can reach the other tenants' records. Owned by the shard thread.
  */
 final class Tenants {
-    private static final int TENANT_BYTES = 220;
+    private static final int TENANT_BYTES = 290;
     private static final int SHARED_RANGES = 4096;
     private static final int MIN_SHARE = 32;
     private static final int MAX_SHARE = 1024;
@@ -43,6 +43,9 @@ final class Tenants {
 
     private final Changes changes;
     private final long maxWaitingRanges;
+    /** The result of the last lookup, or null. Most queues have only one tenant. */
+    private Tenant recent;
+
     private long readyRecords;
     private int arrivalsInARow;
 
@@ -59,7 +62,10 @@ final class Tenants {
     }
 
     private Tenant of(long hash) {
-        return byHash.computeIfAbsent(hash, Tenant::new);
+        if (recent == null || recent.hash != hash) {
+            recent = byHash.computeIfAbsent(hash, Tenant::new);
+        }
+        return recent;
     }
 
     void addReady(RecordRange range) {
@@ -136,6 +142,7 @@ final class Tenants {
         }
         if (tenant.isUnused()) {
             byHash.remove(tenant.hash);
+            recent = null;
         }
     }
 

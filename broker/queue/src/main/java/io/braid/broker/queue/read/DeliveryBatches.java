@@ -5,6 +5,7 @@ import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.records.RecordStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -43,10 +44,11 @@ final class DeliveryBatches implements AutoCloseable {
         }
         int start = out.writerIndex();
         long selected = selection.count(batch.firstOffset(), batch.lastOffset());
-        boolean few = BatchHeader.compression(batch.bytes(), batch.at()) == 0
-                ? 2 * selected < batch.count()
-                : mayDecompress && 8 * selected < batch.count();
-        if (few || !batch.isDense()) {
+        boolean compressed = BatchHeader.compression(batch.bytes(), batch.at()) != 0;
+        boolean few = compressed ? mayDecompress && 8 * selected < batch.count() : 2 * selected < batch.count();
+        if (few && !compressed && batch.isDense()) {
+            copySelected(batch, (int) selected);
+        } else if (few || !batch.isDense()) {
             extract(batch);
         } else {
             selection.onFound(batch.firstOffset(), batch.lastOffset());
@@ -64,6 +66,37 @@ final class DeliveryBatches implements AutoCloseable {
         out.writeBytes(batch.bytes().slice(batch.at(), batch.sizeInBytes()));
     }
 
+    /** Copies records without decoding them. In a dense, uncompressed batch, their lengths are enough to find them. */
+    private void copySelected(SourceBatch batch, int count) throws IOException {
+        int start = out.writerIndex();
+        ByteBuffer from = batch.bytes().slice(batch.at(), batch.sizeInBytes());
+        ByteBuf source = Unpooled.wrappedBuffer(from);
+        out.writeBytes(source, 0, BatchHeader.SIZE);
+        from.position(BatchHeader.SIZE);
+        long offset = batch.offset();
+        for (int i = 0; i < count; i++) {
+            long wanted = selection.ceiling(Math.max(offset, batch.firstOffset()));
+            int at = from.position();
+            for (; offset <= wanted; offset++) {
+                at = from.position();
+                int length = ByteUtils.readVarint(from);
+                if (length < 0 || length > from.remaining()) {
+                    throw new IOException("the record at offset " + offset + " has an invalid length of " + length);
+                }
+                from.position(from.position() + length);
+            }
+            out.writeBytes(source, at, from.position() - at);
+            selection.onFound(wanted, wanted);
+        }
+        seal(start, count);
+    }
+
+    /** Completes the header of the uncompressed batch at the end of the output. */
+    private void seal(int start, int count) {
+        ByteBuffer written = out.nioBuffer(start, out.writerIndex() - start);
+        BatchHeader.setUncompressed(written, 0, count, written.limit());
+    }
+
     private void extract(SourceBatch batch) throws IOException {
         int start = out.writerIndex();
         long baseTimestamp = BatchHeader.baseTimestamp(batch.bytes(), batch.at());
@@ -79,9 +112,7 @@ final class DeliveryBatches implements AutoCloseable {
             }
         });
         if (extracted > 0) {
-            ByteBuffer written = out.nioBuffer(start, out.writerIndex() - start);
-            BatchHeader.setCompression(written, 0, 0, written.limit());
-            BatchHeader.setRecords(written, 0, 0, baseTimestamp, BatchHeader.maxTimestamp(written, 0), extracted);
+            seal(start, extracted);
         } else {
             out.writerIndex(start);
             if (extracted < 0) {

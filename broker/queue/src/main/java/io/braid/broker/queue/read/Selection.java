@@ -106,7 +106,8 @@ public final class Selection implements OffsetSelection {
                 long runStart = run < found.size() ? found.getLong(run) : Long.MAX_VALUE;
                 long to = Math.min(last, runStart <= next ? found.getLong(run + 1) : runStart - 1);
                 if (runStart <= next) {
-                    delivered.add(new AcquiredRange(next, to, range.deliveryCount()));
+                    boolean entire = next == range.firstOffset() && to == range.lastOffset();
+                    delivered.add(entire ? range : new AcquiredRange(next, to, range.deliveryCount()));
                 } else {
                     corrections.add(new Acknowledgement(next, to, Acknowledgement.Type.GAP));
                 }

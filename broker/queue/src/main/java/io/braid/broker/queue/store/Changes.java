@@ -8,7 +8,13 @@ import java.util.List;
  * row. Owned by the shard thread.
  */
 public final class Changes {
-    private List<Stored> parts = new ArrayList<>();
+    private static final long[] NO_FIELDS = {};
+
+    /** The ends of a list that is linked through the parts, or null. */
+    private Stored first;
+
+    private Stored last;
+    private int size;
 
     public void put(Stored part) {
         part.removed = false;
@@ -25,28 +31,36 @@ public final class Changes {
     private void mark(Stored part) {
         if (!part.changed) {
             part.changed = true;
-            parts.add(part);
+            if (size++ == 0) {
+                first = part;
+            } else {
+                last.nextChanged = part;
+            }
+            last = part;
         }
     }
 
     public int size() {
-        return parts.size();
+        return size;
     }
 
     /** Moves the changes to a list of rows. Deletions come first, because a new part may have the key of a removed one. */
     public void drainTo(List<Row> rows) {
-        for (Stored part : parts) {
-            if (part.removed && part.written) {
-                rows.add(new Row(part.table(), part.key()));
-            }
-        }
-        for (Stored part : parts) {
+        List<Row> puts = new ArrayList<>(size);
+        while (first != null) {
+            Stored part = first;
+            first = part.nextChanged;
             if (!part.removed) {
-                rows.add(part.toRow());
+                puts.add(part.toRow());
+            } else if (part.written) {
+                rows.add(new Row(part.table(), part.key(), NO_FIELDS));
             }
             part.written = !part.removed;
             part.changed = false;
+            part.nextChanged = null;
         }
-        parts = new ArrayList<>();
+        rows.addAll(puts);
+        last = null;
+        size = 0;
     }
 }

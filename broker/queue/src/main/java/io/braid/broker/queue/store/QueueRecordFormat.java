@@ -22,6 +22,8 @@ public final class QueueRecordFormat implements RecordFormat<QueueRecord>, Recor
     private static final short TYPE = 1000;
 
     private static final short VERSION = 0;
+    private static final int HEADER_BYTES = Short.BYTES + 1;
+    private static final int MAX_VARLONG_BYTES = 10;
     private static final Row.Table[] TABLES = Row.Table.values();
 
     @Override
@@ -47,24 +49,33 @@ public final class QueueRecordFormat implements RecordFormat<QueueRecord>, Recor
         if (record.isDeletion()) {
             return null;
         }
-        int size = Short.BYTES + 1;
+        int maxBytes = HEADER_BYTES;
         for (Row row : record.rows()) {
-            size += 1 + ByteUtils.sizeOfVarlong(row.key()) + ByteUtils.sizeOfVarint(row.width());
+            maxBytes += 1 + MAX_VARLONG_BYTES * (2 + row.width());
+        }
+        byte[] value = new byte[maxBytes];
+        ByteBuffer.wrap(value).putShort(VERSION).put((byte) (record.replaces() ? 1 : 0));
+        int at = HEADER_BYTES;
+        for (Row row : record.rows()) {
+            value[at++] = (byte) row.table().ordinal();
+            at = writeVarlong(row.key(), value, at);
+            at = writeVarlong(row.width(), value, at);
             for (int i = 0; i < row.width(); i++) {
-                size += ByteUtils.sizeOfVarlong(row.field(i));
+                at = writeVarlong(row.field(i), value, at);
             }
         }
-        byte[] value = new byte[size];
-        ByteBuffer out = ByteBuffer.wrap(value).putShort(VERSION).put((byte) (record.replaces() ? 1 : 0));
-        for (Row row : record.rows()) {
-            out.put((byte) row.table().ordinal());
-            ByteUtils.writeVarlong(row.key(), out);
-            ByteUtils.writeVarint(row.width(), out);
-            for (int i = 0; i < row.width(); i++) {
-                ByteUtils.writeVarlong(row.field(i), out);
-            }
+        return Arrays.copyOf(value, at);
+    }
+
+    /** Returns the index after the number. Avoids the per-byte cost of a buffer, because an ordered queue writes rows for each record. */
+    private static int writeVarlong(long number, byte[] out, int start) {
+        int at = start;
+        long zigzag = (number << 1) ^ (number >> 63);
+        for (; (zigzag & ~0x7fL) != 0; zigzag >>>= 7) {
+            out[at++] = (byte) (zigzag | 0x80);
         }
-        return value;
+        out[at] = (byte) zigzag;
+        return at + 1;
     }
 
     @Override

@@ -40,6 +40,19 @@ class QueueCoreTest {
     }
 
     @Test
+    void readsNoFurtherAheadThanItsFreeLocksNeed() {
+        QueueFixture ordered = new QueueFixture(false, 1 << 28);
+        ordered.ordering = QueueOrdering.KEY;
+        ordered.maxLocks = 10;
+        ordered.produce(1000, i -> new Job(1 + i % 12, 0, 0));
+
+        assertThat(ordered.new Worker("first").fetch(10)).hasSize(10);
+        assertThat(ordered.new Worker("second").fetch(10)).isEmpty();
+
+        assertThat(ordered.status().backlog()).as("records below the cursor").isEqualTo(11);
+    }
+
+    @Test
     void theLatestOffsetIsStoredBeforeTheFirstDelivery() {
         queue.startAgeMs = QueueSettings.LATEST;
         queue.produce(2);

@@ -1,0 +1,40 @@
+package io.braid.broker.queue.core;
+
+import java.util.ArrayDeque;
+import java.util.PriorityQueue;
+import java.util.Queue;
+
+/** A tenant's ready ranges, lowest offset first. Ranges from the cursor arrive in order and bypass the heap. Owned by the shard thread. */
+final class ReadyRanges {
+    private final ArrayDeque<RecordRange> ascending = new ArrayDeque<>(1);
+    private final PriorityQueue<RecordRange> others = new PriorityQueue<>(1, RecordRange.BY_OFFSET);
+
+    void add(RecordRange range) {
+        if (ascending.isEmpty() || ascending.getLast().first < range.first) {
+            ascending.add(range);
+        } else {
+            others.add(range);
+        }
+    }
+
+    RecordRange element() {
+        return lowest().element();
+    }
+
+    RecordRange remove() {
+        return lowest().remove();
+    }
+
+    /** The highest range is always in {@link #ascending}, so that queue empties last. */
+    private Queue<RecordRange> lowest() {
+        return others.isEmpty() || ascending.getFirst().first < others.element().first ? ascending : others;
+    }
+
+    int size() {
+        return ascending.size() + others.size();
+    }
+
+    boolean isEmpty() {
+        return ascending.isEmpty();
+    }
+}
