@@ -46,12 +46,12 @@ final class BrokerDecisions {
         return new Decision(records, CommandResult.done(index));
     }
 
-    /** Returns whether the broker still has all that it wrote: it shut down cleanly, or only its process died. */
+    /** Returns whether the broker still has all that it wrote: it shut down cleanly, only its process died, or it was just restored. */
     private static boolean keptItsLog(Command.RegisterBroker now, BrokerImage old) {
         boolean sameDisks = now.directoryIds().containsAll(old.directoryIds());
         boolean clean = now.cleanShutdownEpoch() == old.epoch();
         boolean pageCacheSurvived = !now.bootId().isEmpty() && now.bootId().equals(old.bootId());
-        return sameDisks && (clean || pageCacheSurvived);
+        return sameDisks && (clean || pageCacheSurvived || RestoredMetadata.awaitsFirstStart(old));
     }
 
     static Decision unfence(Command.UnfenceBroker command, ClusterImage image) {

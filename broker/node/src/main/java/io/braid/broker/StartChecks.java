@@ -1,5 +1,7 @@
 package io.braid.broker;
 
+import java.util.Optional;
+import io.braid.broker.archive.restore.RestoreDirectories;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
@@ -53,6 +55,8 @@ public final class StartChecks {
             rejectKafkaData(NodeKeys.LOG_DIRS, directory);
         }
         rejectKafkaData(QuorumKeys.METADATA_LOG_DIR, config.quorum().directory());
+Optional<Path> restoring = RestoreDirectories.unfinished(config);
+if (restoring.isPresent()) { throw new NodeStartException("the restore into " + restoring.get() + " has not finished; run braid restore again to resume it"); }
     }
 
     private static void rejectKafkaData(ConfigKey<?> key, Path directory) throws NodeStartException {

@@ -35,7 +35,7 @@ public final class NodeProcess {
 
     /** Returns the exit code when the node has stopped. */
     public int run(StartArguments arguments) throws InterruptedException {
-        NodeConfig config = config(arguments);
+        NodeConfig config = config(console, arguments);
         if (config == null) {
             return ExitCode.USAGE;
         }
@@ -63,7 +63,7 @@ public final class NodeProcess {
 
     /** Validates the configuration without starting the node, and returns the exit code. */
     int check(StartArguments arguments) {
-        NodeConfig config = config(arguments);
+        NodeConfig config = config(console, arguments);
         if (config == null) {
             return ExitCode.USAGE;
         }
@@ -96,7 +96,7 @@ public final class NodeProcess {
     }
 
     /** Returns the configuration, or prints its problems and returns null. */
-    private NodeConfig config(StartArguments arguments) {
+    public static NodeConfig config(Console console, StartArguments arguments) {
         NodeConfigSources sources = new NodeConfigSources();
         try {
             if (arguments.file() != null) {

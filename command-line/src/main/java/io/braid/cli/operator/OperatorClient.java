@@ -265,7 +265,12 @@ public final class OperatorClient implements AutoCloseable {
         return checked(request(request.apiKey(), request, type));
     }
 
-    /**
+    /** Like {@link #send}, for a long operation that is not repeated on another broker. */
+public <T extends OperatorResponse> T sendOnce(ApiMessage request, Class<T> type, Duration limit) throws IOException, InterruptedException {
+return checked(type.cast(await(current.send(request.apiKey(), VERSION, request, limit), limit)));
+}
+
+/**
      * Submits a command to the controller.
      *
      * @throws IOException with a one-line message if the entire command is rejected

@@ -1,5 +1,6 @@
 package io.braid.cli.operator;
 
+import java.util.OptionalInt;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
@@ -27,8 +28,12 @@ public abstract class OperatorCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException {
         check();
-        return options.call(console, this::run);
-    }
+        OptionalInt code = runWithoutCluster(console);
+return code.isPresent() ? code.getAsInt() : options.call(console, this::run);
+}
+
+/** Runs the command and returns its exit code, if its options need no connection. */
+protected OptionalInt runWithoutCluster(Console console) { return OptionalInt.empty(); }
 
     /** Validates the options before connecting. Throws a {@link CliException} if they are invalid. */
     protected void check() {}

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import io.braid.broker.operator.BackupRequest;
 import static io.braid.broker.node.AccessRow.allTopics;
 import static io.braid.broker.node.AccessRow.cluster;
 import static io.braid.broker.node.AccessRow.group;
@@ -658,7 +659,10 @@ final class AccessRows {
                 OperatorApis.MIRROR_TOPICS,
                 names -> new MirrorTopicsRequest("none", TopicScope.ALL, ""),
                 cluster(DESCRIBE));
-        add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
+        add(OperatorApis.CREATE_BACKUP, names -> new BackupRequest(OperatorApis.CREATE_BACKUP, ""), cluster(ALTER));
+add(OperatorApis.LIST_BACKUPS, names -> new BackupRequest(OperatorApis.LIST_BACKUPS, ""), cluster(DESCRIBE));
+add(OperatorApis.VERIFY_BACKUP, names -> new BackupRequest(OperatorApis.VERIFY_BACKUP, ""), cluster(ALTER));
+add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
         add(
                 OperatorApis.SUBMIT_COMMAND,

@@ -1,5 +1,6 @@
 package io.braid.broker.audit;
 
+import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.OperatorResponse;
 import io.braid.broker.operator.RedriveQueuesRequest;
@@ -135,7 +136,7 @@ final class ChangeSummary {
         if (request instanceof RedriveQueuesRequest redrive) {
             return redrive.group() + ": " + (redrive.topic().isEmpty() ? "all topics" : redrive.topic());
         }
-        return ofSettings(request);
+        return request instanceof BackupRequest ? "restore point" : ofSettings(request);
     }
 
     private static String ofSettings(ApiMessage request) {

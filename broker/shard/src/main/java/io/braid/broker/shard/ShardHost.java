@@ -132,7 +132,9 @@ final class ShardHost implements TransactionParticipant.Host {
         return log;
     }
 
-    RowReads rowReads() {
+    ShardReplica replica() { return replica; }
+
+RowReads rowReads() {
         return rowReads;
     }
 

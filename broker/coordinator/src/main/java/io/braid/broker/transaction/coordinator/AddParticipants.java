@@ -28,7 +28,7 @@ record AddParticipants(
 
     @Override
     public void decide(TransactionContext context) {
-        TransactionState state = context.state(key).orElse(null);
+        TransactionState state = context.usableState(key).orElse(null);
         Errors error = state == null ? Errors.INVALID_PRODUCER_ID_MAPPING : producer.check(state);
         if (error != Errors.NONE) {
             context.respond(reply, error);

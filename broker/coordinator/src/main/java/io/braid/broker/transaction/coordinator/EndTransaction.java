@@ -32,7 +32,7 @@ record EndTransaction(
 
     @Override
     public void decide(TransactionContext context) {
-        TransactionState state = context.state(key).orElse(null);
+        TransactionState state = context.usableState(key).orElse(null);
         if (state == null) {
             context.fail(reply, Errors.INVALID_PRODUCER_ID_MAPPING);
         } else if (isDecided(state) && state.isRetryAfterEnd(producer.id(), producer.epoch())) {

@@ -89,9 +89,10 @@ record InitProducer(
     private void renew(TransactionContext context, TransactionState state) {
         boolean current = expected.isEmpty() || expected.get().epoch() == state.producerEpoch();
         short former = expected.map(ProducerIdentity::epoch).orElse(TransactionState.NO_EPOCH);
-        if (!current && state.producerEpoch() <= TransactionState.LAST_EPOCH) {
+        boolean usable = !state.predatesRestore(context.image());
+if (usable && !current && state.producerEpoch() <= TransactionState.LAST_EPOCH) {
             respond(context, state); // the producer missed a response, or its transaction timed out
-        } else if (!state.isExhausted()) {
+        } else if (usable && !state.isExhausted()) {
             assign(context, state.renewed(former, timeoutMs, context.nowMs()));
         } else if (hasFreshId(context)) {
             assign(context, state.rotated(freshId, former, timeoutMs, context.nowMs()));

@@ -26,7 +26,7 @@ record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionReq
 
     @Override
     public void decide(TransactionContext context) {
-        TransactionState state = context.state(key()).orElse(null);
+        TransactionState state = context.usableState(key()).orElse(null);
         Errors error = state == null
                 ? Errors.INVALID_PRODUCER_ID_MAPPING
                 : new ProducerIdentity(join.producerId(), join.producerEpoch()).check(state);

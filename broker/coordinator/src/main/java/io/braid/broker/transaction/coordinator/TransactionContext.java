@@ -45,7 +45,12 @@ final class TransactionContext {
         return core.state().get(transactionalId);
     }
 
-    /** Returns the stamp of the open or completing transaction. */
+    /** Like {@link #state}, but treats an id as expired if its producer {@linkplain TransactionState#predatesRestore predates a restore}. */
+Optional<TransactionState> usableState(String transactionalId) {
+return state(transactionalId).filter(state -> !state.predatesRestore(image));
+}
+
+/** Returns the stamp of the open or completing transaction. */
     long stamp(String transactionalId) {
         return core.open(transactionalId).stamp();
     }

@@ -75,7 +75,9 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
                 List<Participant> all = state.participants().toList();
                 open(id).awaitMarkers(all, lastMs);
                 open(id).onMarkerResults(List.of(), all, lastMs);
-            } else if (state.status() == TransactionStatus.ONGOING && state.startedMs() > lastMs) {
+            } else if (state.status() == TransactionStatus.ONGOING && state.predatesRestore(image)) {
+open(id).timeOutBy(lastMs);
+} else if (state.status() == TransactionStatus.ONGOING && state.startedMs() > lastMs) {
                 open(id).timeOutBy(lastMs + state.timeoutMs());
             }
             reschedule(id);

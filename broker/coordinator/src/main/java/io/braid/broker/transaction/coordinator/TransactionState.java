@@ -1,5 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
+import io.braid.image.ClusterImage;
+import io.braid.controller.RestoredMetadata;
 import io.braid.broker.transaction.Participant;
 import java.util.Collection;
 import java.util.List;
@@ -63,7 +65,13 @@ record TransactionState(
                 List.of());
     }
 
-    boolean isExhausted() {
+    /**
+ * Returns whether the producer belongs to the source of a restore. It may have written records there after the
+ * restore point, so it must not commit here.
+ */
+boolean predatesRestore(ClusterImage image) { return producerId < RestoredMetadata.firstProducerId(image); }
+
+boolean isExhausted() {
         return producerEpoch >= LAST_EPOCH;
     }
 

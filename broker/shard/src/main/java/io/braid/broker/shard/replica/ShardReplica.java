@@ -52,7 +52,10 @@ public final class ShardReplica {
     /** Null unless this broker follows a leader. */
     private FollowerState follower;
 
-    private long appendedBatches;
+    /** The LSN beyond which a leader does not commit while a restore point is cut. */
+private long commitLimit = Long.MAX_VALUE;
+
+private long appendedBatches;
     private long appendedRecords;
     private long appendedBytes;
 
@@ -435,8 +438,19 @@ public final class ShardReplica {
      * @return whether the commit LSN advanced on a leader; on a follower, {@link #apply} advances it
      */
     public boolean advanceCommit() {
-        return leader != null && commit.advance(leader.safeLsn(ownLsn()));
-    }
+        return leader != null && commit.advance(Math.min(commitLimit, leader.safeLsn(ownLsn())));
+}
+
+/** Keeps later entries uncommitted until {@link #releaseCommits}. Returns false if commits are already held. */
+public boolean holdCommits() {
+if (holdsCommits()) { return false; }
+commitLimit = store.nextLsn();
+return true;
+}
+
+public void releaseCommits() { commitLimit = Long.MAX_VALUE; }
+
+private boolean holdsCommits() { return commitLimit != Long.MAX_VALUE; }
 
     /**
      * Returns, on a leader, the replicas that must have an entry before it is committed. The array is replaced when
@@ -673,7 +687,7 @@ public final class ShardReplica {
 
     /** Commits the appended entries immediately if the ISR has no other members, and returns whether it did. */
     boolean commitImmediately() {
-        if (config.flush() == FlushMode.GROUP || !leader.alone() || commit.hasTail()) {
+        if (config.flush() == FlushMode.GROUP || !leader.alone() || commit.hasTail() || holdsCommits()) {
             return false;
         }
         commit.advance(store.nextLsn());
