@@ -1,8 +1,8 @@
 package io.braid.cli;
 
+import io.braid.cli.acls.AclsCommand;
 import io.braid.cli.backup.BackupCommand;
 import io.braid.cli.backup.RestoreCommand;
-import io.braid.cli.acls.AclsCommand;
 import io.braid.cli.brokers.BrokersCommand;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
@@ -145,8 +145,8 @@ final class BraidCommand {
         commands.put("rules", () -> RulesCommand.line(console));
         commands.put("mirror", () -> MirrorCommand.line(console));
         commands.put("backup", () -> BackupCommand.line(console));
-commands.put("restore", () -> new RestoreCommand(console));
-commands.put("produce", () -> new ProduceCommand(console));
+        commands.put("restore", () -> new RestoreCommand(console));
+        commands.put("produce", () -> new ProduceCommand(console));
         commands.put("consume", () -> new ConsumeCommand(console));
         commands.put("health", () -> new HealthCommand(console));
         commands.put("shards", () -> ShardsCommand.line(console));

@@ -1,78 +1,98 @@
 package io.braid.controller;
 
-import java.util.ArrayList;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
-import java.util.List;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
-import java.util.Optional;
 import io.braid.image.PoolImage;
 import io.braid.image.ShardImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
+
 /** Derives the first metadata of a restored cluster from the metadata of a restore point. Pure. */
 public final class RestoredMetadata {
-/** Exceeds the elections that the source can hold after the restore point, so clients never see an epoch decrease. */
-private static final int LEADER_EPOCH_GAP = 100_000;
+    /** Exceeds the elections that the source can hold after the restore point, so clients never see an epoch decrease. */
+    private static final int LEADER_EPOCH_GAP = 100_000;
 
-/** Each restore starts a new range of producer ids of this size. No cluster allocates that many by itself. */
-private static final long PRODUCER_ID_RANGE = 1L << 40;
+    /** Each restore starts a new range of producer ids of this size. No cluster allocates that many by itself. */
+    private static final long PRODUCER_ID_RANGE = 1L << 40;
 
-/** The boot id of a broker that has not started since the restore. */
-private static final String NEVER_STARTED = "restored";
+    /** The boot id of a broker that has not started since the restore. */
+    private static final String NEVER_STARTED = "restored";
 
-private RestoredMetadata() {}
+    private RestoredMetadata() {}
 
-/**
- * Places the shards on new brokers, which are fenced and in sync. Pauses mirror links, and drops the controllers and
- * the settings of individual brokers.
- *
- * @param racks the rack of each new broker by id, or "" for none
- */
-public static MetadataState of(ClusterImage source, String clusterId, SortedMap<Integer, String> racks) {
-long version = source.version() + 1;
-List<BrokerImage> brokers = new ArrayList<>();
-racks.forEach((id, rack) -> brokers.add(new BrokerImage(id, version, Uuid.ZERO_UUID, NEVER_STARTED, List.of(), List.of(),
- Optional.of(rack).filter(name -> !name.isEmpty()), MetadataVersion.supported(), true)));
+    /**
+     * Places the shards on new brokers, which are fenced and in sync. Pauses mirror links, and drops the controllers and
+     * the settings of individual brokers.
+     *
+     * @param racks the rack of each new broker by id, or "" for none
+     */
+    public static MetadataState of(ClusterImage source, String clusterId, SortedMap<Integer, String> racks) {
+        long version = source.version() + 1;
+        List<BrokerImage> brokers = new ArrayList<>();
+        racks.forEach((id, rack) -> brokers.add(new BrokerImage(
+                id,
+                version,
+                Uuid.ZERO_UUID,
+                NEVER_STARTED,
+                List.of(),
+                List.of(),
+                Optional.of(rack).filter(name -> !name.isEmpty()),
+                MetadataVersion.supported(),
+                true)));
 
-List<MetadataRecord> records = new ArrayList<>();
-records.add(new MetadataRecord.ClusterCreated(clusterId, source.metadataVersion()));
-records.add(new MetadataRecord.ControllersChanged(List.of()));
-records.add(new MetadataRecord.ProducerIdsAllocated(firstProducerId(source) + PRODUCER_ID_RANGE));
-source.brokers().forEach(old -> records.add(new MetadataRecord.BrokerUnregistered(old.id())));
-brokers.forEach(broker -> records.add(new MetadataRecord.BrokerRegistered(broker)));
-source.pools().forEach(pool -> place(source, pool, brokers, records));
-source.forEachConfig(config -> {
-if (config.type() == ClusterImage.BROKER_RESOURCE && !config.name().isEmpty()) {
-records.add(new MetadataRecord.ConfigsChanged(config.type(), config.name(), Configs.EMPTY));
-}
-});
-for (MirrorLink link : source.mirrorLinks()) {
-records.add(new MetadataRecord.MirrorLinkChanged(link.with(link.source(), link.prefixes(), link.bytesPerSecond(), true)));
-}
-return new MetadataState(source.apply(version, records), RequestTable.EMPTY);
-}
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new MetadataRecord.ClusterCreated(clusterId, source.metadataVersion()));
+        records.add(new MetadataRecord.ControllersChanged(List.of()));
+        records.add(new MetadataRecord.ProducerIdsAllocated(firstProducerId(source) + PRODUCER_ID_RANGE));
+        source.brokers().forEach(old -> records.add(new MetadataRecord.BrokerUnregistered(old.id())));
+        brokers.forEach(broker -> records.add(new MetadataRecord.BrokerRegistered(broker)));
+        source.pools().forEach(pool -> place(source, pool, brokers, records));
+        source.forEachConfig(config -> {
+            if (config.type() == ClusterImage.BROKER_RESOURCE && !config.name().isEmpty()) {
+                records.add(new MetadataRecord.ConfigsChanged(config.type(), config.name(), Configs.EMPTY));
+            }
+        });
+        for (MirrorLink link : source.mirrorLinks()) {
+            records.add(new MetadataRecord.MirrorLinkChanged(
+                    link.with(link.source(), link.prefixes(), link.bytesPerSecond(), true)));
+        }
+        return new MetadataState(source.apply(version, records), RequestTable.EMPTY);
+    }
 
-/** A pool with too few brokers keeps its target replication factor, and grows when more brokers join. */
-private static void place(ClusterImage source, PoolImage pool, List<BrokerImage> brokers, List<MetadataRecord> records) {
-int factor = Math.min(pool.wantedReplicationFactor(), brokers.size());
-records.add(new MetadataRecord.PoolChanged(pool.id(), factor, pool.wantedReplicationFactor(), pool.uncleanElection()));
-List<List<Integer>> placement = ReplicaPlacement.evenly(brokers, factor, pool.shardCount());
-for (int index = 0; index < pool.shardCount(); index++) {
-ShardImage old = source.shard(ShardImage.id(pool.id(), index)).orElseThrow();
-List<Integer> replicas = placement.get(index);
-records.add(new MetadataRecord.ShardChanged(new ShardImage(old.id(), replicas, replicas, ShardImage.NO_LEADER,
- Math.addExact(old.leaderEpoch(), LEADER_EPOCH_GAP), old.version() + 1, replicas.get(0))));
-}
-}
+    /** A pool with too few brokers keeps its target replication factor, and grows when more brokers join. */
+    private static void place(
+            ClusterImage source, PoolImage pool, List<BrokerImage> brokers, List<MetadataRecord> records) {
+        int factor = Math.min(pool.wantedReplicationFactor(), brokers.size());
+        records.add(new MetadataRecord.PoolChanged(
+                pool.id(), factor, pool.wantedReplicationFactor(), pool.uncleanElection()));
+        List<List<Integer>> placement = ReplicaPlacement.evenly(brokers, factor, pool.shardCount());
+        for (int index = 0; index < pool.shardCount(); index++) {
+            ShardImage old = source.shard(ShardImage.id(pool.id(), index)).orElseThrow();
+            List<Integer> replicas = placement.get(index);
+            records.add(new MetadataRecord.ShardChanged(new ShardImage(
+                    old.id(),
+                    replicas,
+                    replicas,
+                    ShardImage.NO_LEADER,
+                    Math.addExact(old.leaderEpoch(), LEADER_EPOCH_GAP),
+                    old.version() + 1,
+                    replicas.get(0))));
+        }
+    }
 
-/** Returns the lowest producer id that this cluster has issued. Lower ids come from the source of a restore. */
-public static long firstProducerId(ClusterImage image) {
-return image.nextProducerId() / PRODUCER_ID_RANGE * PRODUCER_ID_RANGE;
-}
+    /** Returns the lowest producer id that this cluster has issued. Lower ids come from the source of a restore. */
+    public static long firstProducerId(ClusterImage image) {
+        return image.nextProducerId() / PRODUCER_ID_RANGE * PRODUCER_ID_RANGE;
+    }
 
-/** Returns whether a restore has assigned replicas to the broker, and the broker has not registered since. */
-public static boolean awaitsFirstStart(BrokerImage broker) { return broker.bootId().equals(NEVER_STARTED); }
+    /** Returns whether a restore has assigned replicas to the broker, and the broker has not registered since. */
+    public static boolean awaitsFirstStart(BrokerImage broker) {
+        return broker.bootId().equals(NEVER_STARTED);
+    }
 }

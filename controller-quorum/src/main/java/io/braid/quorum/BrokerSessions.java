@@ -1,10 +1,10 @@
 package io.braid.quorum;
 
-import io.braid.controller.RestoredMetadata;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Fencing;
 import io.braid.controller.Proposal;
+import io.braid.controller.RestoredMetadata;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.ConnectionState;
@@ -74,10 +74,14 @@ final class BrokerSessions {
                     "its data belongs to cluster " + clusterId + ", but the controllers belong to cluster " + ours));
         }
         Optional<BrokerImage> registered = node.image().broker(command.brokerId());
-        if (clusterId.isEmpty() && registered.filter(RestoredMetadata::awaitsFirstStart).isPresent()) {
-return done(registerFailed(Errors.INCONSISTENT_CLUSTER_ID, "its directories are empty, but cluster " + ours + " was restored with replicas on it; run braid restore on this node"));
-}
-boolean same = registered.isPresent() && registered.get().incarnation().equals(command.incarnation());
+        if (clusterId.isEmpty()
+                && registered.filter(RestoredMetadata::awaitsFirstStart).isPresent()) {
+            return done(registerFailed(
+                    Errors.INCONSISTENT_CLUSTER_ID,
+                    "its directories are empty, but cluster " + ours
+                            + " was restored with replicas on it; run braid restore on this node"));
+        }
+        boolean same = registered.isPresent() && registered.get().incarnation().equals(command.incarnation());
         if (!same && liveness.connectedElsewhere(command.brokerId(), connection.id(), System.nanoTime())) {
             return done(registerFailed(
                     Errors.DUPLICATE_BROKER_REGISTRATION,

@@ -1,9 +1,9 @@
 package io.braid.controller;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
-import java.util.List;
-import java.util.Map;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
@@ -11,53 +11,65 @@ import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
 import io.braid.image.SecretSettings;
 import io.braid.image.ShardImage;
-import org.junit.jupiter.api.Test;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.Test;
 
 class RestoredMetadataTest {
-private static final Configs SETTING = Configs.of(Map.of("num.io.threads", "3"));
-private static final ClusterImage SOURCE = ClusterImage.EMPTY.apply(9, List.of(
-new MetadataRecord.ClusterCreated("old", MetadataVersion.LATEST),
-new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 2, false),
-new MetadataRecord.ShardChanged(new ShardImage(0, List.of(1, 2, 3), List.of(1), 1, 7, 8, 1, List.of(2), List.of(3))),
-new MetadataRecord.ProducerIdsAllocated(5000),
-new MetadataRecord.ConfigsChanged(ClusterImage.BROKER_RESOURCE, "", SETTING),
-new MetadataRecord.ConfigsChanged(ClusterImage.BROKER_RESOURCE, "1", SETTING),
-new MetadataRecord.MirrorLinkChanged(MirrorLink.of(new Uuid(1, 1), "link", new MirrorSource("127.0.0.1:1", new SecretSettings(Configs.EMPTY), "other"), List.of(), 0))));
+    private static final Configs SETTING = Configs.of(Map.of("num.io.threads", "3"));
+    private static final ClusterImage SOURCE = ClusterImage.EMPTY.apply(
+            9,
+            List.of(
+                    new MetadataRecord.ClusterCreated("old", MetadataVersion.LATEST),
+                    new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 2, false),
+                    new MetadataRecord.ShardChanged(
+                            new ShardImage(0, List.of(1, 2, 3), List.of(1), 1, 7, 8, 1, List.of(2), List.of(3))),
+                    new MetadataRecord.ProducerIdsAllocated(5000),
+                    new MetadataRecord.ConfigsChanged(ClusterImage.BROKER_RESOURCE, "", SETTING),
+                    new MetadataRecord.ConfigsChanged(ClusterImage.BROKER_RESOURCE, "1", SETTING),
+                    new MetadataRecord.MirrorLinkChanged(MirrorLink.of(
+                            new Uuid(1, 1),
+                            "link",
+                            new MirrorSource("127.0.0.1:1", SecretSettings.NONE, "other"),
+                            List.of(),
+                            0))));
 
-private static ClusterImage restored(ClusterImage source, Map<Integer, String> racks) { return RestoredMetadata.of(source, "new", new TreeMap<>(racks)).image(); }
+    private static ClusterImage restored(ClusterImage source, Map<Integer, String> racks) {
+        return RestoredMetadata.of(source, "new", new TreeMap<>(racks)).image();
+    }
 
-@Test
-void replicasSpanRacksAndMovesEnd() {
-ShardImage shard = restored(SOURCE, Map.of(4, "a", 5, "a", 6, "b")).shards().get(0);
-assertThat(shard.replicas()).containsExactly(4, 6).isEqualTo(shard.isr());
-assertThat(shard.moving()).isFalse();
-assertThat(shard.leaderEpoch()).isEqualTo(100_007);
-}
+    @Test
+    void replicasSpanRacksAndMovesEnd() {
+        ShardImage shard =
+                restored(SOURCE, Map.of(4, "a", 5, "a", 6, "b")).shards().get(0);
+        assertThat(shard.replicas()).containsExactly(4, 6).isEqualTo(shard.isr());
+        assertThat(shard.moving()).isFalse();
+        assertThat(shard.leaderEpoch()).isEqualTo(100_007);
+    }
 
-@Test
-void smallClusterKeepsTheTargetReplicationFactor() {
-PoolImage pool = restored(SOURCE, Map.of(1, "")).pools().get(0);
-assertThat(pool.replicationFactor()).isEqualTo(1);
-assertThat(pool.wantedReplicationFactor()).isEqualTo(2);
-}
+    @Test
+    void smallClusterKeepsTheTargetReplicationFactor() {
+        PoolImage pool = restored(SOURCE, Map.of(1, "")).pools().get(0);
+        assertThat(pool.replicationFactor()).isEqualTo(1);
+        assertThat(pool.wantedReplicationFactor()).isEqualTo(2);
+    }
 
-@Test
-void linksArePausedAndSettingsOfOldBrokersDropped() {
-ClusterImage image = restored(SOURCE, Map.of(1, ""));
-assertThat(image.mirrorLink("link").orElseThrow().paused()).isTrue();
-assertThat(image.config(ClusterImage.BROKER_RESOURCE, "")).isEqualTo(SETTING);
-assertThat(image.config(ClusterImage.BROKER_RESOURCE, "1")).isEmpty();
-}
+    @Test
+    void linksArePausedAndSettingsOfOldBrokersDropped() {
+        ClusterImage image = restored(SOURCE, Map.of(1, ""));
+        assertThat(image.mirrorLink("link").orElseThrow().paused()).isTrue();
+        assertThat(image.config(ClusterImage.BROKER_RESOURCE, "")).isEqualTo(SETTING);
+        assertThat(image.config(ClusterImage.BROKER_RESOURCE, "1")).isEmpty();
+    }
 
-@Test
-void everyRestoreStartsNewProducerIds() {
-ClusterImage first = restored(SOURCE, Map.of(1, ""));
-assertThat(RestoredMetadata.firstProducerId(SOURCE)).isZero();
-assertThat(RestoredMetadata.firstProducerId(first)).isGreaterThan(SOURCE.nextProducerId());
-assertThat(RestoredMetadata.firstProducerId(restored(first, Map.of(1, "")))).isGreaterThan(first.nextProducerId());
-}
+    @Test
+    void everyRestoreStartsNewProducerIds() {
+        ClusterImage first = restored(SOURCE, Map.of(1, ""));
+        assertThat(RestoredMetadata.firstProducerId(SOURCE)).isZero();
+        assertThat(RestoredMetadata.firstProducerId(first)).isGreaterThan(SOURCE.nextProducerId());
+        assertThat(RestoredMetadata.firstProducerId(restored(first, Map.of(1, ""))))
+                .isGreaterThan(first.nextProducerId());
+    }
 }

@@ -157,7 +157,8 @@ final class BrokerRole implements AutoCloseable {
                 CompactedTopics.following(metadata::image, topicSettings),
                 metrics.cleaner());
         this.peers = new PeerConnections(membership, group, security.cluster().options());
-        this.handlers = new NodeHandlers(config, metadata, shards, logs, topicSettings, metrics, quorum, memory, peers);
+        this.handlers = new NodeHandlers(
+                config, metadata, shards, logs, topicSettings, metrics, quorum, memory, peers, archive);
         this.listeners = new ClientListeners(config, metadata, handlers, metrics, memory);
         this.emptyTopics = new EmptyTopics(
                 config.node().nodeId(),
@@ -170,6 +171,7 @@ final class BrokerRole implements AutoCloseable {
         emptyTopics.addTo(peerHandlers);
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);
+        handlers.backups().addTo(peerHandlers);
         handlers.transactions().addTo(peerHandlers);
         handlers.queues().addTo(peerHandlers);
         this.replication = new ReplicationRole(
@@ -325,6 +327,7 @@ final class BrokerRole implements AutoCloseable {
         timers.close();
         emptyTopics.close();
         handlers.mirroring().close();
+        handlers.backups().close();
         handlers.stopWatches();
         http.ifPresent(HttpApi::close);
         listeners.close();
@@ -364,6 +367,7 @@ final class BrokerRole implements AutoCloseable {
                 .start(timers, config.log().retentionCheckIntervalMs());
         cleaner.start();
         handlers.stored().schedule(timers);
+        handlers.backups().schedule(timers);
         new ExpiredTokens(config.node().nodeId(), metadata).schedule(timers, config.values());
         if (config.topics().deleteEnabled()) {
             emptyTopics.schedule(timers);

@@ -6,6 +6,7 @@ import io.braid.broker.admin.AdminHandlers;
 import io.braid.broker.admin.InitProducerIdHandler;
 import io.braid.broker.admin.ListingQueue;
 import io.braid.broker.admin.ResponseLimits;
+import io.braid.broker.archive.backup.Backups;
 import io.braid.broker.audit.AuditedAuthorizer;
 import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.authentication.Passwords;
@@ -128,6 +129,7 @@ final class NodeHandlers implements AutoCloseable {
     private final ClientThrottle throttle;
     private final StoredLimits stored;
     private final Mirroring mirroring;
+    private final Backups backups;
     private final AuditedAuthorizer auditedAuthorizer;
 
     NodeHandlers(
@@ -139,7 +141,8 @@ final class NodeHandlers implements AutoCloseable {
             NodeMetrics metrics,
             Quorum quorum,
             DirectMemory memory,
-            PeerCalls peers)
+            PeerCalls peers,
+            ArchiveRole archive)
             throws IOException {
         clients = ClientMemory.of(config, memory);
         readers = pool("braid-reader", config.requests().readerThreads());
@@ -319,6 +322,15 @@ final class NodeHandlers implements AutoCloseable {
                 new Mirroring.Node(config, metadata, authorizer, shards, groups.coordinator(), peers, background),
                 memory.mirrorBytes());
         mirroring.addTo(builder);
+        backups = new Backups(new Backups.Node(
+                config.node().nodeId(),
+                config.remoteStorage(),
+                archive.store().map(store -> store),
+                metadata,
+                authorizer,
+                shards,
+                peers));
+        backups.addTo(builder);
         watch = new WatchHandler(metadata, authorizer, background);
         builder.vendor(
                 WatchApi.KEY,
@@ -396,6 +408,10 @@ final class NodeHandlers implements AutoCloseable {
 
     StoredLimits stored() {
         return stored;
+    }
+
+    Backups backups() {
+        return backups;
     }
 
     Mirroring mirroring() {

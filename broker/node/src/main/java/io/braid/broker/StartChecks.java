@@ -1,6 +1,5 @@
 package io.braid.broker;
 
-import java.util.Optional;
 import io.braid.broker.archive.restore.RestoreDirectories;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.NodeConfig;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,8 +55,11 @@ public final class StartChecks {
             rejectKafkaData(NodeKeys.LOG_DIRS, directory);
         }
         rejectKafkaData(QuorumKeys.METADATA_LOG_DIR, config.quorum().directory());
-Optional<Path> restoring = RestoreDirectories.unfinished(config);
-if (restoring.isPresent()) { throw new NodeStartException("the restore into " + restoring.get() + " has not finished; run braid restore again to resume it"); }
+        Optional<Path> restoring = RestoreDirectories.unfinished(config);
+        if (restoring.isPresent()) {
+            throw new NodeStartException(
+                    "the restore into " + restoring.get() + " has not finished; run braid restore again to resume it");
+        }
     }
 
     private static void rejectKafkaData(ConfigKey<?> key, Path directory) throws NodeStartException {

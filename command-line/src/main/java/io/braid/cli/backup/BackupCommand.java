@@ -1,115 +1,155 @@
 package io.braid.cli.backup;
 
+import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
-import io.braid.image.ClusterImage;
-import picocli.CommandLine;
+import io.braid.broker.operator.OperatorApis;
 import io.braid.cli.console.Console;
-import java.time.Duration;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import io.braid.image.ClusterImage;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.braid.broker.operator.OperatorApis;
-import io.braid.cli.operator.OperatorClient;
-import io.braid.cli.operator.OperatorCommand;
 import java.util.OptionalInt;
-import io.braid.broker.archive.point.RestorePoint;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code braid backup} command group. */
-@Command(name = "backup", description = "Create, list and verify restore points in the object store.", synopsisSubcommandLabel = "COMMAND", sortOptions = false)
+@Command(
+        name = "backup",
+        description = "Create, list and verify restore points in the object store.",
+        synopsisSubcommandLabel = "COMMAND",
+        sortOptions = false)
 public final class BackupCommand {
-/** The broker bounds each of its requests to the store, and a verification reads the entire archive. */
-private static final Duration MAX_WAIT = Duration.ofDays(1);
+    /** The broker bounds each of its requests to the store, and a verification reads the entire archive. */
+    private static final Duration MAX_WAIT = Duration.ofDays(1);
 
-private BackupCommand() {}
+    private BackupCommand() {}
 
-public static CommandLine line(Console console) {
-return new CommandLine(new BackupCommand()).addSubcommand(new Create(console)).addSubcommand(new ListPoints(console)).addSubcommand(new Verify(console));
-}
+    public static CommandLine line(Console console) {
+        return new CommandLine(new BackupCommand())
+                .addSubcommand(new Create(console))
+                .addSubcommand(new ListPoints(console))
+                .addSubcommand(new Verify(console));
+    }
 
-private static List<BackupResponse.Point> request(OperatorClient client, short api, String pointId) throws IOException, InterruptedException {
-return client.sendOnce(new BackupRequest(api, pointId), BackupResponse.class, MAX_WAIT).points();
-}
+    private static List<BackupResponse.Point> request(OperatorClient client, short api, String pointId)
+            throws IOException, InterruptedException {
+        return client.sendOnce(new BackupRequest(api, pointId), BackupResponse.class, MAX_WAIT)
+                .points();
+    }
 
-private static Map<String, Object> fields(BackupResponse.Point point) {
-Map<String, Object> fields = new LinkedHashMap<>(Fields.of("point", point.id(), "cluster", point.clusterId(), "time", Instant.ofEpochMilli(point.timeMs()).toString()));
-fields.putAll(point.bytes() < 0 ? Fields.of("status", "unreadable") : Fields.of("topics", point.topics(), "bytes", point.bytes()));
-return fields;
-}
+    private static Map<String, Object> fields(BackupResponse.Point point) {
+        Map<String, Object> fields = new LinkedHashMap<>(Fields.of(
+                "point",
+                point.id(),
+                "cluster",
+                point.clusterId(),
+                "time",
+                Instant.ofEpochMilli(point.timeMs()).toString()));
+        fields.putAll(
+                point.bytes() < 0
+                        ? Fields.of("status", "unreadable")
+                        : Fields.of("topics", point.topics(), "bytes", point.bytes()));
+        return fields;
+    }
 
-@Command(name = "create", description = "Create a restore point, and wait until it is complete. --timeout limits only connecting.", sortOptions = false)
-private static final class Create extends OperatorCommand {
-Create(Console console) { super(console); }
+    @Command(
+            name = "create",
+            description = "Create a restore point, and wait until it is complete. --timeout limits only connecting.",
+            sortOptions = false)
+    private static final class Create extends OperatorCommand {
+        Create(Console console) {
+            super(console);
+        }
 
-@Override
-protected int run(OperatorClient client) throws IOException, InterruptedException {
-print(fields(request(client, OperatorApis.CREATE_BACKUP, "").get(0)));
-return ExitCode.DONE;
-}
-}
+        @Override
+        protected int run(OperatorClient client) throws IOException, InterruptedException {
+            print(fields(request(client, OperatorApis.CREATE_BACKUP, "").get(0)));
+            return ExitCode.DONE;
+        }
+    }
 
-@Command(name = "list", description = "List the restore points, oldest first. With --from, no cluster is needed. --timeout limits only connecting.", sortOptions = false)
-private static final class ListPoints extends OperatorCommand {
-@Mixin
-private SourceOptions source = new SourceOptions();
+    @Command(
+            name = "list",
+            description =
+                    "List the restore points, oldest first. With --from, no cluster is needed. --timeout limits only connecting.",
+            sortOptions = false)
+    private static final class ListPoints extends OperatorCommand {
+        @Mixin
+        private SourceOptions source = new SourceOptions();
 
-ListPoints(Console console) { super(console); }
+        ListPoints(Console console) {
+            super(console);
+        }
 
-@Override
-protected OptionalInt runWithoutCluster(Console console) {
-return source.isGiven() ? OptionalInt.of(source.call(console, null, (config, points) -> show(points.list()))) : OptionalInt.empty();
-}
+        @Override
+        protected OptionalInt runWithoutCluster(Console console) {
+            return source.isGiven()
+                    ? OptionalInt.of(source.call(console, null, (config, points) -> show(points.list())))
+                    : OptionalInt.empty();
+        }
 
-@Override
-protected int run(OperatorClient client) throws IOException, InterruptedException {
-show(request(client, OperatorApis.LIST_BACKUPS, ""));
-return ExitCode.DONE;
-}
+        @Override
+        protected int run(OperatorClient client) throws IOException, InterruptedException {
+            show(request(client, OperatorApis.LIST_BACKUPS, ""));
+            return ExitCode.DONE;
+        }
 
-private void show(List<BackupResponse.Point> points) {
-points.forEach(point -> print(fields(point)));
-if (points.isEmpty() && !json()) { text("no restore points"); }
-}
-}
+        private void show(List<BackupResponse.Point> points) {
+            points.forEach(point -> print(fields(point)));
+            if (points.isEmpty() && !json()) {
+                text("no restore points");
+            }
+        }
+    }
 
-@Command(name = "verify", description = "Download and check every object of a restore point. With --from, no cluster is needed. --timeout limits only connecting.", sortOptions = false)
-private static final class Verify extends OperatorCommand {
-@Parameters(paramLabel = "POINT", arity = "0..1", description = "The restore point. Default: the newest.")
-private String pointId = "";
+    @Command(
+            name = "verify",
+            description =
+                    "Download and check every object of a restore point. With --from, no cluster is needed. --timeout limits only connecting.",
+            sortOptions = false)
+    private static final class Verify extends OperatorCommand {
+        @Parameters(paramLabel = "POINT", arity = "0..1", description = "The restore point. Default: the newest.")
+        private String pointId = "";
 
-@Mixin
-private SourceOptions source = new SourceOptions();
+        @Mixin
+        private SourceOptions source = new SourceOptions();
 
-Verify(Console console) { super(console); }
+        Verify(Console console) {
+            super(console);
+        }
 
-@Override
-protected OptionalInt runWithoutCluster(Console console) {
-if (!source.isGiven()) { return OptionalInt.empty(); }
-return OptionalInt.of(source.call(console, null, (config, points) -> {
-RestorePoint point = points.find(pointId);
-point.verify(points.store(), ClusterImage.EMPTY);
-show(point.summary());
-}));
-}
+        @Override
+        protected OptionalInt runWithoutCluster(Console console) {
+            if (!source.isGiven()) {
+                return OptionalInt.empty();
+            }
+            return OptionalInt.of(source.call(console, null, (config, points) -> {
+                RestorePoint point = points.find(pointId);
+                point.verify(points.store(), ClusterImage.EMPTY);
+                show(point.summary());
+            }));
+        }
 
-@Override
-protected int run(OperatorClient client) throws IOException, InterruptedException {
-show(request(client, OperatorApis.VERIFY_BACKUP, pointId).get(0));
-return ExitCode.DONE;
-}
+        @Override
+        protected int run(OperatorClient client) throws IOException, InterruptedException {
+            show(request(client, OperatorApis.VERIFY_BACKUP, pointId).get(0));
+            return ExitCode.DONE;
+        }
 
-private void show(BackupResponse.Point point) {
-Map<String, Object> fields = fields(point);
-fields.put("status", "intact");
-print(fields);
-}
-}
+        private void show(BackupResponse.Point point) {
+            Map<String, Object> fields = fields(point);
+            fields.put("status", "intact");
+            print(fields);
+        }
+    }
 }

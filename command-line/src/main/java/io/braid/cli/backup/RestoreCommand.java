@@ -1,82 +1,105 @@
 package io.braid.cli.backup;
 
-import java.util.concurrent.Callable;
+import io.braid.broker.archive.point.RestorePoints;
+import io.braid.broker.archive.restore.NodeRestore;
+import io.braid.broker.archive.restore.RestorePlan;
+import io.braid.broker.archive.store.ObjectStores;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
+import io.braid.log.store.ObjectStore;
 import java.io.IOException;
 import java.util.Locale;
-import io.braid.broker.config.NodeConfig;
-import io.braid.broker.archive.restore.NodeRestore;
-import io.braid.log.store.ObjectStore;
-import io.braid.broker.archive.store.ObjectStores;
-import io.braid.broker.config.RemoteStorageKeys;
-import io.braid.broker.archive.restore.RestorePlan;
-import io.braid.broker.archive.point.RestorePoints;
 import java.util.SortedMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-@Command(name = "restore", description = "Fill the empty directories of a stopped node from a restore point. Run it on every node of the new cluster, and then start the nodes. Run it again to resume.", sortOptions = false)
+@Command(
+        name = "restore",
+        description =
+                "Fill the empty directories of a stopped node from a restore point. Run it on every node of the new cluster, and then start the nodes. Run it again to resume.",
+        sortOptions = false)
 public final class RestoreCommand implements Callable<Integer> {
-private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-@Mixin
-private SourceOptions source = new SourceOptions();
+    @Mixin
+    private SourceOptions source = new SourceOptions();
 
-@Option(names = "--data", paramLabel = "DIR", description = "The data directory, as for braid start.")
-private String data;
+    @Option(names = "--data", paramLabel = "DIR", description = "The data directory, as for braid start.")
+    private String data;
 
-@Option(names = "--point", paramLabel = "POINT", description = "The restore point. Default: the newest when the first node is restored.")
-private String point = "";
+    @Option(
+            names = "--point",
+            paramLabel = "POINT",
+            description = "The restore point. Default: the newest when the first node is restored.")
+    private String point = "";
 
-@Option(names = "--cluster-id", paramLabel = "NAME", description = "An unused id for the new cluster, the same on all nodes. Optional for a standalone node.")
-private String clusterId = "";
+    @Option(
+            names = "--cluster-id",
+            paramLabel = "NAME",
+            description = "An unused id for the new cluster, the same on all nodes. Optional for a standalone node.")
+    private String clusterId = "";
 
-@Option(names = "--brokers", paramLabel = "ID[:RACK],...", description = "The node ids of all new brokers, the same on all nodes. Optional for a standalone node.")
-private String brokers;
+    @Option(
+            names = "--brokers",
+            paramLabel = "ID[:RACK],...",
+            description = "The node ids of all new brokers, the same on all nodes. Optional for a standalone node.")
+    private String brokers;
 
-private final Console console;
-private long reportedNs = System.nanoTime(); // guarded by this
+    private final Console console;
+    private long reportedNs = System.nanoTime(); // guarded by this
 
-public RestoreCommand(Console console) { this.console = console; }
+    public RestoreCommand(Console console) {
+        this.console = console;
+    }
 
-@Override
-public Integer call() {
-SourceOptions.checkClusterId("--cluster-id", clusterId);
-return source.call(console, data, this::restore);
-}
+    @Override
+    public Integer call() {
+        SourceOptions.checkClusterId("--cluster-id", clusterId);
+        return source.call(console, data, this::restore);
+    }
 
-private void restore(NodeConfig config, RestorePoints points) throws IOException {
-if (!config.remoteStorage().enabled()) {
-throw CliException.usage("the new cluster needs an object store; set " + RemoteStorageKeys.URL + " in the node's configuration, which may equal --from");
-}
-SortedMap<Integer, String> racks = brokers(config);
-try (ObjectStore target = ObjectStores.open(config.remoteStorage())) {
-RestorePlan plan = new NodeRestore(config, points, target, this::report).run(point, clusterId, racks);
-console.line("restored node=" + config.node().nodeId() + " cluster=" + plan.clusterId() + " point=" + plan.point().name());
-}
-}
+    private void restore(NodeConfig config, RestorePoints points) throws IOException {
+        if (!config.remoteStorage().enabled()) {
+            throw CliException.usage("the new cluster needs an object store; set " + RemoteStorageKeys.URL
+                    + " in the node's configuration, which may equal --from");
+        }
+        SortedMap<Integer, String> racks = brokers(config);
+        try (ObjectStore target = ObjectStores.open(config.remoteStorage())) {
+            RestorePlan plan = new NodeRestore(config, points, target, this::report).run(point, clusterId, racks);
+            console.line("restored node=" + config.node().nodeId() + " cluster=" + plan.clusterId() + " point="
+                    + plan.point().name());
+        }
+    }
 
-private SortedMap<Integer, String> brokers(NodeConfig config) {
-int nodeId = config.node().nodeId();
-if (!config.quorum().voters().isEmpty() && (brokers == null || clusterId.isEmpty())) {
-throw CliException.usage("this node is part of a cluster; specify the same --cluster-id and --brokers on all nodes");
-}
-SortedMap<Integer, String> racks;
-try { racks = RestorePlan.parseBrokers(brokers == null ? Integer.toString(nodeId) : brokers); } catch (IllegalArgumentException e) { throw CliException.usage(e.getMessage()); }
-if (racks.containsKey(nodeId) != config.node().isBroker()) {
-throw CliException.usage("node.id=" + nodeId + (config.node().isBroker() ? " is a broker; add it to" : " is not a broker; remove it from") + " --brokers");
-}
-return racks;
-}
+    private SortedMap<Integer, String> brokers(NodeConfig config) {
+        int nodeId = config.node().nodeId();
+        if (!config.quorum().voters().isEmpty() && (brokers == null || clusterId.isEmpty())) {
+            throw CliException.usage(
+                    "this node is part of a cluster; specify the same --cluster-id and --brokers on all nodes");
+        }
+        SortedMap<Integer, String> racks;
+        try {
+            racks = RestorePlan.parseBrokers(brokers == null ? Integer.toString(nodeId) : brokers);
+        } catch (IllegalArgumentException e) {
+            throw CliException.usage(e.getMessage());
+        }
+        if (racks.containsKey(nodeId) != config.node().isBroker()) {
+            throw CliException.usage("node.id=" + nodeId
+                    + (config.node().isBroker() ? " is a broker; add it to" : " is not a broker; remove it from")
+                    + " --brokers");
+        }
+        return racks;
+    }
 
-private synchronized void report(long doneBytes, long totalBytes) {
-if (System.nanoTime() - reportedNs >= PROGRESS_INTERVAL_NS) {
-reportedNs = System.nanoTime();
-console.err().printf(Locale.ROOT, "restored %,d of %,d MiB%n", doneBytes >> 20, totalBytes >> 20);
-}
-}
+    private synchronized void report(long doneBytes, long totalBytes) {
+        if (System.nanoTime() - reportedNs >= PROGRESS_INTERVAL_NS) {
+            reportedNs = System.nanoTime();
+            console.err().printf(Locale.ROOT, "restored %,d of %,d MiB%n", doneBytes >> 20, totalBytes >> 20);
+        }
+    }
 }

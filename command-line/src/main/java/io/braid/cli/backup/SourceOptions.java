@@ -1,66 +1,90 @@
 package io.braid.cli.backup;
 
+import io.braid.broker.archive.point.RestorePoints;
+import io.braid.broker.archive.store.ObjectStores;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.StoreUrl;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
-import java.nio.file.FileSystemException;
+import io.braid.cli.node.NodeProcess;
+import io.braid.cli.node.StartArguments;
+import io.braid.log.store.ObjectStore;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import io.braid.broker.config.NodeConfig;
-import io.braid.log.store.ObjectStore;
-import io.braid.broker.archive.store.ObjectStores;
-import java.nio.file.Path;
-import io.braid.broker.archive.point.RestorePoints;
-import io.braid.cli.node.StartArguments;
-import io.braid.broker.config.StoreUrl;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import io.braid.cli.node.NodeProcess;
 
 /** The options that name a store with restore points; a picocli mixin. */
 final class SourceOptions {
-@Option(names = "--from", paramLabel = "URL", description = "Read this object store directly: the remote.storage.url of the cluster that made the backup.")
-private String url;
+    @Option(
+            names = "--from",
+            paramLabel = "URL",
+            description =
+                    "Read this object store directly: the remote.storage.url of the cluster that made the backup.")
+    private String url;
 
-@Option(names = "--source-cluster", paramLabel = "ID", description = "Consider only this cluster's restore points, which avoids listing the entire store.")
-private String cluster = "";
+    @Option(
+            names = "--source-cluster",
+            paramLabel = "ID",
+            description = "Consider only this cluster's restore points, which avoids listing the entire store.")
+    private String cluster = "";
 
-@Option(names = "--config", paramLabel = "FILE", description = "A node's properties file, as for braid start. Its remote.storage.s3 keys also apply to --from.")
-private Path file;
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description =
+                    "A node's properties file, as for braid start. Its remote.storage.s3 keys also apply to --from.")
+    private Path file;
 
-@Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set a configuration key, overriding the file.")
-private Map<String, String> settings = new LinkedHashMap<>();
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set a configuration key, overriding the file.")
+    private Map<String, String> settings = new LinkedHashMap<>();
 
-/** Work on the store. */
-interface Work { void run(NodeConfig config, RestorePoints points) throws IOException; }
+    /** Work on the store. */
+    interface Work {
+        void run(NodeConfig config, RestorePoints points) throws IOException;
+    }
 
-boolean isGiven() { return url != null || file != null || !cluster.isEmpty() || !settings.isEmpty(); }
+    boolean isGiven() {
+        return url != null || file != null || !cluster.isEmpty() || !settings.isEmpty();
+    }
 
-/**
- * Opens the store, runs the work and returns the exit code.
- *
- * @param data the node's data directory, or null
- */
-int call(Console console, String data, Work work) {
-StoreUrl from = url();
-checkClusterId("--source-cluster", cluster);
-NodeConfig config = NodeProcess.config(console, new StartArguments(file, settings, data));
-if (config == null) { return ExitCode.USAGE; }
-try (ObjectStore store = ObjectStores.open(config.remoteStorage(), from)) {
-work.run(config, new RestorePoints(store, cluster));
-return ExitCode.DONE;
-} catch (IOException e) { throw CliException.failed(e instanceof FileSystemException ? e.toString() : e.getMessage(), e); }
-}
+    /**
+     * Opens the store, runs the work and returns the exit code.
+     *
+     * @param data the node's data directory, or null
+     */
+    int call(Console console, String data, Work work) {
+        StoreUrl from = url();
+        checkClusterId("--source-cluster", cluster);
+        NodeConfig config = NodeProcess.config(console, new StartArguments(file, settings, data));
+        if (config == null) {
+            return ExitCode.USAGE;
+        }
+        try (ObjectStore store = ObjectStores.open(config.remoteStorage(), from)) {
+            work.run(config, new RestorePoints(store, cluster));
+            return ExitCode.DONE;
+        } catch (IOException e) {
+            throw CliException.failed(e instanceof FileSystemException ? e.toString() : e.getMessage(), e);
+        }
+    }
 
-private StoreUrl url() {
-if (url == null) { throw CliException.usage("specify --from with the remote.storage.url of the cluster that made the backup"); }
-try { return StoreUrl.parse(url); } catch (IllegalArgumentException e) { throw CliException.usage("--from " + e.getMessage()); }
-}
+    private StoreUrl url() {
+        if (url == null) {
+            throw CliException.usage("specify --from with the remote.storage.url of the cluster that made the backup");
+        }
+        try {
+            return StoreUrl.parse(url);
+        } catch (IllegalArgumentException e) {
+            throw CliException.usage("--from " + e.getMessage());
+        }
+    }
 
-static void checkClusterId(String option, String id) {
-if (!id.matches("[\\w-]{0,64}")) { throw CliException.usage(option + " " + id + " is invalid; use up to 64 letters, digits, '-' and '_'"); }
-}
+    static void checkClusterId(String option, String id) {
+        if (!id.matches("[\\w-]{0,64}")) {
+            throw CliException.usage(option + " " + id + " is invalid; use up to 64 letters, digits, '-' and '_'");
+        }
+    }
 }

@@ -266,11 +266,12 @@ public final class OperatorClient implements AutoCloseable {
     }
 
     /** Like {@link #send}, for a long operation that is not repeated on another broker. */
-public <T extends OperatorResponse> T sendOnce(ApiMessage request, Class<T> type, Duration limit) throws IOException, InterruptedException {
-return checked(type.cast(await(current.send(request.apiKey(), VERSION, request, limit), limit)));
-}
+    public <T extends OperatorResponse> T sendOnce(ApiMessage request, Class<T> type, Duration limit)
+            throws IOException, InterruptedException {
+        return checked(type.cast(await(current.send(request.apiKey(), VERSION, request, limit), limit)));
+    }
 
-/**
+    /**
      * Submits a command to the controller.
      *
      * @throws IOException with a one-line message if the entire command is rejected

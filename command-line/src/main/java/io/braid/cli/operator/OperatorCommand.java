@@ -1,6 +1,5 @@
 package io.braid.cli.operator;
 
-import java.util.OptionalInt;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
@@ -29,11 +29,13 @@ public abstract class OperatorCommand implements Callable<Integer> {
     public final Integer call() throws InterruptedException {
         check();
         OptionalInt code = runWithoutCluster(console);
-return code.isPresent() ? code.getAsInt() : options.call(console, this::run);
-}
+        return code.isPresent() ? code.getAsInt() : options.call(console, this::run);
+    }
 
-/** Runs the command and returns its exit code, if its options need no connection. */
-protected OptionalInt runWithoutCluster(Console console) { return OptionalInt.empty(); }
+    /** Runs the command and returns its exit code, if its options need no connection. */
+    protected OptionalInt runWithoutCluster(Console console) {
+        return OptionalInt.empty();
+    }
 
     /** Validates the options before connecting. Throws a {@link CliException} if they are invalid. */
     protected void check() {}

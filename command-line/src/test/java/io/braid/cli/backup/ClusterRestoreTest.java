@@ -1,152 +1,184 @@
 package io.braid.cli.backup;
 
-import org.apache.kafka.clients.consumer.AcknowledgeType;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeEach;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import java.time.Duration;
-import java.nio.file.Files;
+import static io.braid.cli.backup.BackupSupport.WAIT;
+import static io.braid.cli.backup.BackupSupport.braid;
+import static io.braid.cli.backup.BackupSupport.read;
+import static io.braid.cli.backup.BackupSupport.record;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.archive.point.Parallel;
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestNode;
 import java.io.IOException;
-import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import io.braid.broker.archive.point.Parallel;
-import java.nio.file.Path;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.braid.broker.node.TestCluster;
-import io.braid.broker.node.TestNode;
-import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static io.braid.cli.backup.BackupSupport.WAIT;
-import static io.braid.cli.backup.BackupSupport.braid;
-import static io.braid.cli.backup.BackupSupport.failure;
-import static io.braid.cli.backup.BackupSupport.read;
-import static io.braid.cli.backup.BackupSupport.record;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a busy cluster, and restores it with other sizes. */
 @Timeout(300)
 class ClusterRestoreTest {
-private static final int PARTITIONS = 3;
-private static final TopicPartition FIRST = new TopicPartition("t", 0);
+    private static final int PARTITIONS = 3;
+    private static final TopicPartition FIRST = new TopicPartition("t", 0);
 
-@TempDir
-Path dir;
+    @TempDir
+    Path dir;
 
-private Path store;
+    private Path store;
 
-@BeforeEach
-void createStore() throws IOException { store = Files.createDirectory(dir.resolve("store")); }
+    @BeforeEach
+    void createStore() throws IOException {
+        store = Files.createDirectory(dir.resolve("store"));
+    }
 
-@Test
-void transactionsAndTheirOffsetsAreAtomic() throws Exception {
-Map<String, Integer> committedBefore = new LinkedHashMap<>();
-NavigableMap<Long, String> original;
-try (var source = TestCluster.inThisJvm(dir.resolve("source"), 2, BackupSupport.settings(store))) {
-source.createTopic("t", PARTITIONS, Map.of("min.insync.replicas", "2"));
-AtomicInteger committed = new AtomicInteger();
-AtomicBoolean stop = new AtomicBoolean();
-var load = CompletableFuture.runAsync(() -> transact(source.node(1), committed, stop), Parallel::start);
-try {
-for (int i = 0; i < Integer.getInteger("braid.backup.points", 2); i++) {
-int count = committed.get() + 10;
-WAIT.until(() -> committed.get() >= count);
-committedBefore.put(BackupSupport.create(source.node(1 + i % 2)), count);
-}
-} finally { stop.set(true); }
-load.get();
-original = read(source.node(1), "t", 0);
-}
+    @Test
+    void transactionsAndTheirOffsetsAreAtomic() throws Exception {
+        Map<String, Integer> committedBefore = new LinkedHashMap<>();
+        NavigableMap<Long, String> original;
+        try (var source = TestCluster.inThisJvm(dir.resolve("source"), 2, BackupSupport.settings(store))) {
+            source.createTopic("t", PARTITIONS, Map.of("min.insync.replicas", "2"));
+            AtomicInteger committed = new AtomicInteger();
+            AtomicBoolean stop = new AtomicBoolean();
+            var load = CompletableFuture.runAsync(() -> transact(source.node(1), committed, stop), Parallel::start);
+            try {
+                for (int i = 0; i < Integer.getInteger("braid.backup.points", 2); i++) {
+                    int count = committed.get() + 10;
+                    WAIT.until(() -> committed.get() >= count);
+                    committedBefore.put(BackupSupport.create(source.node(1 + i % 2)), count);
+                }
+            } finally {
+                stop.set(true);
+            }
+            load.get();
+            original = read(source.node(1), "t", 0);
+        }
 
-int nodes = 3;
-for (var point : committedBefore.entrySet()) {
-try (var restored = restore(point.getKey(), nodes)) {
-NavigableMap<Long, String> first = read(restored.node(1), "t", 0);
-assertThat(first).hasSizeGreaterThanOrEqualTo(point.getValue()).isEqualTo(original.headMap(first.lastKey(), true));
-for (int partition = 1; partition < PARTITIONS; partition++) { assertThat(read(restored.node(1), "t", partition).values()).containsExactlyElementsOf(first.values()); }
-try (var consumer = restored.node(1).consumer("group.id", "g")) { assertThat(consumer.committed(Set.of(FIRST)).get(FIRST).offset()).isEqualTo(first.size()); }
-restored.awaitInSync("t", Math.min(nodes, 2));
-}
-nodes = 1;
-}
-}
+        int nodes = 3;
+        for (var point : committedBefore.entrySet()) {
+            try (var restored = restore(point.getKey(), nodes)) {
+                NavigableMap<Long, String> first = read(restored.node(1), "t", 0);
+                assertThat(first)
+                        .hasSizeGreaterThanOrEqualTo(point.getValue())
+                        .isEqualTo(original.headMap(first.lastKey(), true));
+                for (int partition = 1; partition < PARTITIONS; partition++) {
+                    assertThat(read(restored.node(1), "t", partition).values())
+                            .containsExactlyElementsOf(first.values());
+                }
+                try (var consumer = restored.node(1).consumer("group.id", "g")) {
+                    assertThat(consumer.committed(Set.of(FIRST)).get(FIRST).offset())
+                            .isEqualTo(first.size());
+                }
+                restored.awaitInSync("t", Math.min(nodes, 2));
+            }
+            nodes = 1;
+        }
+    }
 
-/** Writes each number to every partition, and commits it as an offset. */
-@SuppressWarnings("removal")
-private static void transact(TestNode node, AtomicInteger committed, AtomicBoolean stop) {
-try (var producer = node.producer("transactional.id", "load", "linger.ms", "0")) {
-producer.initTransactions();
-for (int number = 1; !stop.get(); number++) {
-producer.beginTransaction();
-for (int partition = 0; partition < PARTITIONS; partition++) { producer.send(record("t", partition, number)); }
-producer.sendOffsetsToTransaction(Map.of(FIRST, new OffsetAndMetadata(number)), new ConsumerGroupMetadata("g"));
-producer.commitTransaction();
-committed.set(number);
-}
-}
-}
+    /** Writes each number to every partition, and commits it as an offset. */
+    @SuppressWarnings("removal")
+    private static void transact(TestNode node, AtomicInteger committed, AtomicBoolean stop) {
+        try (var producer = node.producer("transactional.id", "load", "linger.ms", "0")) {
+            producer.initTransactions();
+            for (int number = 1; !stop.get(); number++) {
+                producer.beginTransaction();
+                for (int partition = 0; partition < PARTITIONS; partition++) {
+                    producer.send(record("t", partition, number));
+                }
+                producer.sendOffsetsToTransaction(
+                        Map.of(FIRST, new OffsetAndMetadata(number)), new ConsumerGroupMetadata("g"));
+                producer.commitTransaction();
+                committed.set(number);
+            }
+        }
+    }
 
-@Test
-@Tag("manual")
-void everyRejectedJobBecomesOneDeadLetter() throws Exception {
-List<String> jobs = IntStream.range(0, 600).mapToObj(Integer::toString).toList();
-List<String> points = new ArrayList<>();
-try (var source = TestCluster.inThisJvm(dir.resolve("source"), 2, BackupSupport.settings(store)); var producer = source.node(1).producer("batch.size", "0")) {
-source.createTopic("jobs", PARTITIONS, Map.of());
-source.createTopic("dlq.jobs", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
-braid(source.node(1), "queues configure workers --config share.auto.offset.reset=earliest --config errors.deadletterqueue.topic.name=dlq.jobs --config errors.deadletterqueue.copy.record.enable=true");
-jobs.forEach(job -> producer.send(record("jobs", Integer.parseInt(job) % PARTITIONS, job)));
-producer.flush();
-AtomicInteger rejected = new AtomicInteger();
-var load = CompletableFuture.runAsync(() -> reject(source.node(1), 1, count -> rejected.addAndGet(count) >= jobs.size()), Parallel::start);
-for (int count : List.of(20, 100, 200)) {
-WAIT.until(() -> rejected.get() >= count);
-points.add(BackupSupport.create(source.node(2)));
-}
-load.get();
-}
-for (String point : points) {
-try (var restored = restore(point, 1)) {
-TestNode node = restored.node(1);
-reject(node, jobs.size(), count -> count == 0 && read(node, "dlq.jobs", 0).values().containsAll(jobs));
-assertThat(read(node, "dlq.jobs", 0).values()).containsExactlyInAnyOrderElementsOf(jobs);
-}
-}
-}
+    @Test
+    @Tag("manual")
+    void everyRejectedJobBecomesOneDeadLetter() throws Exception {
+        List<String> jobs = IntStream.range(0, 600).mapToObj(Integer::toString).toList();
+        List<String> points = new ArrayList<>();
+        try (var source = TestCluster.inThisJvm(dir.resolve("source"), 2, BackupSupport.settings(store));
+                var producer = source.node(1).producer("batch.size", "0")) {
+            source.createTopic("jobs", PARTITIONS, Map.of());
+            source.createTopic("dlq.jobs", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
+            braid(
+                    source.node(1),
+                    "queues configure workers --config share.auto.offset.reset=earliest --config errors.deadletterqueue.topic.name=dlq.jobs --config errors.deadletterqueue.copy.record.enable=true");
+            jobs.forEach(job -> producer.send(record("jobs", Integer.parseInt(job) % PARTITIONS, job)));
+            producer.flush();
+            AtomicInteger rejected = new AtomicInteger();
+            var load = CompletableFuture.runAsync(
+                    () -> reject(source.node(1), 1, count -> rejected.addAndGet(count) >= jobs.size()),
+                    Parallel::start);
+            for (int count : List.of(20, 100, 200)) {
+                WAIT.until(() -> rejected.get() >= count);
+                points.add(BackupSupport.create(source.node(2)));
+            }
+            load.get();
+        }
+        for (String point : points) {
+            try (var restored = restore(point, 1)) {
+                TestNode node = restored.node(1);
+                reject(
+                        node,
+                        jobs.size(),
+                        count ->
+                                count == 0 && read(node, "dlq.jobs", 0).values().containsAll(jobs));
+                assertThat(read(node, "dlq.jobs", 0).values()).containsExactlyInAnyOrderElementsOf(jobs);
+            }
+        }
+    }
 
-private static void reject(TestNode node, int perPoll, IntPredicate done) {
-Map<String, Object> config = Map.of("bootstrap.servers", node.bootstrap(), "group.id", "workers", "share.acknowledgement.mode", "explicit", "fetch.max.wait.ms", 20, "max.poll.records", perPoll);
-try (var worker = new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-WAIT.pollInterval(Duration.ofMillis(1)).until(() -> {
-var records = worker.poll(Duration.ofMillis(200));
-records.forEach(record -> worker.acknowledge(record, AcknowledgeType.REJECT));
-return done.test(records.count());
-});
-}
-}
+    private static void reject(TestNode node, int perPoll, IntPredicate done) {
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                node.bootstrap(),
+                "group.id",
+                "workers",
+                "share.acknowledgement.mode",
+                "explicit",
+                "fetch.max.wait.ms",
+                20,
+                "max.poll.records",
+                perPoll);
+        try (var worker = new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            WAIT.pollInterval(Duration.ofMillis(1)).until(() -> {
+                var records = worker.poll(Duration.ofMillis(200));
+                records.forEach(record -> worker.acknowledge(record, AcknowledgeType.REJECT));
+                return done.test(records.count());
+            });
+        }
+    }
 
-private TestCluster<TestNode> restore(String point, int nodes) throws Exception {
-String brokers = IntStream.rangeClosed(1, nodes).mapToObj(Integer::toString).collect(Collectors.joining(","));
-for (int id = 1; id <= nodes; id++) {
-braid(BackupSupport.restore(store, store, dir.resolve(point).resolve("node-" + id)) + " --set node.id=" + id + " --point " + point + " --cluster-id at-" + point + " --brokers " + brokers);
-}
-return TestCluster.inThisJvm(dir.resolve(point), nodes, BackupSupport.settings(store));
-}
+    private TestCluster<TestNode> restore(String point, int nodes) throws Exception {
+        String brokers =
+                IntStream.rangeClosed(1, nodes).mapToObj(Integer::toString).collect(Collectors.joining(","));
+        for (int id = 1; id <= nodes; id++) {
+            braid(BackupSupport.restore(store, store, dir.resolve(point).resolve("node-" + id)) + " --set node.id=" + id
+                    + " --point " + point + " --cluster-id at-" + point + " --brokers " + brokers);
+        }
+        return TestCluster.inThisJvm(dir.resolve(point), nodes, BackupSupport.settings(store));
+    }
 }

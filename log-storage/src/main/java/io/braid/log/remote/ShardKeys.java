@@ -22,7 +22,12 @@ public record ShardKeys(String clusterId, int shard) {
 
     /** Returns the key of an empty object that protects a catalog and its segments from deletion. */
     public String pin(String owner, ObjectName catalog) {
-        return prefix() + PINS + owner + "/" + catalog;
+        return pins() + owner + "/" + catalog;
+    }
+
+    /** Returns the prefix of all pins. */
+    public String pins() {
+        return prefix() + PINS;
     }
 
     /** Returns the name in the key of a segment or catalog, or empty for any other key. */

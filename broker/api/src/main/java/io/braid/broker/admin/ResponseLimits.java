@@ -69,7 +69,8 @@ public final class ResponseLimits {
             FeedApis.RULES,
             OperatorApis.LIST_QUEUES,
             OperatorApis.DESCRIBE_QUEUES,
-            OperatorApis.REDRIVE_QUEUES, OperatorApis.LIST_BACKUPS,
+            OperatorApis.REDRIVE_QUEUES,
+            OperatorApis.LIST_BACKUPS,
             PageApis.TOPIC_SUMS,
             PageApis.ACLS,
             PageApis.QUOTAS);

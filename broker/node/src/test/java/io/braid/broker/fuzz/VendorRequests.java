@@ -30,9 +30,9 @@ final class VendorRequests {
             Map.entry(OperatorApis.LIST_QUEUES, "string:prefix string:after varint:count"),
             Map.entry(OperatorApis.DESCRIBE_QUEUES, "string:group string:topic varint:count"),
             Map.entry(OperatorApis.CREATE_BACKUP, "string:after"),
-Map.entry(OperatorApis.LIST_BACKUPS, "string:after"),
-Map.entry(OperatorApis.VERIFY_BACKUP, "string:after"),
-Map.entry(OperatorApis.REDRIVE_QUEUES, "string:group string:topic"),
+            Map.entry(OperatorApis.LIST_BACKUPS, "string:after"),
+            Map.entry(OperatorApis.VERIFY_BACKUP, "string:after"),
+            Map.entry(OperatorApis.REDRIVE_QUEUES, "string:group string:topic"),
             Map.entry(OperatorApis.DESCRIBE_MIRRORS, "string:prefix varint:from varint:count"),
             Map.entry(OperatorApis.MIRROR_TOPICS, "string:link string:prefix boolean:prefixed string:after"),
             // The operator never sends this request, because the node would connect to a generated address.

@@ -1,6 +1,5 @@
 package io.braid.broker.node;
 
-import io.braid.broker.operator.BackupRequest;
 import static io.braid.broker.node.AccessRow.allTopics;
 import static io.braid.broker.node.AccessRow.cluster;
 import static io.braid.broker.node.AccessRow.group;
@@ -26,6 +25,7 @@ import io.braid.broker.group.streams.StreamsRequests;
 import io.braid.broker.node.AccessRow.Names;
 import io.braid.broker.node.AccessRow.Permission;
 import io.braid.broker.operator.AlterMirrorRequest;
+import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.operator.DescribeQueuesRequest;
@@ -660,9 +660,9 @@ final class AccessRows {
                 names -> new MirrorTopicsRequest("none", TopicScope.ALL, ""),
                 cluster(DESCRIBE));
         add(OperatorApis.CREATE_BACKUP, names -> new BackupRequest(OperatorApis.CREATE_BACKUP, ""), cluster(ALTER));
-add(OperatorApis.LIST_BACKUPS, names -> new BackupRequest(OperatorApis.LIST_BACKUPS, ""), cluster(DESCRIBE));
-add(OperatorApis.VERIFY_BACKUP, names -> new BackupRequest(OperatorApis.VERIFY_BACKUP, ""), cluster(ALTER));
-add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
+        add(OperatorApis.LIST_BACKUPS, names -> new BackupRequest(OperatorApis.LIST_BACKUPS, ""), cluster(DESCRIBE));
+        add(OperatorApis.VERIFY_BACKUP, names -> new BackupRequest(OperatorApis.VERIFY_BACKUP, ""), cluster(ALTER));
+        add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
         add(
                 OperatorApis.SUBMIT_COMMAND,

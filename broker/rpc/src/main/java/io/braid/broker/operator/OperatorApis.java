@@ -1,10 +1,10 @@
 package io.braid.broker.operator;
 
-import java.util.List;
 import io.braid.protocol.ApiCatalog;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.quorum.message.VendorApis;
+import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs that operator tools can send to any broker. */
@@ -19,9 +19,9 @@ public final class OperatorApis {
     public static final short LIST_QUEUES = 10_091;
     public static final short DESCRIBE_QUEUES = 10_092;
     public static final short REDRIVE_QUEUES = 10_093;
-public static final short CREATE_BACKUP = 10_100;
-public static final short LIST_BACKUPS = 10_101;
-public static final short VERIFY_BACKUP = 10_102;
+    public static final short CREATE_BACKUP = 10_100;
+    public static final short LIST_BACKUPS = 10_101;
+    public static final short VERIFY_BACKUP = 10_102;
 
     /** The same API as on the controller listener, restricted to operator commands. The broker forwards it. */
     public static final short SUBMIT_COMMAND = VendorApis.SUBMIT_COMMAND;
@@ -73,10 +73,28 @@ public static final short VERIFY_BACKUP = 10_102;
                         DescribeQueuesResponse::new,
                         "DescribeQueues")
                 .vendor(REDRIVE_QUEUES, v0, v0, RedriveQueuesRequest::new, RedriveQueuesResponse::new, "RedriveQueues")
-                .vendor(CREATE_BACKUP, v0, v0, () -> new BackupRequest(CREATE_BACKUP, ""), () -> new BackupResponse(CREATE_BACKUP, List.of()), "CreateBackup")
-.vendor(LIST_BACKUPS, v0, v0, () -> new BackupRequest(LIST_BACKUPS, ""), () -> new BackupResponse(LIST_BACKUPS, List.of()), "ListBackups")
-.vendor(VERIFY_BACKUP, v0, v0, () -> new BackupRequest(VERIFY_BACKUP, ""), () -> new BackupResponse(VERIFY_BACKUP, List.of()), "VerifyBackup")
-.vendor(SUBMIT_COMMAND, v0, v0, SubmitCommandRequest::new, SubmitCommandResponse::new, "SubmitCommand")
+                .vendor(
+                        CREATE_BACKUP,
+                        v0,
+                        v0,
+                        () -> new BackupRequest(CREATE_BACKUP, ""),
+                        () -> new BackupResponse(CREATE_BACKUP, List.of()),
+                        "CreateBackup")
+                .vendor(
+                        LIST_BACKUPS,
+                        v0,
+                        v0,
+                        () -> new BackupRequest(LIST_BACKUPS, ""),
+                        () -> new BackupResponse(LIST_BACKUPS, List.of()),
+                        "ListBackups")
+                .vendor(
+                        VERIFY_BACKUP,
+                        v0,
+                        v0,
+                        () -> new BackupRequest(VERIFY_BACKUP, ""),
+                        () -> new BackupResponse(VERIFY_BACKUP, List.of()),
+                        "VerifyBackup")
+                .vendor(SUBMIT_COMMAND, v0, v0, SubmitCommandRequest::new, SubmitCommandResponse::new, "SubmitCommand")
                 .build();
     }
 }

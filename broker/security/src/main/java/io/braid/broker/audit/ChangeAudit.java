@@ -40,7 +40,8 @@ public final class ChangeAudit implements RequestHandler {
             ApiKeys.UNREGISTER_BROKER.id,
             OperatorApis.SUBMIT_COMMAND,
             OperatorApis.ALTER_MIRROR,
-            OperatorApis.REDRIVE_QUEUES, OperatorApis.CREATE_BACKUP,
+            OperatorApis.REDRIVE_QUEUES,
+            OperatorApis.CREATE_BACKUP,
             PageApis.DELETE_TOPICS);
 
     private final RequestHandler next;

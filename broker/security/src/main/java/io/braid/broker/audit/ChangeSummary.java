@@ -1,7 +1,7 @@
 package io.braid.broker.audit;
 
-import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.AlterMirrorRequest;
+import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.OperatorResponse;
 import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.controller.CommandCodec;

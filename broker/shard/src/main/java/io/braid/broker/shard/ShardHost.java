@@ -132,9 +132,11 @@ final class ShardHost implements TransactionParticipant.Host {
         return log;
     }
 
-    ShardReplica replica() { return replica; }
+    ShardReplica replica() {
+        return replica;
+    }
 
-RowReads rowReads() {
+    RowReads rowReads() {
         return rowReads;
     }
 

@@ -1,50 +1,72 @@
 package io.braid.broker.archive.backup;
 
-import org.apache.kafka.common.acl.AclOperation;
+import io.braid.broker.access.Caller;
+import io.braid.broker.archive.point.PointId;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
-import io.braid.broker.access.Caller;
-import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.protocol.Errors;
-import java.util.concurrent.Executor;
+import io.braid.controller.MetadataVersion;
 import java.io.IOException;
 import java.util.List;
-import io.braid.controller.MetadataVersion;
-import io.braid.broker.archive.point.PointId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import io.braid.broker.handler.RespondingHandler;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
 /** Handles CreateBackup, ListBackups or VerifyBackup, on a thread that may wait for the store. */
-record BackupHandler(Backups.Node node, AclOperation permission, Executor thread, Operation operation) implements RespondingHandler<BackupRequest, BackupResponse> {
-/** The blocking work of one API. */
-interface Operation { List<BackupResponse.Point> run(String pointId) throws IOException, InterruptedException; }
+record BackupHandler(Backups.Node node, AclOperation permission, Executor thread, Operation operation)
+        implements RespondingHandler<BackupRequest, BackupResponse> {
+    /** The blocking work of one API. */
+    interface Operation {
+        List<BackupResponse.Point> run(String pointId) throws IOException, InterruptedException;
+    }
 
-@Override
-public CompletableFuture<BackupResponse> respond(Caller caller, short version, BackupRequest request) {
-if (!node.authorizer().allowsOnCluster(caller, permission)) { return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED)); }
-if (node.store().isEmpty()) { return rejected(request, Errors.INVALID_REQUEST, Backups.NO_STORE); }
-if (node.metadata().image().metadataVersion() < MetadataVersion.ARCHIVE) {
-return rejected(request, Errors.INVALID_REQUEST, "backups require metadata.version " + MetadataVersion.ARCHIVE + "; run braid features upgrade");
-}
-if (!request.pointId().isEmpty() && PointId.parse("", request.pointId()).isEmpty()) {
-return rejected(request, Errors.INVALID_REQUEST, String.format("%.64s is not the id of a restore point; see braid backup list", request.pointId()));
-}
-try { return CompletableFuture.supplyAsync(() -> run(request), thread); }
-catch (RejectedExecutionException e) { return rejected(request, Errors.THROTTLING_QUOTA_EXCEEDED, "too many backup requests are waiting; try again later"); }
-}
+    @Override
+    public CompletableFuture<BackupResponse> respond(Caller caller, short version, BackupRequest request) {
+        if (!node.authorizer().allowsOnCluster(caller, permission)) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+        if (node.store().isEmpty()) {
+            return rejected(request, Errors.INVALID_REQUEST, Backups.NO_STORE);
+        }
+        if (node.metadata().image().metadataVersion() < MetadataVersion.ARCHIVE) {
+            return rejected(
+                    request,
+                    Errors.INVALID_REQUEST,
+                    "backups require metadata.version " + MetadataVersion.ARCHIVE + "; run braid features upgrade");
+        }
+        if (!request.pointId().isEmpty() && PointId.parse("", request.pointId()).isEmpty()) {
+            return rejected(
+                    request,
+                    Errors.INVALID_REQUEST,
+                    String.format("%.64s is not the id of a restore point; see braid backup list", request.pointId()));
+        }
+        try {
+            return CompletableFuture.supplyAsync(() -> run(request), thread);
+        } catch (RejectedExecutionException e) {
+            return rejected(
+                    request, Errors.THROTTLING_QUOTA_EXCEEDED, "too many backup requests are waiting; try again later");
+        }
+    }
 
-private BackupResponse run(BackupRequest request) {
-try { return new BackupResponse(request.apiKey(), operation.run(request.pointId())); }
-catch (IOException e) { return new BackupResponse(request.apiKey(), Errors.KAFKA_STORAGE_ERROR, Backups.reason(e)); }
-catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-return new BackupResponse(request.apiKey(), Errors.BROKER_NOT_AVAILABLE, "the broker is stopping");
-}
-}
+    private BackupResponse run(BackupRequest request) {
+        try {
+            return new BackupResponse(request.apiKey(), operation.run(request.pointId()));
+        } catch (IOException e) {
+            return new BackupResponse(request.apiKey(), Errors.KAFKA_STORAGE_ERROR, Backups.reason(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new BackupResponse(request.apiKey(), Errors.BROKER_NOT_AVAILABLE, "the broker is stopping");
+        }
+    }
 
-private static CompletableFuture<BackupResponse> rejected(BackupRequest request, Errors error, String message) {
-return CompletableFuture.completedFuture(new BackupResponse(request.apiKey(), error, message));
-}
+    private static CompletableFuture<BackupResponse> rejected(BackupRequest request, Errors error, String message) {
+        return CompletableFuture.completedFuture(new BackupResponse(request.apiKey(), error, message));
+    }
 
-@Override
-public BackupResponse failure(short version, BackupRequest request, Errors error) { return new BackupResponse(request.apiKey(), error, error.message()); }
+    @Override
+    public BackupResponse failure(short version, BackupRequest request, Errors error) {
+        return new BackupResponse(request.apiKey(), error, error.message());
+    }
 }

@@ -1,184 +1,250 @@
 package io.braid.broker.archive.backup;
 
-import org.apache.kafka.common.acl.AclOperation;
-import io.braid.protocol.Api;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.braid.broker.access.Authorizer;
-import io.braid.broker.peer.BackupStepRequest;
-import io.braid.broker.peer.BackupStepResponse;
-import io.braid.image.BrokerImage;
-import io.braid.image.ClusterImage;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import io.braid.broker.handler.HandlerTable;
-import java.io.IOException;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.braid.broker.handler.MetadataSource;
-import io.braid.controller.MetadataVersion;
-import io.braid.log.store.ObjectStore;
-import io.braid.broker.operator.OperatorApis;
-import java.util.Optional;
-import io.braid.broker.replication.PeerCalls;
-import io.braid.broker.peer.PeerHandlers;
-import java.util.concurrent.RejectedExecutionException;
-import io.braid.broker.config.RemoteStorageKeys;
-import io.braid.broker.config.RemoteStorageSettings;
-import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.RestorePoints;
+import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
-import io.braid.image.ShardImage;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.peer.BackupStepRequest;
+import io.braid.broker.peer.BackupStepResponse;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.BrokerImage;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.Api;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.acl.AclOperation;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Wires up the backups of one broker. Any broker creates a restore point on request, and the running broker with the
  * lowest id creates the periodic points and expires old ones. Thread-safe.
  */
 public final class Backups implements AutoCloseable {
-static final String NO_STORE = "backups require an object store; set " + RemoteStorageKeys.URL + " on all brokers";
+    static final String NO_STORE = "backups require an object store; set " + RemoteStorageKeys.URL + " on all brokers";
 
-private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
-private static final long TICK_MS = 500;
-private static final int MAX_WAITING_REQUESTS = 4;
+    private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+    private static final long TICK_MS = 500;
+    private static final int MAX_WAITING_REQUESTS = 4;
 
-/** The time for which failed attempts are retried, which covers a failover. */
-private static final Duration RETRY_TIME = Duration.ofSeconds(30);
+    /** The time for which failed attempts are retried, which covers a failover. */
+    private static final Duration RETRY_TIME = Duration.ofSeconds(30);
 
-private static final long MIN_BACKOFF_MS = 50;
-private static final long MAX_BACKOFF_MS = 2000;
+    private static final long MIN_BACKOFF_MS = 50;
+    private static final long MAX_BACKOFF_MS = 2000;
 
-/** The dependencies that the node provides. */
-public record Node(int nodeId, RemoteStorageSettings settings, Optional<ObjectStore> store, MetadataSource metadata, Authorizer authorizer, Shards shards, PeerCalls peers) {}
+    /** The dependencies that the node provides. */
+    public record Node(
+            int nodeId,
+            RemoteStorageSettings settings,
+            Optional<ObjectStore> store,
+            MetadataSource metadata,
+            Authorizer authorizer,
+            Shards shards,
+            PeerCalls peers) {}
 
-private final Node node;
-private final BackupParticipant participant;
-private final BackupSchedule schedule;
-private final ExecutorService writer = thread("braid-backup");
-private final ExecutorService lister = thread("braid-backup-list");
-private final ExecutorService verifier = thread("braid-backup-verify");
-private final AtomicBoolean maintaining = new AtomicBoolean();
+    private final Node node;
+    private final BackupParticipant participant;
+    private final BackupSchedule schedule;
+    private final ExecutorService writer = thread("braid-backup");
+    private final ExecutorService lister = thread("braid-backup-list");
+    private final ExecutorService verifier = thread("braid-backup-verify");
+    private final AtomicBoolean maintaining = new AtomicBoolean();
 
-public Backups(Node node) {
-this.node = node;
-this.participant = new BackupParticipant(node);
-this.schedule = new BackupSchedule(node.settings().backupIntervalMs(), node.settings().backupRetentionMs(), System.currentTimeMillis());
-}
+    public Backups(Node node) {
+        this.node = node;
+        this.participant = new BackupParticipant(node);
+        this.schedule = new BackupSchedule(
+                node.settings().backupIntervalMs(), node.settings().backupRetentionMs(), System.currentTimeMillis());
+    }
 
-/** Registers the operator APIs. A verification downloads the entire archive, so DESCRIBE does not suffice for it. */
-public void addTo(HandlerTable.Builder table) {
-table.vendor(api(OperatorApis.CREATE_BACKUP), new BackupHandler(node, AclOperation.ALTER, writer, id -> List.of(create().summary())));
-table.vendor(api(OperatorApis.LIST_BACKUPS), new BackupHandler(node, AclOperation.DESCRIBE, lister, id -> points().list()));
-table.vendor(api(OperatorApis.VERIFY_BACKUP), new BackupHandler(node, AclOperation.ALTER, verifier, id -> {
-RestorePoint point = points().find(id);
-point.verify(store(), node.metadata().image());
-return List.of(point.summary());
-}));
-}
+    /** Registers the operator APIs. A verification downloads the entire archive, so DESCRIBE does not suffice for it. */
+    public void addTo(HandlerTable.Builder table) {
+        table.vendor(
+                api(OperatorApis.CREATE_BACKUP),
+                new BackupHandler(node, AclOperation.ALTER, writer, id -> List.of(create().summary())));
+        table.vendor(
+                api(OperatorApis.LIST_BACKUPS),
+                new BackupHandler(node, AclOperation.DESCRIBE, lister, id -> points().list()));
+        table.vendor(api(OperatorApis.VERIFY_BACKUP), new BackupHandler(node, AclOperation.ALTER, verifier, id -> {
+            RestorePoint point = points().find(id);
+            point.verify(store(), node.metadata().image());
+            return List.of(point.summary());
+        }));
+    }
 
-public void addTo(PeerHandlers handlers) {
-handlers.register(context -> { var unused = participant.handle((BackupStepRequest) context.body()).thenAccept(context::reply); }, ReplicationApis.BACKUP_STEP);
-}
+    public void addTo(PeerHandlers handlers) {
+        handlers.register(
+                context -> {
+                    var unused = participant
+                            .handle((BackupStepRequest) context.body())
+                            .thenAccept(context::reply);
+                },
+                ReplicationApis.BACKUP_STEP);
+    }
 
-/** Starts the periodic work. Call once the broker is serving. */
-public void schedule(Scheduler scheduler) { if (node.store().isPresent()) { scheduler.every(TICK_MS, this::tick); } }
+    /** Starts the periodic work. Call once the broker is serving. */
+    public void schedule(Scheduler scheduler) {
+        if (node.store().isPresent()) {
+            scheduler.every(TICK_MS, this::tick);
+        }
+    }
 
-public BackupStatus status() { return schedule.status(isScheduling()); }
+    public BackupStatus status() {
+        return schedule.status(isScheduling());
+    }
 
-private boolean isScheduling() {
-ClusterImage image = node.metadata().image();
-return node.store().isPresent() && image.metadataVersion() >= MetadataVersion.ARCHIVE
- && image.brokers().stream().filter(broker -> !broker.fenced()).mapToInt(BrokerImage::id).min().orElse(-1) == node.nodeId();
-}
+    private boolean isScheduling() {
+        ClusterImage image = node.metadata().image();
+        return node.store().isPresent()
+                && image.metadataVersion() >= MetadataVersion.ARCHIVE
+                && image.brokers().stream()
+                                .filter(broker -> !broker.fenced())
+                                .mapToInt(BrokerImage::id)
+                                .min()
+                                .orElse(-1)
+                        == node.nodeId();
+    }
 
-private void tick() {
-participant.discardAbandoned();
-long nowMs = System.currentTimeMillis();
-boolean due = schedule.isExpiryDue(nowMs) || schedule.isPointDue(nowMs);
-if (due && isScheduling() && maintaining.compareAndSet(false, true)) {
-try { writer.execute(this::maintain); } catch (RejectedExecutionException e) { maintaining.set(false); }
-}
-}
+    private void tick() {
+        participant.discardAbandoned();
+        long nowMs = System.currentTimeMillis();
+        boolean due = schedule.isExpiryDue(nowMs) || schedule.isPointDue(nowMs);
+        if (due && isScheduling() && maintaining.compareAndSet(false, true)) {
+            try {
+                writer.execute(this::maintain);
+            } catch (RejectedExecutionException e) {
+                maintaining.set(false);
+            }
+        }
+    }
 
-private void maintain() {
-try {
-expire();
-if (schedule.isPointDue(System.currentTimeMillis())) { create(); }
-} catch (IOException e) {
-// The failure is logged, and the schedule has planned a retry.
-} catch (InterruptedException e) { Thread.currentThread().interrupt(); } finally { maintaining.set(false); }
-}
+    private void maintain() {
+        try {
+            expire();
+            if (schedule.isPointDue(System.currentTimeMillis())) {
+                create();
+            }
+        } catch (IOException e) {
+            // The failure is logged, and the schedule has planned a retry.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            maintaining.set(false);
+        }
+    }
 
-private void expire() {
-ClusterImage image = node.metadata().image();
-long nowMs = System.currentTimeMillis();
-BackupExpiry expiry = new BackupExpiry(store(), image.clusterId(), node.settings().backupRetentionMs());
-try {
-schedule.onExpired(expiry.run(image.shards().stream().map(ShardImage::id).toList(), nowMs), nowMs);
-} catch (StoreException | RuntimeException e) {
-LOG.warn("event=backup_expiry_failed reason=\"{}\"", reason(e));
-schedule.onExpiryFailed(reason(e), nowMs);
-}
-}
+    private void expire() {
+        ClusterImage image = node.metadata().image();
+        long nowMs = System.currentTimeMillis();
+        BackupExpiry expiry =
+                new BackupExpiry(store(), image.clusterId(), node.settings().backupRetentionMs());
+        try {
+            schedule.onExpired(
+                    expiry.run(image.shards().stream().map(ShardImage::id).toList(), nowMs), nowMs);
+        } catch (StoreException | RuntimeException e) {
+            LOG.warn("event=backup_expiry_failed reason=\"{}\"", reason(e));
+            schedule.onExpiryFailed(reason(e), nowMs);
+        }
+    }
 
-private RestorePoint create() throws IOException, InterruptedException {
-long startedNs = System.nanoTime();
-for (long backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs)) {
-try {
-RestorePoint point = new BackupAttempt(node.nodeId(), node.metadata(), store(), this::send).run();
-schedule.onCreated(point.id());
-LOG.info("event=backup_created point={} bytes={} ms={}", point.id().name(), point.summary().bytes(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
-return point;
-} catch (IOException | RuntimeException e) {
-// The store has already retried its request.
-if (e instanceof StoreException || System.nanoTime() - startedNs > RETRY_TIME.toNanos()) {
-LOG.warn("event=backup_failed reason=\"{}\"", reason(e));
-schedule.onCreateFailed(reason(e), System.currentTimeMillis());
-throw new IOException("no restore point was created: " + reason(e), e);
-}
-LOG.info("event=backup_retried reason=\"{}\"", reason(e));
-Thread.sleep(backoffMs + ThreadLocalRandom.current().nextLong(backoffMs));
-}
-}
-}
+    private RestorePoint create() throws IOException, InterruptedException {
+        long startedNs = System.nanoTime();
+        for (long backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs)) {
+            try {
+                RestorePoint point = new BackupAttempt(node.nodeId(), node.metadata(), store(), this::send).run();
+                schedule.onCreated(point.id());
+                LOG.info(
+                        "event=backup_created point={} bytes={} ms={}",
+                        point.id().name(),
+                        point.summary().bytes(),
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
+                return point;
+            } catch (IOException | RuntimeException e) {
+                // The store has already retried its request.
+                if (e instanceof StoreException || System.nanoTime() - startedNs > RETRY_TIME.toNanos()) {
+                    LOG.warn("event=backup_failed reason=\"{}\"", reason(e));
+                    schedule.onCreateFailed(reason(e), System.currentTimeMillis());
+                    throw new IOException("no restore point was created: " + reason(e), e);
+                }
+                LOG.info("event=backup_retried reason=\"{}\"", reason(e));
+                Thread.sleep(backoffMs + ThreadLocalRandom.current().nextLong(backoffMs));
+            }
+        }
+    }
 
-private CompletableFuture<BackupStepResponse> send(int broker, BackupStepRequest request, Duration timeout) {
-return broker == node.nodeId() ? participant.handle(request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
- : node.peers().send(broker, ReplicationApis.BACKUP_STEP, request, timeout).thenApply(BackupStepResponse.class::cast);
-}
+    private CompletableFuture<BackupStepResponse> send(int broker, BackupStepRequest request, Duration timeout) {
+        return broker == node.nodeId()
+                ? participant.handle(request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                : node.peers()
+                        .send(broker, ReplicationApis.BACKUP_STEP, request, timeout)
+                        .thenApply(BackupStepResponse.class::cast);
+    }
 
-private ObjectStore store() { return node.store().orElseThrow(); }
+    private ObjectStore store() {
+        return node.store().orElseThrow();
+    }
 
-private RestorePoints points() { return new RestorePoints(store(), node.metadata().image().clusterId()); }
+    private RestorePoints points() {
+        return new RestorePoints(store(), node.metadata().image().clusterId());
+    }
 
-/** Returns a non-empty description of a failure. */
-static String reason(Throwable failure) {
-boolean wrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
-if (wrapper && failure.getCause() != null) { return reason(failure.getCause()); }
-if (failure instanceof TimeoutException) { return "the request timed out"; }
-String message = failure instanceof IOException ? failure.getMessage() : null;
-return message == null || message.isEmpty() ? failure.toString() : message;
-}
+    /** Returns a non-empty description of a failure. */
+    static String reason(Throwable failure) {
+        boolean wrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
+        if (wrapper && failure.getCause() != null) {
+            return reason(failure.getCause());
+        }
+        if (failure instanceof TimeoutException) {
+            return "the request timed out";
+        }
+        String message = failure instanceof IOException ? failure.getMessage() : null;
+        return message == null || message.isEmpty() ? failure.toString() : message;
+    }
 
-private static Api api(short key) { return OperatorApis.CATALOG.api(key).orElseThrow(); }
+    private static Api api(short key) {
+        return OperatorApis.CATALOG.api(key).orElseThrow();
+    }
 
-private static ExecutorService thread(String name) {
-return new ThreadPoolExecutor(0, 1, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS), new DefaultThreadFactory(name, true));
-}
+    private static ExecutorService thread(String name) {
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                30,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS),
+                new DefaultThreadFactory(name, true));
+    }
 
-@Override
-public void close() {
-List.of(writer, lister, verifier).forEach(ExecutorService::shutdownNow);
-participant.close();
-}
+    @Override
+    public void close() {
+        List.of(writer, lister, verifier).forEach(ExecutorService::shutdownNow);
+        participant.close();
+    }
 }

@@ -1,55 +1,78 @@
 package io.braid.broker.archive.point;
 
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.time.Instant;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.concurrent.ThreadLocalRandom;
-import java.time.ZoneOffset;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * The name of a restore point, and the keys of its objects. The name starts with the time, so names sort by age and
  * expiry needs only listings.
  */
 public record PointId(String clusterId, String name) {
-private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
-private static final Pattern NAME = Pattern.compile("\\d{8}-\\d{6}-\\d{3}-[0-9a-f]{6}");
-private static final Pattern INDEX_KEY = Pattern.compile("([^/]+)/backups/index/([^/]+)\\.(?:point|started)");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Pattern NAME = Pattern.compile("\\d{8}-\\d{6}-\\d{3}-[0-9a-f]{6}");
+    private static final Pattern INDEX_KEY = Pattern.compile("([^/]+)/backups/index/([^/]+)\\.(?:point|started)");
 
-public static PointId create(String clusterId, long nowMs) {
-return new PointId(clusterId, TIME.format(Instant.ofEpochMilli(nowMs)) + String.format("-%06x", ThreadLocalRandom.current().nextInt(1 << 24)));
-}
+    public static PointId create(String clusterId, long nowMs) {
+        return new PointId(
+                clusterId,
+                TIME.format(Instant.ofEpochMilli(nowMs))
+                        + String.format("-%06x", ThreadLocalRandom.current().nextInt(1 << 24)));
+    }
 
-/** Returns the id, or empty if the name has another form. */
-public static Optional<PointId> parse(String clusterId, String name) {
-try {
-return Optional.of(new PointId(clusterId, name)).filter(id -> NAME.matcher(name).matches() && id.timeMs() >= 0);
-} catch (DateTimeParseException e) { return Optional.empty(); }
-}
+    /** Returns the id, or empty if the name has another form. */
+    public static Optional<PointId> parse(String clusterId, String name) {
+        try {
+            return Optional.of(new PointId(clusterId, name))
+                    .filter(id -> NAME.matcher(name).matches() && id.timeMs() >= 0);
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
+    }
 
-/** Returns the id in a {@link #pointKey} or {@link #startedKey}, or empty for any other key. */
-public static Optional<PointId> ofIndexKey(String key) {
-Matcher match = INDEX_KEY.matcher(key);
-return match.matches() ? parse(match.group(1), match.group(2)) : Optional.empty();
-}
+    /** Returns the id in a {@link #pointKey} or {@link #startedKey}, or empty for any other key. */
+    public static Optional<PointId> ofIndexKey(String key) {
+        Matcher match = INDEX_KEY.matcher(key);
+        return match.matches() ? parse(match.group(1), match.group(2)) : Optional.empty();
+    }
 
-public static String indexPrefix(String clusterId) { return clusterId + "/backups/index/"; }
+    public static String indexPrefix(String clusterId) {
+        return clusterId + "/backups/index/";
+    }
 
-/** Returns the prefix of all packs. The next component of a key is the name of its point. */
-public static String dataPrefix(String clusterId) { return clusterId + "/backups/data/"; }
+    /** Returns the prefix of all packs. The next component of a key is the name of its point. */
+    public static String dataPrefix(String clusterId) {
+        return clusterId + "/backups/data/";
+    }
 
-/** Returns a time shortly before the cut. */
-public long timeMs() { return TIME.parse(name.substring(0, name.lastIndexOf('-')), Instant::from).toEpochMilli(); }
+    /** Returns a time shortly before the cut. */
+    public long timeMs() {
+        return TIME.parse(name.substring(0, name.lastIndexOf('-')), Instant::from)
+                .toEpochMilli();
+    }
 
-/** Returns the key of the empty object that is written first and deleted last. */
-public String startedKey() { return indexPrefix(clusterId) + name + ".started"; }
+    /** Returns the key of the empty object that is written first and deleted last. */
+    public String startedKey() {
+        return indexPrefix(clusterId) + name + ".started";
+    }
 
-/** Returns the key of the {@link RestorePoint}, which is written last and deleted first. */
-public String pointKey() { return indexPrefix(clusterId) + name + ".point"; }
+    /** Returns the key of the {@link RestorePoint}, which is written last and deleted first. */
+    public String pointKey() {
+        return indexPrefix(clusterId) + name + ".point";
+    }
 
-String metadataPack() { return dataPrefix(clusterId) + name + "/metadata"; }
+    String metadataPack() {
+        return dataPrefix(clusterId) + name + "/metadata";
+    }
 
-String shardPack(int shardId) { return dataPrefix(clusterId) + name + "/shard-" + shardId; }
+    String shardPack(int shardId) {
+        return dataPrefix(clusterId) + name + "/shard-" + shardId;
+    }
 }

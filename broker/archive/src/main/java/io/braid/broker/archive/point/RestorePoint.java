@@ -1,93 +1,113 @@
 package io.braid.broker.archive.point;
 
 import io.braid.broker.operator.BackupResponse;
-import java.nio.ByteBuffer;
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.SnapshotCodec;
+import io.braid.image.ClusterImage;
+import io.braid.log.catalog.Catalog;
+import io.braid.log.remote.ObjectFormat;
+import io.braid.log.remote.ShardKeys;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
-import io.braid.image.ClusterImage;
+import io.braid.protocol.message.MalformedException;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
-import io.braid.protocol.message.MalformedException;
-import io.braid.controller.MetadataVersion;
-import io.braid.log.store.ObjectStore;
-import io.braid.controller.SnapshotCodec;
-import io.braid.log.store.StoreException;
+
 /** The object that names all parts of a backup. The backup is complete if and only if this object exists. */
 public record RestorePoint(PointId id, short metadataVersion, int topics, Pack metadata, List<ShardBackup> shards) {
-private static final int MAGIC = 0x42525250; // BRRP
-private static final int VERSION = 1;
-private static final int MAX_BYTES = 64 << 20;
-private static final int VERIFY_THREADS = 4;
+    private static final int MAGIC = 0x42525250; // BRRP
+    private static final int VERSION = 1;
+    private static final int MAX_BYTES = 64 << 20;
+    private static final int VERIFY_THREADS = 4;
 
-/** Stores the metadata, and then completes the backup. */
-public static RestorePoint upload(ObjectStore store, PointId id, ClusterImage image, List<ShardBackup> shards) throws IOException {
-Pack metadata = Pack.upload(store, id.metadataPack(), out -> {
-SnapshotCodec.Chunks chunks = new SnapshotCodec.Chunks(image);
-for (int i = 0; i < chunks.known(); i++) {
-byte[] chunk = chunks.get(i);
-out.writeInt(chunk.length);
-out.write(chunk);
-}
-out.writeInt(0);
-});
-RestorePoint point = new RestorePoint(id, image.metadataVersion(), image.topicCount(), metadata, shards);
-store.put(id.pointKey(), ObjectStore.Content.of(point.bytes()));
-return point;
-}
+    /** Stores the metadata, and then completes the backup. */
+    public static RestorePoint upload(ObjectStore store, PointId id, ClusterImage image, List<ShardBackup> shards)
+            throws IOException {
+        Pack metadata = Pack.upload(store, id.metadataPack(), out -> {
+            SnapshotCodec.Chunks chunks = new SnapshotCodec.Chunks(image);
+            for (int i = 0; i < chunks.known(); i++) {
+                byte[] chunk = chunks.get(i);
+                out.writeInt(chunk.length);
+                out.write(chunk);
+            }
+            out.writeInt(0);
+        });
+        RestorePoint point = new RestorePoint(id, image.metadataVersion(), image.topicCount(), metadata, shards);
+        store.put(id.pointKey(), ObjectStore.Content.of(point.bytes()));
+        return point;
+    }
 
-private byte[] bytes() {
-ByteWriter out = new ByteWriter();
-out.writeInt32(MAGIC); out.writeVarint(VERSION); out.writeInt16(metadataVersion); out.writeVarint(topics);
-metadata.write(out);
-out.writeList(shards, ShardBackup::write);
-out.writeNoTaggedFields();
-out.writeInt32(Pack.crc(out.toByteArray(), out.size()));
-return out.toByteArray();
-}
+    private byte[] bytes() {
+        ByteWriter out = new ByteWriter();
+        out.writeInt32(MAGIC);
+        out.writeVarint(VERSION);
+        out.writeInt16(metadataVersion);
+        out.writeVarint(topics);
+        metadata.write(out);
+        out.writeList(shards, ShardBackup::write);
+        out.writeNoTaggedFields();
+        out.writeInt32(Pack.crc(out.toByteArray(), out.size()));
+        return out.toByteArray();
+    }
 
-public static RestorePoint load(ObjectStore store, PointId id) throws StoreException {
-byte[] bytes = store.get(id.pointKey(), MAX_BYTES);
-int length = bytes.length - Integer.BYTES;
-if (length <= Integer.BYTES || ByteBuffer.wrap(bytes).getInt(length) != Pack.crc(bytes, length)) { throw Pack.corrupt(id.pointKey()); }
-ByteReader in = new ByteReader(bytes, 0, length);
-if (in.readInt32() != MAGIC || in.readVarint() != VERSION) {
-throw new StoreException(StoreException.Kind.DAMAGED, "object " + id.pointKey() + " has an unknown format; use the release that wrote it");
-}
-return new RestorePoint(id, in.readInt16(), in.readVarint(), Pack.read(in), in.readList(ShardBackup::read));
-}
+    public static RestorePoint load(ObjectStore store, PointId id) throws StoreException {
+        byte[] bytes = store.get(id.pointKey(), MAX_BYTES);
+        int length = bytes.length - Integer.BYTES;
+        if (length <= Integer.BYTES || ByteBuffer.wrap(bytes).getInt(length) != Pack.crc(bytes, length)) {
+            throw Pack.corrupt(id.pointKey());
+        }
+        ByteReader in = new ByteReader(bytes, 0, length);
+        if (in.readInt32() != MAGIC || in.readVarint() != VERSION) {
+            throw new StoreException(
+                    StoreException.Kind.DAMAGED,
+                    "object " + id.pointKey() + " has an unknown format; use the release that wrote it");
+        }
+        return new RestorePoint(id, in.readInt16(), in.readVarint(), Pack.read(in), in.readList(ShardBackup::read));
+    }
 
-/**
- * Downloads the metadata.
- *
- * @param similar an image with which the result shares its equal topics, to save memory
- */
-public ClusterImage image(ObjectStore store, ClusterImage similar) throws IOException {
-if (metadataVersion > MetadataVersion.LATEST) {
-throw new IOException("restore point " + id.name() + " has metadata.version " + metadataVersion + ", but this release supports at most " + MetadataVersion.LATEST + "; use a newer release");
-}
-SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder(similar);
-try (DataInputStream in = metadata.open(store, id.metadataPack())) {
-for (int length; (length = in.readInt()) > 0; ) { decoder.accept(in.readNBytes(length)); }
-return decoder.finish().image();
-} catch (MalformedException e) {
-throw new IOException("the metadata of restore point " + id.name() + " cannot be read: " + e.getMessage(), e);
-}
-}
+    /**
+     * Downloads the metadata.
+     *
+     * @param similar an image with which the result shares its equal topics, to save memory
+     */
+    public ClusterImage image(ObjectStore store, ClusterImage similar) throws IOException {
+        if (metadataVersion > MetadataVersion.LATEST) {
+            throw new IOException("restore point " + id.name() + " has metadata.version " + metadataVersion
+                    + ", but this release supports at most " + MetadataVersion.LATEST + "; use a newer release");
+        }
+        SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder(similar);
+        try (DataInputStream in = metadata.open(store, id.metadataPack())) {
+            for (int length; (length = in.readInt()) > 0; ) {
+                decoder.accept(in.readNBytes(length));
+            }
+            return decoder.finish().image();
+        } catch (MalformedException e) {
+            throw new IOException(
+                    "the metadata of restore point " + id.name() + " cannot be read: " + e.getMessage(), e);
+        }
+    }
 
-/** Reads every object that a restore needs, and throws for the first that is missing or corrupt. */
-public void verify(ObjectStore store, ClusterImage similar) throws IOException {
-var unused = image(store, similar);
-for (ShardBackup shard : shards) {
-shard.verifyFiles(store, id);
-ShardKeys keys = new ShardKeys(id.clusterId(), shard.shardId());
-Parallel.forEach(VERIFY_THREADS, shard.loadCatalog(store, id).map(Catalog::entries).orElse(List.of()),
- entry -> ObjectFormat.verify(store, keys.segment(entry.object().name()), entry.object()));
-}
-}
+    /** Reads every object that a restore needs, and throws for the first that is missing or corrupt. */
+    public void verify(ObjectStore store, ClusterImage similar) throws IOException {
+        var unused = image(store, similar);
+        for (ShardBackup shard : shards) {
+            shard.verifyFiles(store, id);
+            ShardKeys keys = new ShardKeys(id.clusterId(), shard.shardId());
+            Parallel.forEach(
+                    VERIFY_THREADS,
+                    shard.loadCatalog(store, id).map(Catalog::entries).orElse(List.of()),
+                    entry -> ObjectFormat.verify(
+                            store, keys.segment(entry.object().name()), entry.object()));
+        }
+    }
 
-public BackupResponse.Point summary() {
-long bytes = metadata.storedBytes() + shards.stream().mapToLong(ShardBackup::storedBytes).sum();
-return new BackupResponse.Point(id.name(), id.clusterId(), id.timeMs(), topics, bytes);
-}
+    public BackupResponse.Point summary() {
+        long bytes = metadata.storedBytes()
+                + shards.stream().mapToLong(ShardBackup::storedBytes).sum();
+        return new BackupResponse.Point(id.name(), id.clusterId(), id.timeMs(), topics, bytes);
+    }
 }

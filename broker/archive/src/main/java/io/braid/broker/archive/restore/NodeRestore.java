@@ -1,22 +1,23 @@
 package io.braid.broker.archive.restore;
 
-import java.util.concurrent.atomic.AtomicLong;
-import io.braid.image.ClusterImage;
-import java.util.Comparator;
-import java.io.IOException;
-import java.util.List;
-import java.util.function.LongConsumer;
-import io.braid.controller.MetadataState;
-import io.braid.broker.config.NodeConfig;
-import io.braid.log.store.ObjectStore;
-import java.util.Optional;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.RestorePoints;
-import io.braid.controller.RestoredMetadata;
 import io.braid.broker.archive.point.ShardBackup;
+import io.braid.broker.config.NodeConfig;
+import io.braid.controller.MetadataState;
+import io.braid.controller.RestoredMetadata;
+import io.braid.image.ClusterImage;
+import io.braid.log.store.ObjectStore;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Uuid;
+
 /**
  * Restores one node. Every node derives the same metadata from the {@link RestorePlan} and installs its own replicas,
  * so the nodes do not communicate, and then start like a cluster after a full shutdown. A failed run can be repeated.
@@ -25,55 +26,78 @@ import org.apache.kafka.common.Uuid;
  * @param target the node's own store
  */
 public record NodeRestore(NodeConfig config, RestorePoints source, ObjectStore target, Progress progress) {
-/** Receives the stored bytes that are restored so far, on any thread. */
-public interface Progress { void report(long doneBytes, long totalBytes); }
+    /** Receives the stored bytes that are restored so far, on any thread. */
+    public interface Progress {
+        void report(long doneBytes, long totalBytes);
+    }
 
-/**
- * Restores the node. Blocks.
- *
- * @param pointName the point; "" selects the one that this restore started with, or else the newest
- * @param clusterId the id of the new cluster; "" selects a random one
- */
-public RestorePlan run(String pointName, String clusterId, SortedMap<Integer, String> brokers) throws IOException {
-int nodeId = config.node().nodeId();
-try (RestoreDirectories directories = new RestoreDirectories(config)) {
-Optional<RestorePlan> started = directories.startedPlan();
-String id = clusterId.isEmpty() ? started.map(RestorePlan::clusterId).orElse(Uuid.randomUuid().toString()) : clusterId;
-RestorePoint point = choosePoint(pointName, id);
-RestorePlan plan = new RestorePlan(id, point.id(), brokers);
-if (started.isPresent()) { plan.requireSame(started.get()); } else { plan.requireNotRestored(target, nodeId); }
-MetadataState metadata = RestoredMetadata.of(point.image(source.store(), ClusterImage.EMPTY), id, brokers);
-plan.claim(target);
-directories.begin(plan);
-restoreShards(point, plan, metadata.image(), directories);
-if (config.node().isController()) { directories.writeMetadata(metadata); }
-plan.claim(target); // Another node may have stored a different plan at the same time.
-plan.markRestored(target, nodeId);
-directories.finish(plan);
-return plan;
-}
-}
+    /**
+     * Restores the node. Blocks.
+     *
+     * @param pointName the point; "" selects the one that this restore started with, or else the newest
+     * @param clusterId the id of the new cluster; "" selects a random one
+     */
+    public RestorePlan run(String pointName, String clusterId, SortedMap<Integer, String> brokers) throws IOException {
+        int nodeId = config.node().nodeId();
+        try (RestoreDirectories directories = new RestoreDirectories(config)) {
+            Optional<RestorePlan> started = directories.startedPlan();
+            String id = clusterId.isEmpty()
+                    ? started.map(RestorePlan::clusterId)
+                            .orElse(Uuid.randomUuid().toString())
+                    : clusterId;
+            RestorePoint point = choosePoint(pointName, id);
+            RestorePlan plan = new RestorePlan(id, point.id(), brokers);
+            if (started.isPresent()) {
+                plan.requireSame(started.get());
+            } else {
+                plan.requireNotRestored(target, nodeId);
+            }
+            MetadataState metadata = RestoredMetadata.of(point.image(source.store(), ClusterImage.EMPTY), id, brokers);
+            plan.claim(target);
+            directories.begin(plan);
+            restoreShards(point, plan, metadata.image(), directories);
+            if (config.node().isController()) {
+                directories.writeMetadata(metadata);
+            }
+            plan.claim(target); // Another node may have stored a different plan at the same time.
+            plan.markRestored(target, nodeId);
+            directories.finish(plan);
+            return plan;
+        }
+    }
 
-private RestorePoint choosePoint(String name, String clusterId) throws IOException {
-Optional<RestorePlan> stored = RestorePlan.load(target, clusterId);
-RestorePoint point = source.find(name.isEmpty() && stored.isPresent() ? stored.get().point().name() : name);
-if (point.id().clusterId().equals(clusterId)) { throw new IOException("--cluster-id " + clusterId + " is the id of the source; choose a new id"); }
-return point;
-}
+    private RestorePoint choosePoint(String name, String clusterId) throws IOException {
+        Optional<RestorePlan> stored = RestorePlan.load(target, clusterId);
+        RestorePoint point = source.find(
+                name.isEmpty() && stored.isPresent() ? stored.get().point().name() : name);
+        if (point.id().clusterId().equals(clusterId)) {
+            throw new IOException("--cluster-id " + clusterId + " is the id of the source; choose a new id");
+        }
+        return point;
+    }
 
-private void restoreShards(RestorePoint point, RestorePlan plan, ClusterImage image, RestoreDirectories directories) throws IOException {
-// Each node starts with the shards that it will lead, so nodes that run together copy different objects.
-ToIntFunction<ShardBackup> rank = shard -> image.shard(shard.shardId()).orElseThrow().replicas().indexOf(config.node().nodeId());
-List<ShardBackup> shards = point.shards().stream().filter(shard -> rank.applyAsInt(shard) >= 0).sorted(Comparator.comparingInt(rank)).toList();
-long totalBytes = shards.stream().mapToLong(ShardBackup::storedBytes).sum();
-AtomicLong doneBytes = new AtomicLong();
-LongConsumer advance = bytes -> progress.report(doneBytes.addAndGet(bytes), totalBytes);
-ArchiveCopy archive = new ArchiveCopy(source.store(), target, plan, directories.scratch(), advance);
-for (int i = 0; i < shards.size(); i++) {
-ShardBackup shard = shards.get(i);
-archive.copy(shard);
-if (!directories.log(i).shardsOnDisk().contains(shard.shardId())) { shard.install(source.store(), point.id(), directories.log(i)); }
-advance.accept(shard.storedBytes() - shard.archivedBytes());
-}
-}
+    private void restoreShards(RestorePoint point, RestorePlan plan, ClusterImage image, RestoreDirectories directories)
+            throws IOException {
+        // Each node starts with the shards that it will lead, so nodes that run together copy different objects.
+        ToIntFunction<ShardBackup> rank = shard -> image.shard(shard.shardId())
+                .orElseThrow()
+                .replicas()
+                .indexOf(config.node().nodeId());
+        List<ShardBackup> shards = point.shards().stream()
+                .filter(shard -> rank.applyAsInt(shard) >= 0)
+                .sorted(Comparator.comparingInt(rank))
+                .toList();
+        long totalBytes = shards.stream().mapToLong(ShardBackup::storedBytes).sum();
+        AtomicLong doneBytes = new AtomicLong();
+        LongConsumer advance = bytes -> progress.report(doneBytes.addAndGet(bytes), totalBytes);
+        ArchiveCopy archive = new ArchiveCopy(source.store(), target, plan, directories.scratch(), advance);
+        for (int i = 0; i < shards.size(); i++) {
+            ShardBackup shard = shards.get(i);
+            archive.copy(shard);
+            if (!directories.log(i).shardsOnDisk().contains(shard.shardId())) {
+                shard.install(source.store(), point.id(), directories.log(i));
+            }
+            advance.accept(shard.storedBytes() - shard.archivedBytes());
+        }
+    }
 }

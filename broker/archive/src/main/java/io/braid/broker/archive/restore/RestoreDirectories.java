@@ -1,106 +1,148 @@
 package io.braid.broker.archive.restore;
 
-import java.util.ArrayList;
-import io.braid.log.disk.CheckedProperties;
-import io.braid.log.disk.DurableFiles;
-import java.nio.file.Files;
-import java.io.IOException;
-import io.braid.quorum.InitialSnapshot;
-import java.util.LinkedHashSet;
-import java.util.List;
-import io.braid.log.config.LogConfig;
+import io.braid.broker.config.NodeConfig;
+import io.braid.controller.MetadataState;
 import io.braid.log.LogDirectory;
 import io.braid.log.LogDirectoryException;
+import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
-import java.util.Map;
-import io.braid.controller.MetadataState;
-import io.braid.broker.config.NodeConfig;
-import java.util.Optional;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
+import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.DurableFiles;
+import io.braid.quorum.InitialSnapshot;
+import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 /** The locked directories of a node during its restore. A marker file in each keeps the node from starting. Owned by one thread. */
 public final class RestoreDirectories implements AutoCloseable {
-private static final String MARKER = "restoring";
-private static final String METADATA = "metadata";
-private static final String IDENTITY = "meta.properties";
+    private static final String MARKER = "restoring";
+    private static final String METADATA = "metadata";
+    private static final String IDENTITY = "meta.properties";
 
-private final NodeConfig config;
-private final List<LogDirectory> logs = new ArrayList<>();
+    private final NodeConfig config;
+    private final List<LogDirectory> logs = new ArrayList<>();
 
-RestoreDirectories(NodeConfig config) { this.config = config; }
+    RestoreDirectories(NodeConfig config) {
+        this.config = config;
+    }
 
-/** Returns a directory of the node in which a restore has started but not finished. */
-public static Optional<Path> unfinished(NodeConfig config) { return paths(config).stream().filter(path -> Files.exists(path.resolve(MARKER))).findFirst(); }
+    /** Returns a directory of the node in which a restore has started but not finished. */
+    public static Optional<Path> unfinished(NodeConfig config) {
+        return paths(config).stream()
+                .filter(path -> Files.exists(path.resolve(MARKER)))
+                .findFirst();
+    }
 
-private static Set<Path> paths(NodeConfig config) {
-Set<Path> paths = new LinkedHashSet<>(config.log().directories());
-if (config.node().isController()) { paths.add(config.quorum().directory()); }
-return paths;
-}
+    private static Set<Path> paths(NodeConfig config) {
+        Set<Path> paths = new LinkedHashSet<>(config.log().directories());
+        if (config.node().isController()) {
+            paths.add(config.quorum().directory());
+        }
+        return paths;
+    }
 
-/** Returns the plan of an unfinished restore. Throws if a directory holds any other data. */
-Optional<RestorePlan> startedPlan() throws IOException {
-Optional<RestorePlan> started = Optional.empty();
-Optional<Path> marker = unfinished(config).map(path -> path.resolve(MARKER));
-if (marker.isPresent()) {
-started = Optional.of(RestorePlan.parse(URLDecoder.decode(Files.readString(marker.get()), StandardCharsets.UTF_8), marker.get()));
-}
-for (Path path : paths(config)) {
-boolean resumed = started.isPresent() && (Files.exists(path.resolve(MARKER)) || hasIdentity(path, started.get()));
-if (!resumed && hasData(path)) { throw new IOException(path + " contains the data of a node; restore into empty directories"); }
-}
-return started;
-}
+    /** Returns the plan of an unfinished restore. Throws if a directory holds any other data. */
+    Optional<RestorePlan> startedPlan() throws IOException {
+        Optional<RestorePlan> started = Optional.empty();
+        Optional<Path> marker = unfinished(config).map(path -> path.resolve(MARKER));
+        if (marker.isPresent()) {
+            started = Optional.of(RestorePlan.parse(
+                    URLDecoder.decode(Files.readString(marker.get()), StandardCharsets.UTF_8), marker.get()));
+        }
+        for (Path path : paths(config)) {
+            boolean resumed =
+                    started.isPresent() && (Files.exists(path.resolve(MARKER)) || hasIdentity(path, started.get()));
+            if (!resumed && hasData(path)) {
+                throw new IOException(path + " contains the data of a node; restore into empty directories");
+            }
+        }
+        return started;
+    }
 
-private static boolean hasData(Path path) throws IOException {
-for (Path child : List.of(path.resolve("shards"), path.resolve(METADATA))) {
-if (Files.isDirectory(child) && !DurableFiles.list(child).isEmpty()) { return true; }
-}
-return Files.exists(path.resolve(IDENTITY));
-}
+    private static boolean hasData(Path path) throws IOException {
+        for (Path child : List.of(path.resolve("shards"), path.resolve(METADATA))) {
+            if (Files.isDirectory(child) && !DurableFiles.list(child).isEmpty()) {
+                return true;
+            }
+        }
+        return Files.exists(path.resolve(IDENTITY));
+    }
 
-/** Returns whether {@link #finish} was interrupted after this directory. */
-private boolean hasIdentity(Path path, RestorePlan plan) throws IOException {
-Path file = path.resolve(IDENTITY);
-return Files.exists(file) && CheckedProperties.read(file).filter(found -> found.entrySet().containsAll(identity(plan).entrySet())).isPresent();
-}
+    /** Returns whether {@link #finish} was interrupted after this directory. */
+    private boolean hasIdentity(Path path, RestorePlan plan) throws IOException {
+        Path file = path.resolve(IDENTITY);
+        return Files.exists(file)
+                && CheckedProperties.read(file)
+                        .filter(found ->
+                                found.entrySet().containsAll(identity(plan).entrySet()))
+                        .isPresent();
+    }
 
-private Map<String, String> identity(RestorePlan plan) {
-return Map.of("version", "1", "node.id", Integer.toString(config.node().nodeId()), "cluster.id", plan.clusterId());
-}
+    private Map<String, String> identity(RestorePlan plan) {
+        return Map.of(
+                "version", "1", "node.id", Integer.toString(config.node().nodeId()), "cluster.id", plan.clusterId());
+    }
 
-/** Locks and marks the directories. */
-void begin(RestorePlan plan) throws IOException {
-for (Path path : config.log().directories()) {
-try { logs.add(LogDirectory.open(path, LogConfig.defaults(), LogListener.NONE)); } catch (LogDirectoryException e) { throw new IOException(e.getMessage(), e); }
-}
-for (Path path : paths(config)) { DurableFiles.writeAtomically(Files.createDirectories(path).resolve(MARKER), URLEncoder.encode(plan.text(), StandardCharsets.UTF_8)); }
-}
+    /** Locks and marks the directories. */
+    void begin(RestorePlan plan) throws IOException {
+        for (Path path : config.log().directories()) {
+            try {
+                logs.add(LogDirectory.open(path, LogConfig.defaults(), LogListener.NONE));
+            } catch (LogDirectoryException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+        for (Path path : paths(config)) {
+            DurableFiles.writeAtomically(
+                    Files.createDirectories(path).resolve(MARKER),
+                    URLEncoder.encode(plan.text(), StandardCharsets.UTF_8));
+        }
+    }
 
-/** Returns the directory of the node's n-th shard. */
-LogDirectory log(int n) { return logs.get(n % logs.size()); }
+    /** Returns the directory of the node's n-th shard. */
+    LogDirectory log(int n) {
+        return logs.get(n % logs.size());
+    }
 
-/** Returns a path for temporary files. */
-Path scratch() { return logs.get(0).path().resolve("restoring-objects"); }
+    /** Returns a path for temporary files. */
+    Path scratch() {
+        return logs.get(0).path().resolve("restoring-objects");
+    }
 
-void writeMetadata(MetadataState state) throws IOException {
-Path directory = Files.createDirectories(config.quorum().directory().resolve(METADATA));
-if (Files.getFileStore(directory).supportsFileAttributeView("posix")) {
-Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------")); // It holds SCRAM keys.
-}
-InitialSnapshot.write(state, directory);
-}
+    void writeMetadata(MetadataState state) throws IOException {
+        Path directory = Files.createDirectories(config.quorum().directory().resolve(METADATA));
+        if (Files.getFileStore(directory).supportsFileAttributeView("posix")) {
+            Files.setPosixFilePermissions(
+                    directory, PosixFilePermissions.fromString("rwx------")); // It holds SCRAM keys.
+        }
+        InitialSnapshot.write(state, directory);
+    }
 
-/** Allows the node to start. */
-void finish(RestorePlan plan) throws IOException {
-for (LogDirectory log : logs) { CheckedProperties.write(log.path().resolve(IDENTITY), identity(plan)); }
-for (Path path : paths(config)) { Files.deleteIfExists(path.resolve(MARKER)); DurableFiles.force(path); }
-}
+    /** Allows the node to start. */
+    void finish(RestorePlan plan) throws IOException {
+        for (LogDirectory log : logs) {
+            CheckedProperties.write(log.path().resolve(IDENTITY), identity(plan));
+        }
+        for (Path path : paths(config)) {
+            Files.deleteIfExists(path.resolve(MARKER));
+            DurableFiles.force(path);
+        }
+    }
 
-@Override
-public void close() throws IOException { for (LogDirectory log : logs) { log.close(); } }
+    @Override
+    public void close() throws IOException {
+        for (LogDirectory log : logs) {
+            log.close();
+        }
+    }
 }

@@ -90,7 +90,7 @@ record InitProducer(
         boolean current = expected.isEmpty() || expected.get().epoch() == state.producerEpoch();
         short former = expected.map(ProducerIdentity::epoch).orElse(TransactionState.NO_EPOCH);
         boolean usable = !state.predatesRestore(context.image());
-if (usable && !current && state.producerEpoch() <= TransactionState.LAST_EPOCH) {
+        if (usable && !current && state.producerEpoch() <= TransactionState.LAST_EPOCH) {
             respond(context, state); // the producer missed a response, or its transaction timed out
         } else if (usable && !state.isExhausted()) {
             assign(context, state.renewed(former, timeoutMs, context.nowMs()));

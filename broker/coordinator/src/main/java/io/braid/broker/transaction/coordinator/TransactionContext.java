@@ -46,11 +46,11 @@ final class TransactionContext {
     }
 
     /** Like {@link #state}, but treats an id as expired if its producer {@linkplain TransactionState#predatesRestore predates a restore}. */
-Optional<TransactionState> usableState(String transactionalId) {
-return state(transactionalId).filter(state -> !state.predatesRestore(image));
-}
+    Optional<TransactionState> usableState(String transactionalId) {
+        return state(transactionalId).filter(state -> !state.predatesRestore(image));
+    }
 
-/** Returns the stamp of the open or completing transaction. */
+    /** Returns the stamp of the open or completing transaction. */
     long stamp(String transactionalId) {
         return core.open(transactionalId).stamp();
     }

@@ -76,8 +76,8 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
                 open(id).awaitMarkers(all, lastMs);
                 open(id).onMarkerResults(List.of(), all, lastMs);
             } else if (state.status() == TransactionStatus.ONGOING && state.predatesRestore(image)) {
-open(id).timeOutBy(lastMs);
-} else if (state.status() == TransactionStatus.ONGOING && state.startedMs() > lastMs) {
+                open(id).timeOutBy(lastMs);
+            } else if (state.status() == TransactionStatus.ONGOING && state.startedMs() > lastMs) {
                 open(id).timeOutBy(lastMs + state.timeoutMs());
             }
             reschedule(id);

@@ -1,8 +1,8 @@
 package io.braid.broker.transaction.coordinator;
 
-import io.braid.image.ClusterImage;
-import io.braid.controller.RestoredMetadata;
 import io.braid.broker.transaction.Participant;
+import io.braid.controller.RestoredMetadata;
+import io.braid.image.ClusterImage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -66,12 +66,14 @@ record TransactionState(
     }
 
     /**
- * Returns whether the producer belongs to the source of a restore. It may have written records there after the
- * restore point, so it must not commit here.
- */
-boolean predatesRestore(ClusterImage image) { return producerId < RestoredMetadata.firstProducerId(image); }
+     * Returns whether the producer belongs to the source of a restore. It may have written records there after the
+     * restore point, so it must not commit here.
+     */
+    boolean predatesRestore(ClusterImage image) {
+        return producerId < RestoredMetadata.firstProducerId(image);
+    }
 
-boolean isExhausted() {
+    boolean isExhausted() {
         return producerEpoch >= LAST_EPOCH;
     }
 

@@ -53,9 +53,9 @@ public final class ShardReplica {
     private FollowerState follower;
 
     /** The LSN beyond which a leader does not commit while a restore point is cut. */
-private long commitLimit = Long.MAX_VALUE;
+    private long commitLimit = Long.MAX_VALUE;
 
-private long appendedBatches;
+    private long appendedBatches;
     private long appendedRecords;
     private long appendedBytes;
 
@@ -439,18 +439,24 @@ private long appendedBatches;
      */
     public boolean advanceCommit() {
         return leader != null && commit.advance(Math.min(commitLimit, leader.safeLsn(ownLsn())));
-}
+    }
 
-/** Keeps later entries uncommitted until {@link #releaseCommits}. Returns false if commits are already held. */
-public boolean holdCommits() {
-if (holdsCommits()) { return false; }
-commitLimit = store.nextLsn();
-return true;
-}
+    /** Keeps later entries uncommitted until {@link #releaseCommits}. Returns false if commits are already held. */
+    public boolean holdCommits() {
+        if (holdsCommits()) {
+            return false;
+        }
+        commitLimit = store.nextLsn();
+        return true;
+    }
 
-public void releaseCommits() { commitLimit = Long.MAX_VALUE; }
+    public void releaseCommits() {
+        commitLimit = Long.MAX_VALUE;
+    }
 
-private boolean holdsCommits() { return commitLimit != Long.MAX_VALUE; }
+    private boolean holdsCommits() {
+        return commitLimit != Long.MAX_VALUE;
+    }
 
     /**
      * Returns, on a leader, the replicas that must have an entry before it is committed. The array is replaced when
