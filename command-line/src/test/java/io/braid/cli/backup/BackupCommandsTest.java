@@ -99,7 +99,7 @@ class BackupCommandsTest {
             assertThat(listings.stream().map(words -> braid(restored, words))).isEqualTo(expected);
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(record("t", 0, "next"));
+            producer.send(record("t", 0, "next")).get();
             producer.commitTransaction();
             assertThat(braid(restored, "backup verify " + BackupSupport.create(restored)))
                     .contains("status=intact");

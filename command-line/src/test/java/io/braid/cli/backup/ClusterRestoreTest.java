@@ -104,7 +104,7 @@ class ClusterRestoreTest {
             for (int number = 1; !stop.get(); number++) {
                 producer.beginTransaction();
                 for (int partition = 0; partition < PARTITIONS; partition++) {
-                    producer.send(record("t", partition, number));
+                    var unused = producer.send(record("t", partition, number));
                 }
                 producer.sendOffsetsToTransaction(
                         Map.of(FIRST, new OffsetAndMetadata(number)), new ConsumerGroupMetadata("g"));
@@ -126,7 +126,9 @@ class ClusterRestoreTest {
             braid(
                     source.node(1),
                     "queues configure workers --config share.auto.offset.reset=earliest --config errors.deadletterqueue.topic.name=dlq.jobs --config errors.deadletterqueue.copy.record.enable=true");
-            jobs.forEach(job -> producer.send(record("jobs", Integer.parseInt(job) % PARTITIONS, job)));
+            for (String job : jobs) {
+                var unused = producer.send(record("jobs", Integer.parseInt(job) % PARTITIONS, job));
+            }
             producer.flush();
             AtomicInteger rejected = new AtomicInteger();
             var load = CompletableFuture.runAsync(
@@ -164,6 +166,7 @@ class ClusterRestoreTest {
                 "max.poll.records",
                 perPoll);
         try (var worker = new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            worker.subscribe(List.of("jobs"));
             WAIT.pollInterval(Duration.ofMillis(1)).until(() -> {
                 var records = worker.poll(Duration.ofMillis(200));
                 records.forEach(record -> worker.acknowledge(record, AcknowledgeType.REJECT));
