@@ -61,7 +61,7 @@ final class CompactionHandover {
         }
         Optional<RunTarget> target =
                 log.hasArchive() ? archive.compactionTarget() : Optional.of(scans.localTarget(log.logTag()));
-        if (target.isEmpty()) {
+        if (target.isEmpty() && log.segments().compacted().own().isEmpty()) {
             waiting = null;
             return Optional.empty();
         }
@@ -76,7 +76,7 @@ final class CompactionHandover {
         if (waiting.asOfLsn() > committedLsn) {
             return Optional.empty();
         }
-        CompactionScan scan = scans.scan(waiting, target.get());
+        CompactionScan scan = target.isPresent() ? scans.scan(waiting, target.get()) : scans.renewal(waiting);
         waiting = null;
         return Optional.of(scan);
     }

@@ -28,6 +28,7 @@ import io.braid.log.rows.RowFileWriter;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.SegmentFile;
 import io.braid.log.state.RunFiles;
+import io.braid.log.store.DirectoryStore;
 import io.braid.log.write.FlushMark;
 import io.braid.log.write.PagesAhead;
 import io.braid.log.write.SegmentWriter;
@@ -59,7 +60,9 @@ class LogArchitectureTest {
                     LogSnapshot.class,
                     SnapshotInstall.class,
                     DurableFiles.class,
+                    DirectoryStore.class,
                     LogDirectory.class)
+            .or(JavaClass.Predicates.resideInAPackage("io.braid.log.remote"))
             .or(simpleName("SortedOutput"))
             .or(simpleName("PackedIndexBuilder"));
 
@@ -76,7 +79,7 @@ class LogArchitectureTest {
     @Test
     void onlyTheLocalReaderReadsFromFileChannel() {
         noClasses()
-                .that(not(belongToAnyOf(LocalFile.class, FileMapping.class)))
+                .that(not(belongToAnyOf(LocalFile.class, FileMapping.class, DirectoryStore.class)))
                 .should()
                 .accessTargetWhere(
                         target(owner(assignableTo(FileChannel.class))).and(target(nameMatching("read|map|transferTo"))))

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** Connects a broker's logs to the object store, if the node has one. It must be closed after the logs. Thread-safe. */
 final class ArchiveRole implements AutoCloseable {
     private static final String SCRATCH_DIRECTORY = "remote-cache";
+    private static final int RESERVED_OBJECTS = 3;
 
     private final Optional<MeteredStore> store;
     private final RemoteStorage storage;
@@ -58,6 +59,14 @@ final class ArchiveRole implements AutoCloseable {
 
     RemoteStorage storage() {
         return storage;
+    }
+
+    /** Returns the disk space that appends must leave, so that uploads can free a disk that filled up during an outage. */
+    long reservedBytes() {
+        return store.isEmpty()
+                ? 0
+                : storage.settings().cacheBytes()
+                        + RESERVED_OBJECTS * storage.settings().objectBytes();
     }
 
     /** Supplies what recovery needs to reach the archive before the broker has registered. */

@@ -354,7 +354,7 @@ public final class BraidNode implements AutoCloseable {
                 log.flushBytes(),
                 log.flushIntervalMs(),
                 log.checkpointBytes(),
-                log.minFreeBytes(),
+                log.minFreeBytes() + archive.reservedBytes(),
                 log.producerExpirationMs(),
                 stateBudget,
                 formats,

@@ -3,6 +3,7 @@ package io.braid.log.catalog;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.files.LogFiles;
 import io.braid.log.remote.ObjectName;
+import io.braid.log.remote.ShardObjects;
 import io.braid.log.segment.ArchivedSegments;
 import io.braid.log.segment.ArchivedSegments.Replaced;
 import io.braid.log.segment.Segment;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -100,15 +102,45 @@ public record ArchiveState(Catalog catalog, long catalogLsn, long frontierLsn, L
         return ENVELOPE.finish(out.put(listed));
     }
 
+    /** Writes the file twice, because nothing else records which of the replica's segments are gone. */
     public void write(LogFiles files) throws IOException {
-        DurableFiles.writeAtomically(files.archive(), new String(bytes(), StandardCharsets.ISO_8859_1));
+        for (Path file : copies(files)) {
+            DurableFiles.writeAtomically(file, new String(bytes(), StandardCharsets.ISO_8859_1));
+        }
     }
 
-    /** Reads a log's file. Returns {@link #NONE} if there is none, and empty if it is corrupt. */
+    private static List<Path> copies(LogFiles files) {
+        return List.of(files.archive(), files.archive().resolveSibling("archive.copy"));
+    }
+
+    /** Returns whether both copies of the file hold this state. */
+    public boolean isWritten(LogFiles files) throws IOException {
+        for (Path file : copies(files)) {
+            if (!read(file).equals(Optional.of(this))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Reads a log's state. Returns {@link #NONE} if the log has no archive, and empty if both copies are lost or corrupt. */
     public static Optional<ArchiveState> read(LogFiles files) throws IOException {
-        return Files.exists(files.archive())
-                ? ENVELOPE.open(Files.readAllBytes(files.archive())).flatMap(ArchiveState::parse)
-                : Optional.of(NONE);
+        for (Path file : copies(files)) {
+            Optional<ArchiveState> state = read(file);
+            if (state.isPresent()) {
+                return state;
+            }
+        }
+        boolean hasObjects = DurableFiles.list(files.directory()).stream()
+                .anyMatch(file ->
+                        ShardObjects.ownerOf(file.getFileName().toString()).isPresent());
+        return hasObjects || Files.exists(files.archive()) ? Optional.empty() : Optional.of(NONE);
+    }
+
+    private static Optional<ArchiveState> read(Path file) throws IOException {
+        return Files.exists(file)
+                ? ENVELOPE.open(Files.readAllBytes(file)).flatMap(ArchiveState::parse)
+                : Optional.empty();
     }
 
     private static Optional<ArchiveState> parse(ByteBuffer in) {

@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class Compactor {
     private static final int SALT_BYTES = 16;
+    private static final long MIN_RENEWAL_MS = 60_000;
 
     private final LogContext context;
     private final MergeBudget budget;
@@ -152,6 +153,46 @@ public final class Compactor {
                 } finally {
                     budget.leaveCompaction(context.shard());
                 }
+            }
+        };
+    }
+
+    /**
+     * Returns a scan for a replica that no longer compacts, but whose own runs extend further than the archive's. It copies
+     * their live batches in time for the erase deadline of any topic that has been deleted since they were written.
+     */
+    public CompactionScan renewal(CompactionView view) {
+        int scheduledRound = round.get();
+        BooleanSupplier canceled = () -> stopped || scheduledRound != round.get();
+        long ageMs =
+                Math.max(MIN_RENEWAL_MS, context.config().remote().settings().eraseAfterMs());
+        return (policy, limits, allowed, nowMs) -> {
+            synchronized (scanning) {
+                checkNotCanceled(canceled);
+                view.segments().compacted().verify();
+                List<CompactedSet.Member> old = view.segments().compacted().own().stream()
+                        .filter(member -> nowMs - member.segment().info().sealedMs() >= ageMs)
+                        .toList();
+                CompactedRun run = new CompactedRun(
+                        localTarget(view.logTag()), context.config().segmentBytesMax(), nowMs, bytes -> {
+                            checkNotCanceled(canceled);
+                            allowed.spend(bytes);
+                        });
+                run.onCompleted(member -> completed.add(new CompletedSegment(member, 0, List.of(), Set.of())));
+                if (!old.isEmpty()) {
+                    flusher.flush();
+                    RunCopy.write(view, old, run);
+                }
+                return new CompactionResult(
+                        0,
+                        0,
+                        run.bytesWritten(),
+                        run.bytesWritten(),
+                        0,
+                        0,
+                        false,
+                        List.of(),
+                        new CompactionResult.Install(this, -1, pendingChanges::get));
             }
         };
     }

@@ -17,14 +17,18 @@ public final class RunCopy {
     public static void write(
             CompactionView view, List<CompactedSet.Member> members, RunTarget target, long maxFileBytes, long nowMs)
             throws IOException {
+        write(view, members, new CompactedRun(target, maxFileBytes, nowMs, CompactionBudget.UNLIMITED));
+    }
+
+    static void write(CompactionView view, List<CompactedSet.Member> members, CompactedRun run) throws IOException {
         PartitionKeys keys = new PartitionKeys(view.segments());
-        for (List<CompactedSet.Member> run : CompactedSet.of(members).byRun()) {
-            keys.add(run);
+        for (List<CompactedSet.Member> old : CompactedSet.of(members).byRun()) {
+            keys.add(old);
         }
         Set<Segment> obsolete =
                 members.stream().map(CompactedSet.Member::segment).collect(Collectors.toSet());
         try (PartitionSource source = new PartitionSource(view);
-                CompactedRun run = new CompactedRun(target, maxFileBytes, nowMs, CompactionBudget.UNLIMITED)) {
+                run) {
             for (PartitionKey key = keys.next(); key != null; key = keys.next()) {
                 if (source.moveTo(key) && source.isCleanIn(obsolete)) {
                     run.copy(source);

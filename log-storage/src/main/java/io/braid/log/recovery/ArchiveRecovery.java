@@ -41,6 +41,9 @@ final class ArchiveRecovery {
     /** Opens the archive and deletes the files that it has replaced. Returns the manifest without them. */
     SegmentManifest open(SegmentManifest manifest) throws IOException {
         ArchiveState state = read();
+        if (state.exists() && !state.isWritten(files)) {
+            state.write(files);
+        }
         context.objects().keepOnly(state.catalog().names());
         archive = OpenArchive.NONE.open(state, context.objects());
         int last = archive.belowFrontier().lastReplaced();
@@ -68,7 +71,9 @@ final class ArchiveRecovery {
     }
 
     private ArchiveState read() throws IOException {
-        return ArchiveState.read(files).orElseThrow(() -> new IOException(files.archive() + " is corrupt"));
+        return ArchiveState.read(files)
+                .orElseThrow(() -> new IOException(
+                        files.archive() + " and its copy are missing or corrupt; replace this replica"));
     }
 
     /** Downloads the index files that do not match their objects. */

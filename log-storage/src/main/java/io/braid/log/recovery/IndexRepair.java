@@ -13,6 +13,7 @@ import io.braid.log.index.SegmentIndexBuilder;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.index.SortedIndexBuilder;
+import io.braid.log.segment.ArchivedSegments;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
@@ -210,7 +211,12 @@ public final class IndexRepair {
     private static SegmentIndexBuilder builder(int segment, SegmentSet older) {
         List<Segment> before = older.all();
         int oldest = before.isEmpty() ? segment : before.get(0).ordinal();
-        return new SegmentIndexBuilder(segment, SegmentIndexBuilder.searching(older, oldest, segment));
+        SegmentIndexBuilder.PreviousSegment own = SegmentIndexBuilder.searching(older, oldest, segment);
+        ArchivedSegments archived = older.list().archived();
+        return new SegmentIndexBuilder(segment, (idMsb, idLsb, partition) -> {
+            int found = own.of(idMsb, idLsb, partition);
+            return found >= 0 ? found : archived.linkTo(new PartitionKey(idMsb, idLsb, partition));
+        });
     }
 
     private record Scanned(long endLsn, long endPosition) {}

@@ -161,6 +161,9 @@ public final class LogRecovery {
         }
         segments.lost(manifest.lost());
         archived.replay(tables, from, spill);
+        if (archived.archive().state().frontierLsn() > from.lsn()) {
+            replay.resumeAt(archived.archive().state().frontierLsn());
+        }
         loadSealed();
         if (!manifest.lost().containsAll(sealed.incomplete())) {
             manifest = manifest.withLost(sealed.incomplete());

@@ -6,6 +6,7 @@ import io.braid.log.store.ObjectStore;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,8 +104,10 @@ public final class ShardObjects {
                     remote.store().put(keys().segment(stored.name()), new FileContent(segment, stored.sizeBytes()))));
             RemoteObject object = register(stored);
             create(object.indexFile(), index -> {
-                for (long at = stored.tailPosition(); at < stored.sizeBytes(); ) {
-                    at += file.transferTo(at, stored.sizeBytes() - at, index);
+                ByteBuffer piece = ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES);
+                for (long at = 0; at < stored.tailBytes(); at += piece.limit()) {
+                    ObjectFormat.read(file, piece, stored.tailPosition() + at, stored.sizeBytes());
+                    ObjectFormat.write(index, piece, at);
                 }
             });
             return object;

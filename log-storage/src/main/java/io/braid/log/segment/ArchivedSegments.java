@@ -47,6 +47,12 @@ public record ArchivedSegments(List<Segment> segments, List<Replaced> replaced) 
         return i < replaced.size() ? replaced.get(i).lastOrdinal() : lastReplaced();
     }
 
+    /** Returns a replaced ordinal that resolves to a partition's newest archived segment, or -1. Blocks. */
+    public int linkTo(PartitionKey key) throws IOException {
+        int newest = newestIn(0, Long.MAX_VALUE, key);
+        return newest < 0 ? -1 : aliasOf(get(newest));
+    }
+
     /** Returns the ordinal of a partition's newest segment that overlaps an LSN range, or -1. Blocks. */
     public int newestIn(long fromLsn, long endLsn, PartitionKey key) throws IOException {
         for (int i = firstWhere(segments, segment -> segment.firstLsn() >= endLsn) - 1;

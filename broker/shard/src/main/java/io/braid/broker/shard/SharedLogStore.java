@@ -70,7 +70,7 @@ final class SharedLogStore implements ShardStore {
 
     @Override
     public boolean hasSmallSnapshot() {
-        return log.archive().forCopy().state().frontierLsn() > 0;
+        return archiveAppliedLsn() > 0;
     }
 
     @Override

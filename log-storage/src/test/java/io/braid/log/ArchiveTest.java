@@ -1,0 +1,277 @@
+package io.braid.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.retention.LocalRetention;
+import io.braid.log.retention.Retention;
+import io.braid.log.retention.RetentionPolicy;
+import io.braid.log.store.MemoryStore.Fault;
+import io.braid.log.store.ObjectStore;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ArchiveTest {
+    private static final PartitionKey TIERED = new PartitionKey(ArchivedShard.TIERED, 1, 0);
+    private static final PartitionKey LOCAL = new PartitionKey(ArchivedShard.LOCAL, 1, 0);
+    private static final int RECORD_BYTES = 20_000;
+
+    @TempDir
+    Path root;
+
+    private ArchivedShard shard;
+    private ArchivedRecords records;
+    private ArchivedShard.Replica follower;
+
+    @BeforeEach
+    void open() {
+        shard = new ArchivedShard(root, 2, false);
+        records = new ArchivedRecords(shard);
+        follower = shard.replicas.get(1);
+        shard.enable();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        shard.close();
+    }
+
+    private void write(PartitionKey partition, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            records.write(partition, "k", RECORD_BYTES);
+            if (i % 10 == 0) {
+                shard.settle(0);
+            }
+        }
+        shard.commit();
+    }
+
+    @Test
+    void onlyTieredTopicsLeaveTheDisks() throws IOException {
+        write(LOCAL, 3);
+        write(TIERED, 80);
+        shard.settle();
+
+        shard.store.inject(Fault.DOWN);
+        for (ArchivedShard.Replica replica : shard.replicas) {
+            assertThat(replica.log().sizeBytes()).isLessThan(20L * RECORD_BYTES);
+            assertThat(records.check(replica, LOCAL)).hasSize(3);
+        }
+        shard.store.inject(Fault.NONE);
+        records.checkAll();
+    }
+
+    @Test
+    void aLongerLocalRetentionBringsRecordsBack() throws IOException {
+        write(TIERED, 80);
+        shard.settle();
+        shard.policy = new RetentionPolicy() {
+            @Override
+            public Retention of(Uuid topic) {
+                return Retention.UNLIMITED;
+            }
+
+            @Override
+            public Optional<LocalRetention> local(Uuid topic) {
+                return Optional.of(new LocalRetention(-1, 30L * RECORD_BYTES));
+            }
+        };
+        shard.settle();
+        assertThat(follower.log().sizeBytes()).isBetween(30L * RECORD_BYTES, 55L * RECORD_BYTES);
+
+        shard.policy = topic -> Retention.UNLIMITED;
+        shard.settle();
+        shard.store.inject(Fault.DOWN);
+        records.checkAll();
+    }
+
+    @Test
+    void anOutageDeletesNothingAndIsReportedUntilItEnds() throws IOException {
+        write(TIERED, 1);
+        shard.store.inject(Fault.DOWN);
+        write(TIERED, 60);
+        shard.settle();
+        records.checkAll();
+        assertThat(shard.leader.status().failure()).isNotNull();
+        assertThat(shard.leader.status().pendingBytes()).isGreaterThan(60L * RECORD_BYTES);
+
+        shard.store.inject(Fault.NONE);
+        shard.settle();
+        assertThat(shard.leader.status().failure()).isNull();
+        assertThat(shard.leader.status().pendingBytes()).isZero();
+    }
+
+    @Test
+    void aLeaderDoesNotExtendTheArchiveInAnotherStore() throws IOException {
+        write(LOCAL, 5);
+        shard.settle();
+        shard.store.delete(shard.store.keys());
+        shard.elect(follower);
+        write(TIERED, 5);
+        shard.settle();
+
+        assertThat(follower.status().failure()).contains("remote.storage.url must name the same store");
+        assertThat(shard.store.keys()).isEmpty();
+        records.checkAll();
+    }
+
+    @Test
+    void anIdleShardMakesNoRequests() throws IOException {
+        write(TIERED, 40);
+        shard.settle();
+        List<String> requests = new ArrayList<>();
+        shard.store.inject((operation, key) -> requests.add(key) ? Fault.NONE : Fault.DOWN);
+        shard.settle(3600_000);
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aCopyOmitsArchivedSegmentsAndDownloadsLocalTopicsLater() throws IOException {
+        write(LOCAL, 80);
+        shard.settle();
+
+        assertThat(follower.replace()).isLessThan(8L * RECORD_BYTES);
+        shard.settle();
+        shard.store.inject(Fault.DOWN);
+        records.checkAll();
+    }
+
+    @Test
+    void smallObjectsAreMerged() throws IOException {
+        for (int i = 0; i < 10; i++) {
+            records.write(TIERED, "k", 100);
+            shard.settle();
+        }
+        assertThat(shard.leader.status().objects()).isEqualTo(3);
+        records.checkAll();
+    }
+
+    @Test
+    void aDeletedTopicIsErasedEverywhereByADeadlineThatSurvivesFailover() throws IOException {
+        PartitionKey deleted = new PartitionKey(ArchivedShard.LOCAL, 2, 0);
+        write(deleted, 1);
+        write(LOCAL, 10);
+        shard.settle();
+        records.deleteTopic(deleted);
+        shard.settle();
+        long deadlineMs = shard.leader.status().rewriteByMs();
+        assertThat(placesWith(deleted)).hasSize(3);
+
+        shard.elect(follower);
+        follower.kill();
+        shard.settle();
+        assertThat(follower.status().rewriteByMs()).isEqualTo(deadlineMs);
+
+        shard.settle(deadlineMs - shard.nowMs);
+        shard.settle();
+        assertThat(placesWith(deleted)).isEmpty();
+        records.checkAll();
+    }
+
+    @Test
+    void aFollowerErasesADeletedTopicFromTheRunsThatItCompactedBeforeTheArchive() throws IOException {
+        PartitionKey deleted = new PartitionKey(ArchivedShard.COMPACTED, 2, 0);
+        records.write(new PartitionKey(ArchivedShard.COMPACTED, 1, 0), "k", 10);
+        records.write(deleted, "k", 10);
+        shard.commit();
+        follower.log().rollActive();
+        follower.step();
+        follower.compact();
+        shard.settle();
+        assertThat(placesWith(deleted)).anyMatch(place -> place.contains("sorted-"));
+
+        records.deleteTopic(deleted);
+        shard.settle();
+        shard.settle(ArchivedShard.ERASE_AFTER_MS);
+        follower.compact();
+        shard.settle();
+        assertThat(placesWith(deleted)).isEmpty();
+        records.checkAll();
+    }
+
+    private List<String> placesWith(PartitionKey partition) throws IOException {
+        Map<String, byte[]> all = new TreeMap<>();
+        for (String key : shard.store.keys()) {
+            all.put(key, shard.store.get(key, Integer.MAX_VALUE));
+        }
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                all.put(file.toString(), Files.readAllBytes(file));
+            }
+        }
+        all.values().removeIf(bytes -> !new String(bytes, StandardCharsets.ISO_8859_1)
+                .contains(ArchivedRecords.markOf(partition)));
+        return List.copyOf(all.keySet());
+    }
+
+    @Test
+    void anArchiveOfMetadataVersion13StaysReadable() throws IOException {
+        LogFixture files = follower.files;
+        files.close();
+        files.path = root.resolve("log");
+        try (ZipInputStream zip =
+                new ZipInputStream(getClass().getResourceAsStream("metadata-version-13-archive.zip"))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.getName().startsWith("store/")) {
+                    shard.store.put(
+                            entry.getName().substring("store/".length()), ObjectStore.Content.of(zip.readAllBytes()));
+                } else {
+                    Files.createDirectories(root.resolve(entry.getName()).getParent());
+                    Files.copy(zip, root.resolve(entry.getName()));
+                }
+            }
+        }
+        files.open();
+
+        // The same writes, on a log without an archive, produce the expected records.
+        for (int i = 0; i < 30; i++) {
+            records.write(TIERED, "k" + i % 10, RECORD_BYTES);
+            records.write(LOCAL, "k" + i % 10, 10);
+            records.write(new PartitionKey(ArchivedShard.COMPACTED, 1, 0), "k" + i % 2, 10);
+        }
+        records.check(follower);
+        Catalog catalog = follower.log().archive().forCopy().catalog();
+        assertThat(catalog.entries()).extracting(CatalogEntry::isCompacted).containsExactly(false, false, true);
+        assertThat(Catalog.load(shard.store, follower.remote.keys(0), catalog.name()))
+                .isEqualTo(catalog);
+        assertThat(follower.log().archive().isCurrent()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"archive", "archive.copy", "object-.*", "\\d.*\\.idx", "checkpoint-.*", "state-.*"})
+    void recoveryRebuildsLostFiles(String names) throws IOException {
+        write(LOCAL, 2);
+        records.write(TIERED, "aborted", 10, true);
+        write(TIERED, 40);
+        shard.settle();
+        write(TIERED, 2);
+
+        follower.restartWithout(names);
+        records.check(follower);
+        shard.elect(follower);
+        write(LOCAL, 1);
+        write(TIERED, 10);
+        shard.settle();
+        assertThat(follower.status().pendingBytes()).isZero();
+        records.checkAll();
+    }
+}
