@@ -202,6 +202,11 @@ public final class LogArchive {
         return replica.open().state().catalogLsn() + 1;
     }
 
+    /** Returns the LSN below which all records are in the store, or -1 if the log is not archived. */
+    public long archivedLsn() {
+        return isEnabled() ? replica.catalog().endLsn() : -1;
+    }
+
     /** Returns the archive for a copy of the log, in which it replaces as many segments as possible. */
     public OpenArchive forCopy() {
         OpenArchive open = replica.open();

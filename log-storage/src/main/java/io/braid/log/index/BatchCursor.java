@@ -60,6 +60,12 @@ public final class BatchCursor {
         return found;
     }
 
+    /** Advances to the partition's last batch in the current segment, which must be sealed. */
+    public void skipToLastInSegment() throws IOException {
+        run.skipToLast();
+        run.next(this);
+    }
+
     private boolean step() throws IOException {
         while (run == null || !run.next(this)) {
             Optional<SegmentPart> part = parts.next();

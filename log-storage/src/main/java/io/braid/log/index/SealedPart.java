@@ -155,6 +155,11 @@ final class SealedPart implements SegmentPart {
         }
 
         @Override
+        public void skipToLast() {
+            row = Math.max(row, end() - 1);
+        }
+
+        @Override
         public boolean next(BatchCursor into) throws IOException {
             if (row >= end()) {
                 return false;

@@ -52,5 +52,8 @@ interface SegmentPart {
     interface BatchRun {
         /** Loads the next batch into the cursor. Returns false at the end. */
         boolean next(BatchCursor into) throws IOException;
+
+        /** Makes the last batch the next one, if the part supports that. */
+        default void skipToLast() {}
     }
 }

@@ -169,6 +169,23 @@ public final class BatchRun {
         }
     }
 
+    /** Returns the end position of the first batch. */
+    long firstEnd() {
+        return positions[0] + sizes[0];
+    }
+
+    /** Returns the end position of the last batch. */
+    long end() {
+        return positions[count - 1] + sizes[count - 1];
+    }
+
+    /** Drops the batches that end after a position, except for the first batch. */
+    void truncate(long position) {
+        while (count > 1 && end() > position) {
+            count--;
+        }
+    }
+
     private long start() {
         long start = positions[0];
         for (int i = 1; i < count; i++) {

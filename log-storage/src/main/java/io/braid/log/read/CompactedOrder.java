@@ -3,6 +3,7 @@ package io.braid.log.read;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.index.CompactedSegments.Run;
 import io.braid.log.index.PartitionKey;
+import io.braid.log.remote.ObjectReader;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
@@ -98,6 +99,13 @@ final class CompactedOrder implements LogOrderReader.Sink {
         if (!pass.wants(window.topicIdMsb(i), window.topicIdLsb(i))) {
             pass.onRead(BatchHeader.SIZE);
             return true;
+        }
+        ObjectReader archived = ArchivedPartition.reader(cursor.member.segment());
+        if (archived != null && pass.skipsDownload(archived, window, i)) {
+            return true;
+        }
+        if (archived != null && archived.isAbsent(window.position(i), window.endPosition(i))) {
+            archived.prefetch(pass.blocks(window, i, archived.maxScanBlocks() / (cursors.size() + 1)));
         }
         read(cursor.member.segment(), window, i);
         pass.onRead(window.size(i));

@@ -26,6 +26,11 @@ public final class LogOrderReader {
          * calls {@link #contains} for all of them.
          */
         default void expect(ExpectedBatches next) {}
+
+        /** Returns whether to download a selected batch that only the object store has. If not, the reader skips it. */
+        default boolean downloads(long offset, long endOffset) {
+            return true;
+        }
     }
 
     /** Receives the selected batches. */
@@ -145,7 +150,7 @@ public final class LogOrderReader {
     }
 
     /** Returns whether a segment may hold a selected record at or after a timestamp. */
-    private static boolean reaches(Segment segment, long timestampMs, Topics topics) throws IOException {
+    static boolean reaches(Segment segment, long timestampMs, Topics topics) throws IOException {
         if (!segment.isSealed()) {
             return true;
         }

@@ -146,6 +146,15 @@ final class LsnWindow {
         return Integer.toUnsignedLong(positions[i]);
     }
 
+    long endPosition(int i) {
+        return position(i) + sizes[i];
+    }
+
+    /** Returns a small number that identifies the batch's partition within this window. */
+    int owner(int i) {
+        return owners[i];
+    }
+
     int size(int i) {
         return sizes[i];
     }

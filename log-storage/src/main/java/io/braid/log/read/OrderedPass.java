@@ -1,8 +1,11 @@
 package io.braid.log.read;
 
+import io.braid.log.remote.ObjectFormat;
+import io.braid.log.remote.ObjectReader;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /** The parameters and progress of one {@link LogOrderReader} call. Used by one thread. */
 final class OrderedPass {
@@ -50,6 +53,32 @@ final class OrderedPass {
     /** Announces the upcoming batches; see {@link LogOrderReader.Topics#expect}. */
     void expect(ExpectedBatches next) {
         topics.expect(next);
+    }
+
+    /** Returns whether the read skips a selected batch instead of downloading it. */
+    boolean skipsDownload(ObjectReader reader, LsnWindow window, int i) {
+        long offset = offsets.of(window.lsn(i));
+        return !reader.isKept(window.position(i), window.endPosition(i))
+                && !topics.downloads(offset, offset + window.records(i));
+    }
+
+    /** Returns up to about {@code maxBlocks} blocks that hold the selected batches of a window from an index on. */
+    BitSet blocks(LsnWindow window, int from, int maxBlocks) {
+        BitSet blocks = new BitSet();
+        BitSet unwanted = new BitSet();
+        for (int i = from, count = 0; i < window.count() && window.lsn(i) < endLsn && count < maxBlocks; i++) {
+            int first = blocks.nextClearBit(ObjectFormat.blockOf(window.position(i)));
+            int end = ObjectFormat.blockOf(window.endPosition(i) - 1) + 1;
+            if (first < end && !unwanted.get(window.owner(i))) {
+                if (wants(window.topicIdMsb(i), window.topicIdLsb(i))) {
+                    blocks.set(first, end);
+                    count += end - first;
+                } else {
+                    unwanted.set(window.owner(i));
+                }
+            }
+        }
+        return blocks;
     }
 
     /** Charges scanned bytes against the limit. */

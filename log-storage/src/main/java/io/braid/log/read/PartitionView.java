@@ -6,6 +6,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.PartitionIndex;
+import io.braid.log.remote.NotCachedException;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentList;
@@ -156,6 +157,7 @@ public final class PartitionView implements ReadableRecords {
      * @return records that the caller must release or pass to a response, or {@link FetchedRecords#EMPTY}
      * @throws SegmentDeletedException if the view is stale; retry with a new view
      * @throws CorruptBatchException if a batch is corrupt on disk
+     * @throws NotCachedException if the first batch is being downloaded
      */
     @Override
     public FetchedRecords read(
@@ -173,6 +175,7 @@ public final class PartitionView implements ReadableRecords {
             if (runs.get(0).baseOffset() > offset && mayHaveLostItsStart()) {
                 throw new SegmentDeletedException("retention deleted offset " + offset + " after the view was taken");
             }
+            runs = new ArchivedPartition(view.segments, view.index).available(runs, logStartOffset);
             return runs.size() == 1 ? view.read(runs.get(0), alloc) : view.read(runs, alloc);
         });
     }
@@ -306,6 +309,26 @@ public final class PartitionView implements ReadableRecords {
      */
     public OptionalLong lsnOf(long offset) throws IOException {
         return lookup(view -> view.lsnOfHere(offset));
+    }
+
+    /** Returns the offset from which this replica has all batches on its disk. May block. */
+    public long localStartOffset() throws IOException {
+        return lookup(view -> new ArchivedPartition(view.segments, view.index).localStartOffset(logStartOffset));
+    }
+
+    /** Returns the offset after the last batch below an LSN, or the log start offset if there is none. May block. */
+    public long endOffsetBelow(long lsn) throws IOException {
+        long low = logStartOffset;
+        long high = nextOffset;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (lsnOf(middle).orElse(lsn) < lsn) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     private OptionalLong lsnOfHere(long offset) throws IOException {

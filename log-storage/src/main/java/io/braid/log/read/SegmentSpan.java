@@ -63,6 +63,20 @@ public final class SegmentSpan {
         return extent == null || extent.segment().isSealed();
     }
 
+    /** Returns whether the range may hold a selected record at or after a timestamp. Reads only indexes; may block. */
+    public boolean reaches(long timestampMs, LogOrderReader.Topics topics) throws IOException {
+        for (CompactedSet.Member member : compacted.members()) {
+            if (overlaps(member.segment()) && LogOrderReader.reaches(member.segment(), timestampMs, topics)) {
+                return true;
+            }
+        }
+        return extent == null || LogOrderReader.reaches(extent.segment(), timestampMs, topics);
+    }
+
+    private boolean overlaps(Segment segment) {
+        return segment.firstLsn() < endLsn && segment.endLsn() > fromLsn;
+    }
+
     /** Visits every partition in the segment's index without reading batches. May block. */
     public void forEachPartition(PartitionVisitor visitor) throws IOException {
         if (extent != null) {
@@ -73,7 +87,7 @@ public final class SegmentSpan {
     /** Visits the partitions of the compacted segments that overlap this range. May block. */
     public void forEachCompactedPartition(PartitionVisitor visitor) throws IOException {
         for (CompactedSet.Member member : compacted.members()) {
-            if (member.segment().firstLsn() < endLsn && member.segment().endLsn() > fromLsn) {
+            if (overlaps(member.segment())) {
                 visit(member.segment(), visitor);
             }
         }

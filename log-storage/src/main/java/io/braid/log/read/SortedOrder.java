@@ -1,8 +1,10 @@
 package io.braid.log.read;
 
 import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.remote.ObjectReader;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.Segment;
+import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -22,6 +24,10 @@ final class SortedOrder {
     // Set only during a read.
     private Segment segment;
     private LsnWindow window;
+
+    /** Null unless the segment is archived. */
+    private ObjectReader archived;
+
     /** The index of the next batch in the window. */
     private int next;
     /** Contiguous copies of the batches up to {@link #copiedTo}. */
@@ -40,7 +46,9 @@ final class SortedOrder {
      */
     long read(EntryView view, EntryView.Extent extent, long fromLsn, OrderedPass pass) throws IOException {
         segment = extent.segment();
+        boolean finished = false;
         try {
+            archived = ArchivedPartition.reader(segment);
             long lsn = Math.max(fromLsn, segment.firstLsn());
             while (lsn < Math.min(extent.endLsn(), pass.endLsn()) && pass.canContinue()) {
                 window = windows.at(view, segment, lsn);
@@ -48,8 +56,13 @@ final class SortedOrder {
                 copiedTo = next;
                 lsn = read(view.offsets(), lsn, pass);
             }
+            finished = lsn >= extent.endLsn();
             return lsn;
         } finally {
+            if (archived != null) {
+                archived.onScanned(finished);
+                archived = null;
+            }
             segment = null;
             window = null;
             copies = null;
@@ -94,7 +107,14 @@ final class SortedOrder {
         int size = window.size(next);
         copyAt += size;
         if (!pass.wants(window.topicIdMsb(next), window.topicIdLsb(next))) {
+            pass.onRead(archived == null ? 0 : BatchHeader.SIZE); // an archive may be of any length
             return true;
+        }
+        if (archived != null) {
+            if (pass.skipsDownload(archived, window, next)) {
+                return true;
+            }
+            readArchived(pass, at);
         }
         if (!window.matches(next, copies, at)) {
             throw new CorruptBatchException(
@@ -133,7 +153,7 @@ final class SortedOrder {
         }
         FileMapping mapping = segment.file().mapping();
         int to = 0;
-        for (int i = next; i < end; i++) {
+        for (int i = next; i < end && archived == null; i++) {
             int size = window.size(i);
             long position = window.position(i);
             if (mapping.covers(position, size)) {
@@ -146,5 +166,13 @@ final class SortedOrder {
         }
         copiedTo = end;
         copyAt = 0;
+    }
+
+    /** Reads the next batch. A miss downloads all selected batches of the window, and no others. */
+    private void readArchived(OrderedPass pass, int at) throws IOException {
+        if (archived.isAbsent(window.position(next), window.endPosition(next))) {
+            archived.scan(pass.blocks(window, next, archived.maxScanBlocks()));
+        }
+        segment.file().readFully(copies.slice(at, window.size(next)), window.position(next));
     }
 }

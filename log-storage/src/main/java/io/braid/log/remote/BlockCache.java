@@ -1,194 +1,355 @@
 package io.braid.log.remote;
 
-import io.braid.log.disk.LocalFile;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.remote.BlockTable.Block;
+import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
-import java.util.BitSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A node's recently downloaded blocks, in the slots of one file. It evicts the least recently used block, and starts
- * empty. Thread-safe; no method waits for the store.
+ * Downloads a node's archived blocks, adjacent ones with one request, and keeps the recently used ones in a file. It
+ * starts empty. Thread-safe; no method waits for the store, and the lock is never held during file I/O.
  */
 public final class BlockCache implements AutoCloseable {
-    private static final int MIN_SLOTS = 64;
+    private static final Logger LOG = LoggerFactory.getLogger(BlockCache.class);
+
+    /** Leaves some of the request threads for uploads. */
+    private static final int MAX_DOWNLOADS = 28;
+
+    /** Leaves some of the downloads for readers that are waiting. */
+    private static final int MAX_READ_AHEAD_DOWNLOADS = 20;
+
+    private static final long PAUSE_MS = 100;
+    private static final long STALLED_MS = 10_000;
+    private static final long LOG_INTERVAL_MS = 60_000;
 
     private final RemoteStorage remote;
-    private final int slots;
-    private final Map<Key, Slot> cached = new LinkedHashMap<>(16, 0.75f, true);
-    private final Map<Key, CompletableFuture<Void>> loading = new LinkedHashMap<>();
-    private final BitSet used = new BitSet();
-    private FileChannel file;
+    private final BlockTable table;
+    private final CacheFile file;
+    private final ScanAdmission scans;
+    private final Set<RemoteObject> erased = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Map<StoreException.Kind, Long> loggedMs = new HashMap<>();
+    private CompletableFuture<Void> pause = CompletableFuture.completedFuture(null);
+    private int downloads;
     private boolean closed;
     private long hits;
     private long misses;
 
-    private record Key(RemoteObject object, int block) {}
-
-    private static final class Slot {
-        final int number;
-        int readers;
-
-        Slot(int number) {
-            this.number = number;
-        }
-
-        long position() {
-            return (long) number * ObjectFormat.BLOCK_BYTES;
-        }
-    }
-
     BlockCache(RemoteStorage remote, long bytes) {
         this.remote = remote;
-        this.slots = Math.max(MIN_SLOTS, ObjectFormat.blockOf(bytes));
+        this.table = new BlockTable(bytes);
+        this.file = new CacheFile(remote);
+        this.scans = new ScanAdmission(table.slots() / 4 * 3);
     }
 
     public synchronized long sizeBytes() {
-        return (long) cached.size() * ObjectFormat.BLOCK_BYTES;
+        return (long) table.usedSlots() * ObjectFormat.BLOCK_BYTES;
     }
 
+    /** Returns the number of reads from cached blocks. */
     public synchronized long hits() {
         return hits;
     }
 
+    /** Returns the number of blocks that a reader had to wait for. */
     public synchronized long misses() {
         return misses;
     }
 
+    int slots() {
+        return table.slots();
+    }
+
+    boolean admitScan(RemoteObject object, int blocks) {
+        return scans.admit(object, blocks, nowMs());
+    }
+
+    void endScan(RemoteObject object) {
+        scans.end(object);
+    }
+
+    /** Returns the first block of a range that is neither kept nor cached, or the end of the range. */
+    synchronized int firstUnavailable(RemoteObject object, int first, int end) {
+        for (int i = first; i < end; i++) {
+            Block block = table.get(object, i);
+            if ((block == null || !block.cached) && !object.kept().has(i)) {
+                return i;
+            }
+        }
+        return end;
+    }
+
+    /** Returns whether a block is not kept, cached or requested. */
+    synchronized boolean isAbsent(RemoteObject object, int number) {
+        return table.get(object, number) == null && !object.kept().has(number);
+    }
+
+    synchronized boolean wasRead(RemoteObject object, int number) {
+        Block block = table.get(object, number);
+        return block != null && block.read;
+    }
+
     /** Fills {@code target} from one block, and returns false if that block is not cached. */
     boolean read(RemoteObject object, ByteBuffer target, long position) throws IOException {
-        Slot slot;
+        Block block;
         synchronized (this) {
-            slot = cached.get(new Key(object, ObjectFormat.blockOf(position)));
-            if (slot == null) {
-                misses++;
+            block = table.get(object, ObjectFormat.blockOf(position));
+            if (block == null || !block.cached) {
                 return false;
             }
             hits++;
-            slot.readers++;
+            block.read = true;
+            block.users++;
+            table.release(block);
         }
         try {
-            return LocalFile.read(file(), target, slot.position() + position % ObjectFormat.BLOCK_BYTES);
-        } finally {
-            synchronized (this) {
-                slot.readers--;
+            if (file.read(block.slot, (int) (position % ObjectFormat.BLOCK_BYTES), target)) {
+                return true;
             }
+            synchronized (this) {
+                table.remove(block);
+            }
+            throw report(new StoreException(StoreException.Kind.UNAVAILABLE, "cannot read the cache of archived data"));
+        } finally {
+            leave(block);
         }
     }
 
-    /** Starts downloading the missing blocks of a range, and returns the download that the first block waits for. */
-    synchronized CompletableFuture<Void> load(RemoteObject object, int first, int end) {
-        for (int from = first; from < end && loading.size() < slots / 4; ) {
-            int to = from;
-            while (to < end && to - from < ObjectFormat.REQUEST_BLOCKS && isMissing(new Key(object, to))) {
-                to++;
-            }
-            if (to > from) {
-                start(object, from, to);
-            }
-            from = Math.max(to, from + 1);
+    /**
+     * Reserves all blocks of a range, however large, and downloads the missing ones.
+     *
+     * @return a future that completes when the read is worth repeating
+     * @throws StoreException if a download has just failed or is stalled
+     */
+    synchronized CompletableFuture<Void> demand(RemoteObject object, int first, int end) throws IOException {
+        if (closed || erased.contains(object)) {
+            throw new SegmentDeletedException("object " + object.stored().name() + " was closed");
         }
-        Key key = new Key(object, first);
-        if (cached.containsKey(key) || loading.isEmpty()) {
+        long nowMs = nowMs();
+        table.expire(nowMs);
+        boolean admitted = table.room(Urgency.NOW) > 0;
+        Block awaited = null;
+        for (int i = first; i < end; i++) {
+            Block block = table.get(object, i);
+            if (object.kept().has(i)) {
+                continue;
+            } else if (block != null) {
+                check(block, nowMs);
+                if (admitted || block.urgency == Urgency.NOW) {
+                    table.demand(block, nowMs);
+                }
+            } else if (admitted) {
+                block = table.add(object, i, Urgency.NOW, nowMs);
+            } else {
+                return pause();
+            }
+            awaited = block.cached ? awaited : block;
+        }
+        if (awaited == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return loading.containsKey(key)
-                ? loading.get(key)
-                : loading.values().iterator().next().exceptionally(other -> null);
+        if (awaited.loaded == null) {
+            awaited.loaded = new CompletableFuture<>();
+            misses++;
+        }
+        return awaited.loaded;
     }
 
-    private boolean isMissing(Key key) {
-        return !cached.containsKey(key)
-                && !loading.containsKey(key)
-                && !key.object().kept().has(key.block());
+    /** Forgets the failures in a range, so that the next demand downloads it again. */
+synchronized void forgetFailures(RemoteObject object, int first, int end) {
+for (int i = first; i < end; i++) { Block block = table.get(object, i); if (block != null && block.failure != null) { table.remove(block); } } }
+
+private static long nowMs() { return TimeUnit.NANOSECONDS.toMillis(System.nanoTime()); }
+
+private void check(Block block, long nowMs) throws IOException {
+        if (block.failure != null) {
+            throw block.failure instanceof StoreException cause
+                    ? new StoreException(cause.kind(), cause.getMessage())
+                    : new SegmentDeletedException(block.failure.getMessage());
+        }
+        if (!block.cached && nowMs - block.sinceMs > STALLED_MS) {
+            throw report(new StoreException(
+                    StoreException.Kind.UNAVAILABLE,
+                    "a download from " + remote.store() + " has not finished in " + STALLED_MS + " ms"));
+        }
     }
 
-    private void start(RemoteObject object, int first, int end) {
-        CompletableFuture<Void> download = remote.request(() -> {
-            try {
-                object.download(first, end, (block, data) -> add(new Key(object, block), data));
-            } finally {
-                synchronized (this) {
-                    IntStream.range(first, end).forEach(block -> loading.remove(new Key(object, block)));
+    /** Returns a future that completes shortly, for a reader that must wait for its turn. */
+    synchronized CompletableFuture<Void> pause() {
+        if (pause.isDone()) {
+            pause = new CompletableFuture<Void>().completeOnTimeout(null, PAUSE_MS, TimeUnit.MILLISECONDS);
+        }
+        return pause;
+    }
+
+    /** Queues the absent blocks of a range, and returns false if the budget ran out. */
+    synchronized boolean prefetch(RemoteObject object, int first, int end, Urgency urgency) {
+        long nowMs = nowMs();
+        table.expire(nowMs);
+        for (int i = first; i < end; i++) {
+            if (isAbsent(object, i)) {
+                if (table.room(urgency) <= 0 || closed || erased.contains(object)) {
+                    return false;
                 }
+                table.add(object, i, urgency, nowMs);
             }
-        });
-        IntStream.range(first, end).forEach(block -> loading.put(new Key(object, block), download));
+        }
+        return true;
     }
 
-    private void add(Key key, ByteBuffer data) throws IOException {
-        Slot slot = allocate();
-        boolean written = false;
+    /** Queues as many blocks after a missed range as were requested directly before it, so sequential reads grow. */
+    synchronized void extend(RemoteObject object, int first, int end, int maxBlocks) {
+        int limit = Math.min(object.stored().blocks(), first + Math.min(maxBlocks, table.room(Urgency.LATER)));
+        for (int i = end, before = first - 1;
+                i < limit && isAbsent(object, i) && table.get(object, before) != null;
+                i++, before--) {
+            table.add(object, i, Urgency.LATER, nowMs()).guessed = true;
+        }
+    }
+
+    /** Starts the queued downloads that the limits allow. */
+    synchronized void dispatch() {
+        while (downloads < MAX_DOWNLOADS && !closed) {
+            List<Block> request = table.nextRequest(downloads >= MAX_READ_AHEAD_DOWNLOADS);
+            if (request.isEmpty()) {
+                return;
+            }
+            downloads++;
+            var unused = remote.request(() -> download(request));
+        }
+    }
+
+    private void download(List<Block> request) {
+        Block first = request.get(0);
+        int[] stored = {0};
+        IOException failure = null;
         try {
-            ObjectFormat.write(file(), data, slot.position());
-            written = true;
+            first.object.download(first.number, first.number + request.size(), (number, data) -> {
+                store(request.get(stored[0]), data);
+                stored[0]++;
+            });
+        } catch (SegmentDeletedException e) {
+            failure = e;
+        } catch (StoreException e) {
+            failure = report(e);
+        } catch (IOException | RuntimeException | OutOfMemoryError | LinkageError e) {
+            failure = report(new StoreException(
+                    StoreException.Kind.UNAVAILABLE,
+                    "cannot download object " + first.object.stored().name() + ": " + e,
+                    e));
         } finally {
+            finish(request.subList(stored[0], request.size()), failure);
+            wake(request);
+        }
+    }
+
+    private synchronized void finish(List<Block> rest, IOException failure) {
+        boolean damaged = failure instanceof StoreException cause && cause.kind() == StoreException.Kind.DAMAGED;
+        for (Block block : rest) {
+            // The blocks after a damaged one may be intact.
+            if (failure == null || !table.contains(block) || (damaged && block != rest.get(0))) {
+                table.remove(block);
+            } else {
+                table.onFailed(block, failure, nowMs());
+            }
+        }
+        downloads--;
+        dispatch();
+    }
+
+    /** Lets readers repeat their reads, which find the data or the failure. The blocks must no longer be pending. */
+    private static void wake(List<Block> blocks) {
+        for (Block block : blocks) {
+            if (block.loaded != null) {
+                block.loaded.complete(null);
+            }
+        }
+    }
+
+    private void store(Block block, ByteBuffer data) throws IOException {
+        synchronized (this) {
+            if (!table.contains(block)) {
+                return;
+            }
+            table.allocate(block);
+            block.users++;
+        }
+        try {
+            file.write(block.slot, data);
             synchronized (this) {
-                used.set(slot.number, written);
-                if (written) {
-                    cached.put(key, slot);
+                if (table.contains(block)) {
+                    table.onCached(block, nowMs());
+                }
+            }
+        } finally {
+            leave(block);
+        }
+    }
+
+    /** Stops using a slot. The last user of a removed block overwrites it, because it may hold deleted records. */
+    private void leave(Block block) {
+        synchronized (this) {
+            if (block.users > 1 || block.cached || block.slot < 0 || closed) {
+                block.users--;
+                return;
+            }
+        }
+        try {
+            file.write(block.slot, ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES));
+        } catch (StoreException e) {
+            report(e);
+        }
+        synchronized (this) {
+            block.users--;
+            table.free(block);
+        }
+    }
+
+    /** Removes and overwrites the blocks of an object that has left the archive. */
+    void erase(RemoteObject object) {
+        List<Block> removed = new ArrayList<>();
+        synchronized (this) {
+            erased.add(object);
+            for (int i = 0; i < object.stored().blocks(); i++) {
+                Block block = table.get(object, i);
+                if (block != null) {
+                    table.remove(block);
+                    block.users++;
+                    removed.add(block);
                 }
             }
         }
+        wake(removed);
+        removed.forEach(this::leave);
     }
 
-    private synchronized Slot allocate() {
-        Iterator<Slot> oldest = cached.values().iterator();
-        while (used.nextClearBit(0) >= slots && oldest.hasNext()) {
-            Slot slot = oldest.next();
-            if (slot.readers == 0) {
-                oldest.remove();
-                used.clear(slot.number);
-            }
+    /** Logs each kind of failure once per interval, so that readers need not. */
+    private synchronized StoreException report(StoreException failure) {
+        long nowMs = nowMs();
+        Long lastMs = loggedMs.get(failure.kind());
+        if (!closed && (lastMs == null || nowMs - lastMs >= LOG_INTERVAL_MS)) {
+            loggedMs.put(failure.kind(), nowMs);
+            LOG.warn("event=archive_read_failed kind={} reason=\"{}\"", failure.kind(), failure.getMessage());
         }
-        Slot slot = new Slot(used.nextClearBit(0));
-        used.set(slot.number);
-        return slot;
-    }
-
-    /** Overwrites the blocks of an object that has left the archive, because they may hold deleted records. */
-    void erase(RemoteObject object) throws IOException {
-        ByteBuffer zeros = ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES);
-        for (int block = 0; block < object.stored().blocks(); block++) {
-            synchronized (this) {
-                Key key = new Key(object, block);
-                Slot slot = cached.get(key);
-                if (slot != null && slot.readers == 0) {
-                    cached.remove(key);
-                    used.clear(slot.number);
-                    ObjectFormat.write(file(), zeros.clear(), slot.position());
-                }
-            }
-        }
-    }
-
-    /** Returns the file, and reopens it if an interrupt has closed it. */
-    private synchronized FileChannel file() throws IOException {
-        if (closed) {
-            throw new ClosedChannelException();
-        }
-        if (file == null || !file.isOpen()) {
-            file = FileChannel.open(
-                    remote.scratchFile("cache"),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE);
-        }
-        return file;
+        return failure;
     }
 
     @Override
-    public synchronized void close() throws IOException {
-        closed = true;
-        if (file != null) {
-            file.close();
+    public void close() throws IOException {
+        synchronized (this) {
+            closed = true;
         }
+        file.close();
     }
 }

@@ -14,7 +14,7 @@ public final class NotCachedException extends IOException {
         this.loaded = loaded;
     }
 
-    /** Returns a future that completes when the read is worth repeating, or fails with the download. */
+    /** Returns a future that completes when the read is worth repeating. That read reports any failure. */
     public CompletableFuture<Void> loaded() {
         return loaded;
     }

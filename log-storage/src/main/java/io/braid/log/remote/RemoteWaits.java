@@ -42,6 +42,10 @@ public final class RemoteWaits implements AutoCloseable {
         }
     }
 
+    static boolean isAllowed() {
+        return CURRENT.get() != null;
+    }
+
     static void await(CompletableFuture<Void> request) throws IOException {
         RemoteWaits waits = CURRENT.get();
         if (waits == null && !request.isDone()) {

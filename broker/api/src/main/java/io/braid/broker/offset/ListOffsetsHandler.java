@@ -5,25 +5,31 @@ import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.view.ViewedLog;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.OffsetAndTimestamp;
+import io.braid.log.read.PartitionView;
 import io.braid.log.read.ReadableRecords;
+import io.braid.log.remote.NotCachedException;
+import io.braid.log.remote.RemoteScans;
+import io.braid.log.store.StoreException;
 import io.braid.protocol.ViewQuery;
 import io.braid.protocol.network.RequestContext;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles ListOffsets (versions 1 to 11): earliest, latest, by timestamp, and maximum timestamp (KIP-734). Also accepts
- * the tiered storage variants (KIP-405, KIP-1005), although all data is local. Thread-safe.
+ * Handles ListOffsets (versions 1 to 11): earliest, latest, by timestamp, and maximum timestamp (KIP-734). Also supports
+ * the tiered storage variants (KIP-405, KIP-1005, KIP-1023). Thread-safe.
  */
 public final class ListOffsetsHandler implements ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ListOffsetsHandler.class);
@@ -36,6 +42,7 @@ public final class ListOffsetsHandler implements ApiHandler {
     private static final long EARLIEST_PENDING_UPLOAD = -6;
 
     private static final byte READ_COMMITTED = 1;
+    private static final long STORE_WAIT_MS = 10_000;
     private static final int NO_EPOCH = -1;
     private static final short FIRST_VERSION_WITH_EPOCH = 4;
     private static final OffsetAndTimestamp UNKNOWN = new OffsetAndTimestamp(-1, -1, NO_EPOCH);
@@ -56,11 +63,29 @@ public final class ListOffsetsHandler implements ApiHandler {
         List<PartitionLookup.RequestedPartition<OffsetQuery>> valid =
                 requested.stream().filter(a -> a.error == Errors.NONE).toList();
         lookup.snapshot(
-                valid,
-                Caller.of(ctx),
-                AclOperation.DESCRIBE,
-                ctx.confined(() ->
-                        ctx.reply(response(requested, request.isolationLevel() == READ_COMMITTED, ctx.apiVersion()))));
+                valid, Caller.of(ctx), AclOperation.DESCRIBE, ctx.confined(() -> respond(ctx, requested, request)));
+    }
+
+    /** Looks up all partitions, and repeats the lookups that need archived records on a thread that may wait for them. */
+    private static void respond(
+            RequestContext ctx,
+            List<PartitionLookup.RequestedPartition<OffsetQuery>> requested,
+            ListOffsetsRequestData request) {
+        boolean committed = request.isolationLevel() == READ_COMMITTED;
+        List<ListOffsetsPartitionResponse> found =
+                PartitionLookup.map(requested, a -> partition(a, committed, ctx.apiVersion()));
+        Runnable repeat = ctx.confined(() -> {
+            for (int i = 0; i < found.size(); i++) {
+                if (found.get(i) == null) {
+                    found.set(i, partition(requested.get(i), committed, ctx.apiVersion()));
+                }
+            }
+            ctx.reply(response(requested, found));
+        });
+        long waitMs = request.timeoutMs() > 0 ? Math.min(request.timeoutMs(), STORE_WAIT_MS) : STORE_WAIT_MS;
+        if (!found.contains(null) || !RemoteScans.tryRun(waitMs, repeat)) {
+            ctx.reply(response(requested, found));
+        }
     }
 
     /** Returns one entry per partition, with an error if the partition is repeated or its timestamp unsupported. */
@@ -103,25 +128,27 @@ public final class ListOffsetsHandler implements ApiHandler {
     }
 
     private static ListOffsetsResponseData response(
-            List<PartitionLookup.RequestedPartition<OffsetQuery>> requested, boolean committed, short version) {
+            List<PartitionLookup.RequestedPartition<OffsetQuery>> requested,
+            List<ListOffsetsPartitionResponse> results) {
         ListOffsetsResponseData response = new ListOffsetsResponseData();
         ListOffsetsResponseData.ListOffsetsTopicResponse topic = null;
-        var found = PartitionLookup.map(requested, a -> partition(a, committed, version))
-                .iterator();
+        var found = results.iterator();
         for (PartitionLookup.RequestedPartition<OffsetQuery> a : requested) {
             if (topic == null || !topic.name().equals(a.topic)) {
                 topic = new ListOffsetsResponseData.ListOffsetsTopicResponse().setName(a.topic);
                 response.topics().add(topic);
             }
-            topic.partitions().add(found.next());
+            topic.partitions().add(Objects.requireNonNullElseGet(found.next(), () -> new ListOffsetsPartitionResponse()
+                    .setPartitionIndex(a.partition)
+                    .setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code())));
         }
         return response;
     }
 
-    private static ListOffsetsResponseData.ListOffsetsPartitionResponse partition(
+    /** Returns null if the lookup must wait for the object store. */
+    private static ListOffsetsPartitionResponse partition(
             PartitionLookup.RequestedPartition<OffsetQuery> a, boolean committed, short version) {
-        ListOffsetsResponseData.ListOffsetsPartitionResponse response =
-                new ListOffsetsResponseData.ListOffsetsPartitionResponse();
+        ListOffsetsPartitionResponse response = new ListOffsetsPartitionResponse();
         OffsetAndTimestamp found = UNKNOWN;
         if (a.error == Errors.NONE) {
             try {
@@ -136,7 +163,11 @@ public final class ListOffsetsHandler implements ApiHandler {
                     found = new OffsetAndTimestamp(offset, -1, found.leaderEpoch());
                 }
             } catch (SegmentDeletedException e) {
-                a.error = Errors.OFFSET_NOT_AVAILABLE; // retention deleted the segment; the client retries
+                a.error = Errors.OFFSET_NOT_AVAILABLE; // a deleted segment or a slow store; the client retries
+            } catch (NotCachedException e) {
+                return null;
+            } catch (StoreException e) {
+                a.error = Errors.KAFKA_STORAGE_ERROR; // the cache logs the cause
             } catch (IOException e) {
                 LOG.error("event=offset_lookup_failed topic={} partition={}", a.topic, a.partition, e);
                 a.error = Errors.KAFKA_STORAGE_ERROR;
@@ -153,11 +184,7 @@ public final class ListOffsetsHandler implements ApiHandler {
      * Runs a count or shift query on a view, adds the record count to the response, and returns the offset to report.
      */
     private static long query(
-            ViewedLog log,
-            ViewQuery query,
-            long end,
-            boolean committed,
-            ListOffsetsResponseData.ListOffsetsPartitionResponse response)
+            ViewedLog log, ViewQuery query, long end, boolean committed, ListOffsetsPartitionResponse response)
             throws IOException {
         if (query.kind() == ViewQuery.Kind.COUNT) {
             ViewQuery.addRecords(response, log.count(query.offset(), end));
@@ -180,9 +207,21 @@ public final class ListOffsetsHandler implements ApiHandler {
         if (description == EARLIEST || description == EARLIEST_LOCAL) {
             // A new leader's log may hold an uncommitted change of the log start offset, which could still be
             // truncated.
-            return !a.snapshot.settled()
-                    ? UNKNOWN
-                    : new OffsetAndTimestamp(a.snapshot.logStartOffset(), -1, epochAtStart(a));
+            long start = description == EARLIEST_LOCAL
+                            && a.archivedLsn >= 0
+                            && a.snapshot.view().orElse(null) instanceof PartitionView view
+                    ? view.localStartOffset()
+                    : 0;
+            return !a.snapshot.settled() ? UNKNOWN : withEpoch(a, Math.max(start, a.snapshot.logStartOffset()));
+        }
+        if (isTiered(description) && a.archivedLsn >= 0) {
+            long pending = a.snapshot.view().orElse(null) instanceof PartitionView view
+                    ? view.endOffsetBelow(a.archivedLsn)
+                    : 0;
+            if (description == EARLIEST_PENDING_UPLOAD) {
+                return withEpoch(a, pending);
+            }
+            return pending > a.snapshot.logStartOffset() ? withEpoch(a, pending - 1) : UNKNOWN;
         }
         if (isTiered(description) || a.snapshot.view().isEmpty()) {
             return UNKNOWN;
@@ -204,11 +243,10 @@ public final class ListOffsetsHandler implements ApiHandler {
                 : highWatermark;
     }
 
-    private static int epochAtStart(PartitionLookup.RequestedPartition<OffsetQuery> a) throws IOException {
-        if (a.snapshot.view().isEmpty()) {
-            return a.snapshot.leaderEpoch();
-        }
-        int epoch = a.snapshot.view().get().leaderEpochAt(a.snapshot.logStartOffset());
-        return epoch >= 0 ? epoch : a.snapshot.leaderEpoch();
+    private static OffsetAndTimestamp withEpoch(PartitionLookup.RequestedPartition<OffsetQuery> a, long offset)
+            throws IOException {
+        int epoch =
+                a.snapshot.view().isEmpty() ? NO_EPOCH : a.snapshot.view().get().leaderEpochAt(offset);
+        return new OffsetAndTimestamp(offset, -1, epoch >= 0 ? epoch : a.snapshot.leaderEpoch());
     }
 }

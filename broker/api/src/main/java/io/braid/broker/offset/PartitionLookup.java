@@ -59,6 +59,7 @@ public final class PartitionLookup {
         Errors error = Errors.NONE;
         Uuid topicId = Uuid.ZERO_UUID;
         int shardId = -1;
+        long archivedLsn = -1;
         /** Null unless {@link #error} is NONE. */
         TopicImage found;
         /** Null unless {@link #error} is NONE. */
@@ -103,6 +104,7 @@ public final class PartitionLookup {
         if (a.found.isView()) {
             a.snapshot = ViewReader.snapshot(shards, metadata::image, snapshots, a.found, a.currentLeaderEpoch);
         } else {
+            a.archivedLsn = snapshots.archivedLsn();
             snapshots.take(a.topicId, a.partition, a.currentLeaderEpoch, false, null, cold, now -> a.snapshot = now);
         }
     }

@@ -163,13 +163,7 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
             sink.end(view.logStartOffset(), view.nextOffset());
         } catch (NotCachedException e) {
             long next = offset;
-            var unused = e.loaded().whenComplete((done, failure) -> {
-                if (failure == null) {
-                    readLater(view, next, sink);
-                } else {
-                    sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS);
-                }
-            });
+            var unused = e.loaded().thenRun(() -> readLater(view, next, sink));
         } catch (StoreException e) {
             sink.failed(Errors.COORDINATOR_LOAD_IN_PROGRESS); // the cache logs the cause
         } catch (IOException | RuntimeException | OutOfMemoryError e) {

@@ -110,6 +110,11 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     }
 
     @Override
+    public long archivedLsn() {
+        return log.archive().archivedLsn();
+    }
+
+    @Override
     public List<HeldPartition> held() {
         List<HeldPartition> held = new ArrayList<>();
         log.transactions().forEachHeld(row -> {

@@ -520,6 +520,11 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** The state of partitions. No method waits for the disk. */
     public interface Snapshots {
+        /** Returns the LSN below which all records are in the object store, or -1 if the shard is not archived. */
+        default long archivedLsn() {
+            return -1;
+        }
+
         /**
          * Passes the state of a partition, or an error, to a receiver. If the partition is not cached, that happens
          * later, in {@link ColdPartitions#load}.

@@ -4,6 +4,7 @@ import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.OrderedBatch;
+import io.braid.log.read.SegmentSpan;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
@@ -21,20 +22,44 @@ final class TimestampSearch {
     private final BufferSupplier buffers = BufferSupplier.create();
     private Optional<OffsetAndTimestamp> found = Optional.empty();
 
+    /** The minimum timestamp of the next matching record. */
+    private long minimumMs;
+
     /** Creates a search for the first record whose timestamp is at least {@code wantedMs}. */
     TimestampSearch(long wantedMs) {
         this.wantedMs = wantedMs;
+        this.minimumMs = wantedMs;
     }
 
     void run(ViewReader reader, SharedLogSnapshot whole, long endOffset) throws IOException {
         ViewTopics topics = reader.topics(whole);
-        long offset = wantedMs == MAX_TIMESTAMP
-                ? whole.startOffset()
-                : whole.entries()
-                        .find(reader.log(), wantedMs, endOffset, topics)
-                        .map(OffsetAndTimestamp::offset)
-                        .orElse(endOffset);
+        if (wantedMs != MAX_TIMESTAMP) {
+            long offset = whole.entries()
+                    .find(reader.log(), wantedMs, endOffset, topics)
+                    .map(OffsetAndTimestamp::offset)
+                    .orElse(endOffset);
+            read(reader, whole, topics, offset, endOffset);
+            return;
+        }
+        // The newest segments usually have the largest timestamps, so the indexes rule out the older ones.
+        Optional<SegmentSpan> span = whole.entries().spanBefore(endOffset);
+        for (; span.isPresent(); span = whole.entries().spanBefore(span.get().fromOffset())) {
+            minimumMs = found.map(OffsetAndTimestamp::timestampMs).orElse(Long.MIN_VALUE); // an older record wins a tie
+            if (span.get().reaches(minimumMs, topics)) {
+                read(
+                        reader,
+                        whole,
+                        topics,
+                        span.get().fromOffset(),
+                        Math.min(endOffset, span.get().endOffset()));
+            }
+        }
+    }
+
+    private void read(ViewReader reader, SharedLogSnapshot whole, ViewTopics topics, long fromOffset, long endOffset)
+            throws IOException {
         try (LogStarts.Reader starts = whole.starts().reader()) {
+            long offset = fromOffset;
             while (offset < endOffset && (wantedMs == MAX_TIMESTAMP || found.isEmpty())) {
                 offset = whole.entries()
                         .read(reader.log(), offset, endOffset, PIECE_BYTES, topics, batch -> take(batch, starts));
@@ -48,13 +73,13 @@ final class TimestampSearch {
 
     private boolean take(OrderedBatch next, LogStarts.Reader starts) throws IOException {
         long youngest = BatchHeader.maxTimestamp(next.bytes(), next.at());
-        if (BatchHeader.isControl(next.bytes(), next.at()) || youngest < atLeast()) {
+        if (BatchHeader.isControl(next.bytes(), next.at()) || youngest < minimumMs) {
             return true;
         }
         long logStart = starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition());
         try (RecordStream record = RecordStream.ofStored(next.bytes(), next.at(), buffers)) {
             while (record.next()) {
-                if (record.timestamp() >= atLeast() && record.offset() >= logStart) {
+                if (record.timestamp() >= minimumMs && record.offset() >= logStart) {
                     found = Optional.of(new OffsetAndTimestamp(
                             next.offset() + record.offsetDelta(),
                             record.timestamp(),
@@ -62,16 +87,10 @@ final class TimestampSearch {
                     if (wantedMs != MAX_TIMESTAMP) {
                         return false;
                     }
+                    minimumMs = Math.max(record.timestamp(), record.timestamp() + 1);
                 }
             }
         }
         return true;
-    }
-
-    /** Returns the minimum timestamp of the next matching record. */
-    private long atLeast() {
-        return wantedMs == MAX_TIMESTAMP
-                ? found.map(OffsetAndTimestamp::timestampMs).orElse(Long.MIN_VALUE) + 1
-                : wantedMs;
     }
 }

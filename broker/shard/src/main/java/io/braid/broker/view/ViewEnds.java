@@ -74,10 +74,7 @@ final class ViewEnds {
         ViewScan scan = new ViewScan(sharedLog, mark, wanted, budgetBytes);
         long[] end = {NONE};
         long reached = scan.backwards(limit, from, (low, high) -> {
-            scan.read(low, high, (batch, first, last) -> {
-                end[0] = last;
-                return true;
-            });
+            end[0] = scan.lastEnd(low, high);
             return end[0] == NONE;
         });
         return end[0] == NONE && reached > from ? reached : end[0];

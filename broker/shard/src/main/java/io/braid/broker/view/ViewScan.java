@@ -2,6 +2,7 @@ package io.braid.broker.view;
 
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
+import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
@@ -163,10 +164,46 @@ final class ViewScan {
 
     /** Visits the batches in about {@code maxBytes} of a window, and returns the offset to continue from. */
     long read(long from, long to, int maxBytes, BatchVisitor visitor) throws IOException {
+        return read(from, to, maxBytes, topics, visitor);
+    }
+
+    /**
+     * Returns the end of the last batch in a window, or -1. It downloads nothing, and so takes an archived transaction
+     * marker for a record.
+     */
+    long lastEnd(long from, long to) throws IOException {
+        long[] end = {-1};
+        LogOrderReader.Topics local = new LogOrderReader.Topics() {
+            @Override
+            public boolean contains(long idMsb, long idLsb) {
+                return topics.contains(idMsb, idLsb);
+            }
+
+            @Override
+            public void expect(ExpectedBatches next) {
+                topics.expect(next);
+            }
+
+            @Override
+            public boolean downloads(long offset, long endOffset) {
+                sawBatch = true;
+                end[0] = Math.max(end[0], Math.min(to, endOffset));
+                return false;
+            }
+        };
+        read(from, to, Integer.MAX_VALUE, local, (batch, first, last) -> {
+            end[0] = Math.max(end[0], last);
+            return true;
+        });
+        return end[0];
+    }
+
+    private long read(long from, long to, int maxBytes, LogOrderReader.Topics selected, BatchVisitor visitor)
+            throws IOException {
         LogOffsets offsets = sharedLog.offsets();
         // In the older format, an entry has one LSN but spans many offsets.
         long entryEnd = offsets.of(offsets.lsn(to - 1) + 1);
-        long next = sharedLog.entries().read(log, from, entryEnd, maxBytes, topics, batch -> {
+        long next = sharedLog.entries().read(log, from, entryEnd, maxBytes, selected, batch -> {
             if (BatchHeader.isControl(batch.bytes(), batch.at())) {
                 return true;
             }
