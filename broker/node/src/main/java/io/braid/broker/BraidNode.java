@@ -193,8 +193,10 @@ public final class BraidNode implements AutoCloseable {
         }
     }
 
-    private void closeAll() {
-        serving = false;
+    ArchiveRole archive() { return archive; }
+
+private void closeAll() {
+        serving = false; if (archive != null) { archive.storage().cache().onStopping(); }
         AutoCloseable next;
         while ((next = toClose.poll()) != null) {
             try {

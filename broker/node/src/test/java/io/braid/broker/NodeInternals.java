@@ -1,5 +1,7 @@
 package io.braid.broker;
 
+import io.braid.log.store.MeteredStore;
+import io.braid.log.store.StoreOperation;
 /** Gives tests in other packages the state of a node that no request returns. */
 public final class NodeInternals {
 
@@ -9,4 +11,7 @@ public final class NodeInternals {
     public static long imageVersion(BraidNode node) {
         return node.metadata().image().version();
     }
+
+/** Returns the totals of the broker's downloads from the object store. */
+public static MeteredStore.Totals downloads(BraidNode node) { return node.archive().store().orElseThrow().totals(StoreOperation.GET); }
 }

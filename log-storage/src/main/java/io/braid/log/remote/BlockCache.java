@@ -42,7 +42,7 @@ public final class BlockCache implements AutoCloseable {
     private final Map<StoreException.Kind, Long> loggedMs = new HashMap<>();
     private CompletableFuture<Void> pause = CompletableFuture.completedFuture(null);
     private int downloads;
-    private boolean closed;
+    private boolean closed; private boolean stopping;
     private long hits;
     private long misses;
 
@@ -300,7 +300,7 @@ private void check(Block block, long nowMs) throws IOException {
     /** Stops using a slot. The last user of a removed block overwrites it, because it may hold deleted records. */
     private void leave(Block block) {
         synchronized (this) {
-            if (block.users > 1 || block.cached || block.slot < 0 || closed) {
+            if (block.users > 1 || block.cached || block.slot < 0 || closed || stopping) {
                 block.users--;
                 return;
             }
@@ -345,7 +345,10 @@ private void check(Block block, long nowMs) throws IOException {
         return failure;
     }
 
-    @Override
+    /** Stops overwriting erased blocks, because the node is about to close its logs and delete the file. */
+public synchronized void onStopping() { stopping = true; }
+
+@Override
     public void close() throws IOException {
         synchronized (this) {
             closed = true;
