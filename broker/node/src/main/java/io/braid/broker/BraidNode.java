@@ -193,10 +193,15 @@ public final class BraidNode implements AutoCloseable {
         }
     }
 
-    ArchiveRole archive() { return archive; }
+    ArchiveRole archive() {
+        return archive;
+    }
 
-private void closeAll() {
-        serving = false; if (archive != null) { archive.storage().cache().onStopping(); }
+    private void closeAll() {
+        serving = false;
+        if (archive != null) {
+            archive.storage().cache().onStopping();
+        }
         AutoCloseable next;
         while ((next = toClose.poll()) != null) {
             try {

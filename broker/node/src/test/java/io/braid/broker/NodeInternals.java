@@ -2,6 +2,7 @@ package io.braid.broker;
 
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreOperation;
+
 /** Gives tests in other packages the state of a node that no request returns. */
 public final class NodeInternals {
 
@@ -12,6 +13,8 @@ public final class NodeInternals {
         return node.metadata().image().version();
     }
 
-/** Returns the totals of the broker's downloads from the object store. */
-public static MeteredStore.Totals downloads(BraidNode node) { return node.archive().store().orElseThrow().totals(StoreOperation.GET); }
+    /** Returns the totals of the broker's downloads from the object store. */
+    public static MeteredStore.Totals downloads(BraidNode node) {
+        return node.archive().store().orElseThrow().totals(StoreOperation.GET);
+    }
 }

@@ -42,7 +42,8 @@ public final class BlockCache implements AutoCloseable {
     private final Map<StoreException.Kind, Long> loggedMs = new HashMap<>();
     private CompletableFuture<Void> pause = CompletableFuture.completedFuture(null);
     private int downloads;
-    private boolean closed; private boolean stopping;
+    private boolean closed;
+    private boolean stopping;
     private long hits;
     private long misses;
 
@@ -103,6 +104,7 @@ public final class BlockCache implements AutoCloseable {
     /** Fills {@code target} from one block, and returns false if that block is not cached. */
     boolean read(RemoteObject object, ByteBuffer target, long position) throws IOException {
         Block block;
+        CompletableFuture<Void> resumed;
         synchronized (this) {
             block = table.get(object, ObjectFormat.blockOf(position));
             if (block == null || !block.cached) {
@@ -112,6 +114,7 @@ public final class BlockCache implements AutoCloseable {
             block.read = true;
             block.users++;
             table.release(block);
+            resumed = table.room(Urgency.NOW) > 0 ? pause : null;
         }
         try {
             if (file.read(block.slot, (int) (position % ObjectFormat.BLOCK_BYTES), target)) {
@@ -123,6 +126,9 @@ public final class BlockCache implements AutoCloseable {
             throw report(new StoreException(StoreException.Kind.UNAVAILABLE, "cannot read the cache of archived data"));
         } finally {
             leave(block);
+            if (resumed != null) {
+                resumed.complete(null);
+            }
         }
     }
 
@@ -145,10 +151,10 @@ public final class BlockCache implements AutoCloseable {
             if (object.kept().has(i)) {
                 continue;
             } else if (block != null) {
-                check(block, nowMs);
                 if (admitted || block.urgency == Urgency.NOW) {
                     table.demand(block, nowMs);
                 }
+                check(block, nowMs);
             } else if (admitted) {
                 block = table.add(object, i, Urgency.NOW, nowMs);
             } else {
@@ -167,12 +173,20 @@ public final class BlockCache implements AutoCloseable {
     }
 
     /** Forgets the failures in a range, so that the next demand downloads it again. */
-synchronized void forgetFailures(RemoteObject object, int first, int end) {
-for (int i = first; i < end; i++) { Block block = table.get(object, i); if (block != null && block.failure != null) { table.remove(block); } } }
+    synchronized void forgetFailures(RemoteObject object, int first, int end) {
+        for (int i = first; i < end; i++) {
+            Block block = table.get(object, i);
+            if (block != null && block.failure != null) {
+                table.remove(block);
+            }
+        }
+    }
 
-private static long nowMs() { return TimeUnit.NANOSECONDS.toMillis(System.nanoTime()); }
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
 
-private void check(Block block, long nowMs) throws IOException {
+    private void check(Block block, long nowMs) throws IOException {
         if (block.failure != null) {
             throw block.failure instanceof StoreException cause
                     ? new StoreException(cause.kind(), cause.getMessage())
@@ -185,12 +199,14 @@ private void check(Block block, long nowMs) throws IOException {
         }
     }
 
-    /** Returns a future that completes shortly, for a reader that must wait for its turn. */
-    synchronized CompletableFuture<Void> pause() {
-        if (pause.isDone()) {
-            pause = new CompletableFuture<Void>().completeOnTimeout(null, PAUSE_MS, TimeUnit.MILLISECONDS);
-        }
+    /** Returns a future that completes when a read has ended a reservation, or when one may have timed out. */
+    private CompletableFuture<Void> pause() {
+        pause = pause.isDone() ? delay() : pause;
         return pause;
+    }
+
+    static CompletableFuture<Void> delay() {
+        return new CompletableFuture<Void>().completeOnTimeout(null, PAUSE_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Queues the absent blocks of a range, and returns false if the budget ran out. */
@@ -346,9 +362,11 @@ private void check(Block block, long nowMs) throws IOException {
     }
 
     /** Stops overwriting erased blocks, because the node is about to close its logs and delete the file. */
-public synchronized void onStopping() { stopping = true; }
+    public synchronized void onStopping() {
+        stopping = true;
+    }
 
-@Override
+    @Override
     public void close() throws IOException {
         synchronized (this) {
             closed = true;

@@ -19,7 +19,7 @@ final class BlockTable {
     private static final int MIN_SLOTS = 8;
     private static final int MAX_QUARTER = 4096;
     private static final long DEMAND_MS = 2_000;
-    private static final long READ_AHEAD_MS = 30_000;
+    private static final long READ_AHEAD_MS = 10_000;
     private static final long RETRY_MS = 500;
 
     /** A block that is queued, downloading or cached, or whose download has just failed. */
@@ -127,6 +127,7 @@ final class BlockTable {
             block.sinceMs = nowMs;
             move(block, demanded);
         } else if (block.stage == aheadQueue) {
+            block.sinceMs = nowMs;
             move(block, urgentQueue);
         }
     }

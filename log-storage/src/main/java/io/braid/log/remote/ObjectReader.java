@@ -76,9 +76,9 @@ public final class ObjectReader implements RangeReader {
     public void require(long position, long end, long wantedEnd) throws IOException {
         int first = ObjectFormat.blockOf(position);
         if (RemoteWaits.isAllowed()) {
-cache.forgetFailures(object, first, endBlock(end)); // background jobs have their own backoff
-}
-while (availableEnd(position, end) < end) {
+            cache.forgetFailures(object, first, endBlock(end)); // background jobs have their own backoff
+        }
+        while (availableEnd(position, end) < end) {
             CompletableFuture<Void> loaded;
             try {
                 synchronized (cache) { // queues all blocks before another thread can start a request
@@ -144,7 +144,7 @@ while (availableEnd(position, end) < end) {
     public void scan(BitSet blocks) throws IOException {
         int count = blocks.cardinality();
         while (count > cache.slots() / SMALL_SCAN && !cache.admitScan(object, count)) {
-            RemoteWaits.await(cache.pause());
+            RemoteWaits.await(BlockCache.delay());
         }
         prefetch(blocks);
     }
