@@ -279,3 +279,41 @@ groups:
         annotations:
           summary: 'Mirror link {{ $labels.link }} has stopped copying {{ $value }} partitions.'
           runbook: docs/guides/troubleshoot.md#braidmirrorstopped
+
+  - name: braid-object-storage
+    rules:
+      - alert: BraidObjectStoreFails
+        expr: sum by (instance) (increase(braid_archive_request_errors_total[5m])) > 0 or sum by (instance) (braid_archive_failing_replicas) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} fails to use the object store.'
+          runbook: docs/guides/troubleshoot.md#braidobjectstorefails
+
+      - alert: BraidUploadLags
+        expr: braid_archive_upload_lag_seconds > braid_archive_upload_interval_seconds + 900
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Uploads from {{ $labels.instance }} are over 15 minutes late.'
+          runbook: docs/guides/troubleshoot.md#braiduploadlags
+
+      - alert: BraidErasureOverdue
+        expr: braid_archive_rewrite_overdue_seconds > 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} is over an hour late in erasing deleted records from the object store.'
+          runbook: docs/guides/troubleshoot.md#braiderasureoverdue
+
+      - alert: BraidBackupOverdue
+        expr: braid_backup_age_seconds > 2 * (braid_backup_interval_seconds > 0) + 600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has missed at least two restore points.'
+          runbook: docs/guides/troubleshoot.md#braidbackupoverdue

@@ -153,3 +153,46 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, link: east}
             exp_annotations: {summary: Mirror link east has stopped copying 3 partitions., runbook: docs/guides/troubleshoot.md#braidmirrorstopped}
+
+  - name: a store outage fires alerts, but one failed request, a long upload interval and disabled backups do not
+    interval: 1m
+    input_series:
+      - {series: 'braid_archive_request_errors_total{instance="a"}', values: '0+2x30'}
+      - {series: 'braid_archive_request_errors_total{instance="b"}', values: '0x14 1x15'}
+      - {series: 'braid_archive_failing_replicas{instance="a"}', values: '0x30'}
+      - {series: 'braid_archive_failing_replicas{instance="b"}', values: '0x30'}
+      - {series: 'braid_archive_upload_lag_seconds{instance="a"}', values: '600+60x30'}
+      - {series: 'braid_archive_upload_lag_seconds{instance="b"}', values: '600+60x30'}
+      - {series: 'braid_archive_upload_interval_seconds{instance="a"}', values: '300x30'}
+      - {series: 'braid_archive_upload_interval_seconds{instance="b"}', values: '3600x30'}
+      - {series: 'braid_archive_rewrite_overdue_seconds{instance="a"}', values: '3000+60x30'}
+      - {series: 'braid_archive_rewrite_overdue_seconds{instance="b"}', values: '60x30'}
+      - {series: 'braid_backup_age_seconds{instance="a"}', values: '7200+60x30'}
+      - {series: 'braid_backup_age_seconds{instance="b"}', values: '7200+60x30'}
+      - {series: 'braid_backup_interval_seconds{instance="a"}', values: '3600x30'}
+      - {series: 'braid_backup_interval_seconds{instance="b"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: BraidObjectStoreFails, exp_alerts: []}
+      - eval_time: 18m
+        alertname: BraidObjectStoreFails
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: a fails to use the object store., runbook: docs/guides/troubleshoot.md#braidobjectstorefails}
+      - {eval_time: 9m, alertname: BraidUploadLags, exp_alerts: []}
+      - eval_time: 18m
+        alertname: BraidUploadLags
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: Uploads from a are over 15 minutes late., runbook: docs/guides/troubleshoot.md#braiduploadlags}
+      - {eval_time: 9m, alertname: BraidErasureOverdue, exp_alerts: []}
+      - eval_time: 18m
+        alertname: BraidErasureOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: a is over an hour late in erasing deleted records from the object store., runbook: docs/guides/troubleshoot.md#braiderasureoverdue}
+      - {eval_time: 9m, alertname: BraidBackupOverdue, exp_alerts: []}
+      - eval_time: 18m
+        alertname: BraidBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: a has missed at least two restore points., runbook: docs/guides/troubleshoot.md#braidbackupoverdue}

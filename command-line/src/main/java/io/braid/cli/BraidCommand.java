@@ -1,5 +1,6 @@
 package io.braid.cli;
 
+import io.braid.cli.storage.StorageCommand;
 import io.braid.cli.acls.AclsCommand;
 import io.braid.cli.backup.BackupCommand;
 import io.braid.cli.backup.RestoreCommand;
@@ -149,6 +150,7 @@ final class BraidCommand {
         commands.put("produce", () -> new ProduceCommand(console));
         commands.put("consume", () -> new ConsumeCommand(console));
         commands.put("health", () -> new HealthCommand(console));
+commands.put("storage", () -> StorageCommand.line(console));
         commands.put("shards", () -> ShardsCommand.line(console));
         commands.put("brokers", () -> BrokersCommand.line(console));
         commands.put("quorum", () -> QuorumCommand.line(console));

@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.http.cluster.StorageRoutes;
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.HostPort;
@@ -107,6 +108,7 @@ final class HttpInterface {
         routes.addAll(new RuleRoutes(cluster).routes());
         routes.addAll(new TransactionRoutes(cluster).routes());
         routes.addAll(new MirrorRoutes(cluster).routes());
+routes.addAll(new StorageRoutes(cluster).routes());
         routes.addAll(new AclRoutes(cluster, aclsEnabled).routes());
         routes.addAll(new UserRoutes(cluster).routes());
         routes.addAll(new QuotaRoutes(cluster, storedBytes).routes());

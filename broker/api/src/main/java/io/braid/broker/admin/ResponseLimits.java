@@ -66,7 +66,7 @@ public final class ResponseLimits {
             FeedApis.SHARD_PARTITIONS,
             FeedApis.OFFSET_CHANGES,
             FeedApis.TOPIC_CHANGES,
-            FeedApis.RULES,
+            FeedApis.RULES, OperatorApis.DESCRIBE_STORAGE, OperatorApis.UPLOAD_SHARDS,
             OperatorApis.LIST_QUEUES,
             OperatorApis.DESCRIBE_QUEUES,
             OperatorApis.REDRIVE_QUEUES,

@@ -38,6 +38,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final TrafficMetrics traffic;
     private final QuotaMetrics quotas;
     private final MirrorMetrics mirrors = new MirrorMetrics(registry);
+private final ArchiveMetrics archive = new ArchiveMetrics(new Meters(registry));
     private final QueueMetrics queues = new QueueMetrics(meters, registry);
     private final TelemetryMetrics telemetry = new TelemetryMetrics(meters);
     private final RatisMetrics ratis;
@@ -104,7 +105,9 @@ public final class NodeMetrics implements AutoCloseable {
         return quotas;
     }
 
-    public MirrorMetrics mirrors() {
+    public ArchiveMetrics archive() { return archive; }
+
+public MirrorMetrics mirrors() {
         return mirrors;
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker.node;
 
+import io.braid.broker.operator.StorageRequest;
 import static io.braid.broker.node.AccessRow.allTopics;
 import static io.braid.broker.node.AccessRow.cluster;
 import static io.braid.broker.node.AccessRow.group;
@@ -664,6 +665,8 @@ final class AccessRows {
         add(OperatorApis.VERIFY_BACKUP, names -> new BackupRequest(OperatorApis.VERIFY_BACKUP, ""), cluster(ALTER));
         add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
+add(OperatorApis.DESCRIBE_STORAGE, names -> new StorageRequest(OperatorApis.DESCRIBE_STORAGE), cluster(DESCRIBE));
+add(OperatorApis.UPLOAD_SHARDS, names -> new StorageRequest(OperatorApis.UPLOAD_SHARDS), cluster(ALTER));
         add(
                 OperatorApis.SUBMIT_COMMAND,
                 names -> new SubmitCommandRequest(CommandCodec.encode(

@@ -31,7 +31,11 @@ public enum Alert {
     OFFSETS_DISK_LOW("BraidOffsetsDiskLow", false),
     MIRROR_LAGS("BraidMirrorLags", false),
     MIRROR_STOPPED("BraidMirrorStopped", true),
-    FILES_RUN_OUT("BraidFilesRunOut", false);
+    OBJECT_STORE_FAILS("BraidObjectStoreFails", false),
+UPLOAD_LAGS("BraidUploadLags", false),
+ERASURE_OVERDUE("BraidErasureOverdue", false),
+BACKUP_OVERDUE("BraidBackupOverdue", false),
+FILES_RUN_OUT("BraidFilesRunOut", false);
 
     private final String rule;
     private final boolean error;

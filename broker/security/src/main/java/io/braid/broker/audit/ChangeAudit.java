@@ -37,7 +37,7 @@ public final class ChangeAudit implements RequestHandler {
             ApiKeys.ADD_RAFT_VOTER.id,
             ApiKeys.REMOVE_RAFT_VOTER.id,
             ApiKeys.UPDATE_FEATURES.id,
-            ApiKeys.UNREGISTER_BROKER.id,
+            ApiKeys.UNREGISTER_BROKER.id, OperatorApis.UPLOAD_SHARDS,
             OperatorApis.SUBMIT_COMMAND,
             OperatorApis.ALTER_MIRROR,
             OperatorApis.REDRIVE_QUEUES,

@@ -1,5 +1,6 @@
 package io.braid.broker.audit;
 
+import io.braid.broker.operator.StorageRequest;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.OperatorResponse;
@@ -136,6 +137,7 @@ final class ChangeSummary {
         if (request instanceof RedriveQueuesRequest redrive) {
             return redrive.group() + ": " + (redrive.topic().isEmpty() ? "all topics" : redrive.topic());
         }
+if (request instanceof StorageRequest) { return "all shards"; }
         return request instanceof BackupRequest ? "restore point" : ofSettings(request);
     }
 

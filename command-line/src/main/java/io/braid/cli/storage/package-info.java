@@ -1,0 +1,2 @@
+/** The {@code braid storage} commands. */
+package io.braid.cli.storage;
