@@ -1,5 +1,7 @@
 package io.braid.cli.log;
 
+import io.braid.cli.console.Fields;
+import io.braid.log.inspect.InspectedObject;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "inspect",
-        description = "Print checkpoints and segments, and with --entries or a filter, the entries too.",
+        description = "Print checkpoints, segments and archived objects, and with --entries or a filter, local entries too.",
         sortOptions = false)
 final class LogInspectCommand implements Callable<Integer> {
 
@@ -120,6 +122,23 @@ final class LogInspectCommand implements Callable<Integer> {
         }
 
         @Override
+public void onArchive(String catalog, long endLsn, long frontierLsn) { lines.print("archive", Fields.of("catalog", catalog, "endLsn", endLsn, "frontierLsn", frontierLsn)); }
+
+@Override
+public void onObject(InspectedObject object) {
+Map<String, Object> line = new LinkedHashMap<>();
+line.put("name", object.name());
+line.put("compacted", object.compacted());
+line.put("inUse", object.inUse());
+line.put("firstLsn", object.firstLsn());
+line.put("endLsn", object.endLsn());
+line.put("storedBytes", object.storedBytes());
+line.put("dataBytes", object.dataBytes());
+line.put("indexBytes", object.indexBytes());
+lines.print("object", line);
+}
+
+@Override
         public void onEntry(InspectedEntry entry) {
             if (matches(entry)) {
                 printed++;

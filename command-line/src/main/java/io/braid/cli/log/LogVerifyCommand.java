@@ -1,5 +1,6 @@
 package io.braid.cli.log;
 
+import io.braid.log.inspect.InspectedObject;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.log.disk.CheckedProperties;
@@ -33,6 +34,7 @@ final class LogVerifyCommand implements Callable<Integer> {
     private long shards;
     private long segments;
     private long entries;
+private long objects;
     private long bytes;
     private long problems;
 
@@ -81,7 +83,7 @@ final class LogVerifyCommand implements Callable<Integer> {
     private void printTotals() {
         if (!options.json()) {
             console.line((problems == 0 ? "good: " : problems + " problems in ") + shards + " shards, " + segments
-                    + " segments, " + entries + " entries, " + bytes + " bytes");
+                    + " segments, " + entries + " entries, " + bytes + " bytes" + (objects == 0 ? "" : ", " + objects + " object indexes"));
             return;
         }
         Map<String, Object> line = new LinkedHashMap<>();
@@ -91,6 +93,7 @@ final class LogVerifyCommand implements Callable<Integer> {
         line.put("segments", segments);
         line.put("entries", entries);
         line.put("bytes", bytes);
+if (objects > 0) { line.put("objectIndexes", objects); }
         console.line(Json.of(line));
     }
 
@@ -104,6 +107,9 @@ final class LogVerifyCommand implements Callable<Integer> {
         }
 
         @Override
+public void onObject(InspectedObject object) { objects++; }
+
+@Override
         public void onProblem(LogProblem problem) {
             print(problem);
         }

@@ -1,5 +1,6 @@
 package io.braid.log.inspect;
 
+import io.braid.log.index.SegmentIndex;
 import io.braid.log.files.LogFiles;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedFile;
@@ -13,8 +14,7 @@ import java.util.Map;
 
 /**
  * The end offset of each partition in each run of compacted segments, derived from the files alone. A partition's
- * batches in a run are live only at or above its end offsets in newer runs. Read-only after construction; used by one
- * thread.
+ * batches in a run are live only at or above its end offsets in newer runs. Used by one thread.
  */
 final class CompactedEnds {
     /** One table per run. Its {@code nextOffset} field holds each partition's end offset in that run. */
@@ -41,6 +41,16 @@ final class CompactedEnds {
         }
         return read;
     }
+
+/** Adds an archived segment from its index; blocks. */
+void add(int run, SegmentIndex index) throws IOException {
+PartitionTable ends = runs.computeIfAbsent(run, none -> new PartitionTable());
+index.forEach(entry -> {
+int row = ends.findOrAdd(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+ends.setNextOffset(row, Math.max(ends.nextOffset(row), entry.lastOffset() + 1));
+return true;
+});
+}
 
     /**
      * Returns the offset below which a partition's batches outside compacted segments are dead, or 0 if it has no

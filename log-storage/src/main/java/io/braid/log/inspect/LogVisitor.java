@@ -14,7 +14,16 @@ public interface LogVisitor {
      */
     default void onManifest(Path file, long next, int rewrittenSegments) {}
 
-    default void onEntry(InspectedEntry entry) {}
+    /**
+     * Called before the objects, if the log has an archive.
+     *
+     * @param frontierLsn the LSN below which the replica has no segments of its own
+     */
+default void onArchive(String catalog, long endLsn, long frontierLsn) {}
+
+default void onObject(InspectedObject object) {}
+
+default void onEntry(InspectedEntry entry) {}
 
     /** Called after the segment's entries. */
     default void onSegment(InspectedSegment segment) {}
