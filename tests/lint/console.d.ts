@@ -44,6 +44,27 @@ declare namespace Api {
     scanned?: number;
   }
 
+  interface StorageTotals {
+    objects: number;
+    storedBytes: number;
+    dataBytes: number;
+    pendingBytes: number;
+    uploadLagMs: number;
+    deadBytes: number;
+  }
+
+  interface Storage extends StorageTotals {
+    enabled: boolean;
+    store: string;
+    lastBackup?: number;
+    erasure: 'complete' | 'scheduled' | 'blocked';
+    erasedBy?: number;
+    erasureSteps: { by: number; waitingFor: string }[];
+    problems: string[];
+    shards: (StorageTotals & { shard: number; leader: number })[];
+    next?: string;
+  }
+
   interface Mirror {
     name: string;
     state: 'mirroring' | 'paused' | 'promoting' | 'promoted';

@@ -17,6 +17,7 @@ import { Rules } from './pages/rules.js';
 import { Mirror, Mirrors } from './pages/mirrors.js';
 import { Access } from './pages/access.js';
 import { Shards } from './pages/shards.js';
+import { ObjectStorage } from './pages/storage.js';
 import { Configuration } from './pages/configuration.js';
 import { Empty } from './parts/states.js';
 
@@ -31,6 +32,7 @@ const SECTIONS = [
   ['Mirrors', ['mirrors']],
   ['Access', ['access']],
   ['Shards', ['shards']],
+  ['Storage', ['storage']],
   ['Configuration', ['configuration']],
 ];
 
@@ -56,6 +58,8 @@ function page({ parts, query }) {
       return Access({ tab: name, query });
     case 'shards':
       return Shards();
+    case 'storage':
+      return ObjectStorage();
     case 'configuration':
       return Configuration({ query });
     default:

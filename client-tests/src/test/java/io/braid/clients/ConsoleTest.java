@@ -1,5 +1,6 @@
 package io.braid.clients;
 
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -199,6 +200,7 @@ class ConsoleTest {
                     transactions/checkout-1       | carts
                     rules                         | 7 days
                     mirrors                       | There are no links yet
+                    storage                       | There is no object store
                     access                        | ACLs are disabled
                     access/users                  | Change password
                     access/quotas                 | 2 of 2
@@ -234,6 +236,26 @@ class ConsoleTest {
     }
 
     @Test
+void storagePageUploadsPendingRecords(@TempDir Path folder, @TempDir Path store) throws Exception {
+try (BraidServer tiered = BraidServer.start(folder, "admin.listener", "127.0.0.1:0", "remote.storage.url", "file://" + store, "shards.per.pool", "1");
+var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", tiered.bootstrap()), new StringSerializer(), new StringSerializer())) {
+producer.send(new ProducerRecord<>("events", "value")).get();
+String objects = ".figure:nth-child(3) .value";
+browser.connect(tiered.adminAddress());
+browser.go("storage");
+browser.awaitTexts(objects, "0");
+browser.awaitText("will be erased by");
+
+browser.click("Upload now");
+
+browser.awaitTexts(objects, "1");
+for (int width : new int[] {1280, 360}) { browser.resize(width); browser.awaitFitting(width); browser.screenshot("storage in use " + width); }
+assertThat(browser.unnamedControls()).isEmpty();
+browser.load("about:blank"); // stops the page's requests before the node stops
+}
+}
+
+@Test
     void userContentIsRenderedAsText() throws Exception {
         write("marked", MARKUP, MARKUP, "{\"html\": \"" + MARKUP.replace("\"", "\\\"") + "\"}");
         createGroup(MARKUP, "marked");

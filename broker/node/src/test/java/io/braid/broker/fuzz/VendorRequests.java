@@ -76,7 +76,8 @@ Map.entry(OperatorApis.LIST_QUEUES, "string:prefix string:after varint:count"),
     static byte[] body(short key, Choices choices, FieldValues values) {
         ByteWriter out = new ByteWriter();
         for (String field : LAYOUTS.get(key).split(" ", -1)) {
-            String type = field.substring(0, field.indexOf(':'));
+            if (field.isEmpty()) { continue; }
+String type = field.substring(0, field.indexOf(':'));
             String name = field.substring(type.length() + 1);
             switch (type) {
                 case "string" -> out.writeBytes(OddStrings.encode(choices.string(values.string("", name))));

@@ -1,5 +1,6 @@
 package io.braid.broker.http.cluster;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.io.IOException;
 import io.braid.broker.http.api.HttpError;
@@ -24,7 +25,7 @@ private final Cluster cluster;
 public StorageRoutes(Cluster cluster) { this.cluster = cluster; }
 
 public List<Route> routes() {
-return List.of(Route.get("/v1/storage", this::describe, "after", "limit"), Route.post("/v1/storage/upload", call -> request(call, OperatorApis.UPLOAD_SHARDS).thenApply(status -> Response.noContent())));
+return List.of(Route.get("/v1/storage", this::describe, "after", "limit"), Route.post("/v1/storage/upload", call -> request(call, OperatorApis.UPLOAD_SHARDS).thenApply(status -> Response.empty(HttpResponseStatus.NO_CONTENT))));
 }
 
 private CompletableFuture<Response> describe(Call call) {
