@@ -1,6 +1,5 @@
 package io.braid.clients;
 
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -236,26 +236,40 @@ class ConsoleTest {
     }
 
     @Test
-void storagePageUploadsPendingRecords(@TempDir Path folder, @TempDir Path store) throws Exception {
-try (BraidServer tiered = BraidServer.start(folder, "admin.listener", "127.0.0.1:0", "remote.storage.url", "file://" + store, "shards.per.pool", "1");
-var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", tiered.bootstrap()), new StringSerializer(), new StringSerializer())) {
-producer.send(new ProducerRecord<>("events", "value")).get();
-String objects = ".figure:nth-child(3) .value";
-browser.connect(tiered.adminAddress());
-browser.go("storage");
-browser.awaitTexts(objects, "0");
-browser.awaitText("will be erased by");
+    void storagePageUploadsPendingRecords(@TempDir Path folder, @TempDir Path store) throws Exception {
+        try (BraidServer tiered = BraidServer.start(
+                        folder,
+                        "admin.listener",
+                        "127.0.0.1:0",
+                        "remote.storage.url",
+                        "file://" + store,
+                        "shards.per.pool",
+                        "1");
+                var producer = new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", tiered.bootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            producer.send(new ProducerRecord<>("events", "value")).get();
+            String objects = ".figure:nth-child(3) .value";
+            browser.connect(tiered.adminAddress());
+            browser.go("storage");
+            browser.awaitTexts(objects, "0");
+            browser.awaitText("will be erased by");
 
-browser.click("Upload now");
+            browser.click("Upload now");
 
-browser.awaitTexts(objects, "1");
-for (int width : new int[] {1280, 360}) { browser.resize(width); browser.awaitFitting(width); browser.screenshot("storage in use " + width); }
-assertThat(browser.unnamedControls()).isEmpty();
-browser.load("about:blank"); // stops the page's requests before the node stops
-}
-}
+            browser.awaitTexts(objects, "1");
+            for (int width : new int[] {1280, 360}) {
+                browser.resize(width);
+                browser.awaitFitting(width);
+                browser.screenshot("storage in use " + width);
+            }
+            assertThat(browser.unnamedControls()).isEmpty();
+            browser.load("about:blank"); // stops the page's requests before the node stops
+        }
+    }
 
-@Test
+    @Test
     void userContentIsRenderedAsText() throws Exception {
         write("marked", MARKUP, MARKUP, "{\"html\": \"" + MARKUP.replace("\"", "\\\"") + "\"}");
         createGroup(MARKUP, "marked");

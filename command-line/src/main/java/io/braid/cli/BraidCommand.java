@@ -1,6 +1,5 @@
 package io.braid.cli;
 
-import io.braid.cli.storage.StorageCommand;
 import io.braid.cli.acls.AclsCommand;
 import io.braid.cli.backup.BackupCommand;
 import io.braid.cli.backup.RestoreCommand;
@@ -31,6 +30,7 @@ import io.braid.cli.rehearse.RehearseCommand;
 import io.braid.cli.rules.RulesCommand;
 import io.braid.cli.secure.SecureCommand;
 import io.braid.cli.shards.ShardsCommand;
+import io.braid.cli.storage.StorageCommand;
 import io.braid.cli.topics.TopicsCommand;
 import io.braid.cli.transactions.TransactionsCommand;
 import io.braid.cli.users.UsersCommand;
@@ -150,7 +150,7 @@ final class BraidCommand {
         commands.put("produce", () -> new ProduceCommand(console));
         commands.put("consume", () -> new ConsumeCommand(console));
         commands.put("health", () -> new HealthCommand(console));
-commands.put("storage", () -> StorageCommand.line(console));
+        commands.put("storage", () -> StorageCommand.line(console));
         commands.put("shards", () -> ShardsCommand.line(console));
         commands.put("brokers", () -> BrokersCommand.line(console));
         commands.put("quorum", () -> QuorumCommand.line(console));

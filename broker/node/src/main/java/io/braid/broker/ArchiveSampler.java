@@ -1,41 +1,65 @@
 package io.braid.broker;
 
-import java.util.List;
-import io.braid.broker.handler.Scheduler;
-import io.braid.broker.archive.status.LocalStorage;
-import io.braid.log.store.StoreOperation;
-import io.braid.log.store.MeteredStore;
-import io.braid.log.remote.BlockCache;
-import io.braid.broker.metrics.ArchiveMetrics;
-import io.braid.broker.operator.ShardStorage;
 import static io.braid.broker.operator.ShardStorage.max;
 import static io.braid.broker.operator.ShardStorage.sum;
 
+import io.braid.broker.archive.backup.BackupStatus;
+import io.braid.broker.archive.status.LocalStorage;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.metrics.ArchiveMetrics;
+import io.braid.broker.operator.ShardStorage;
+import io.braid.log.remote.BlockCache;
+import io.braid.log.store.MeteredStore;
+import io.braid.log.store.StoreOperation;
+import java.util.List;
+
 /** Connects the object store, the shards' archives and the backups to the node's metrics. Thread-safe. */
 final class ArchiveSampler {
-private static final long INTERVAL_MS = 2000;
+    private static final long INTERVAL_MS = 2000;
 
-private final LocalStorage local;
-private final ArchiveMetrics metrics;
-private final long startedMs = System.currentTimeMillis();
+    private final LocalStorage local;
+    private final ArchiveMetrics metrics;
+    private final long startedMs = System.currentTimeMillis();
 
-ArchiveSampler(LocalStorage local, ArchiveMetrics metrics) { this.local = local; this.metrics = metrics; }
+    ArchiveSampler(LocalStorage local, ArchiveMetrics metrics) {
+        this.local = local;
+        this.metrics = metrics;
+    }
 
-void start(MeteredStore store, BlockCache cache, Scheduler scheduler) {
-for (StoreOperation operation : StoreOperation.values()) {
-metrics.watchRequests(operation, () -> store.totals(operation).requests(), () -> store.totals(operation).bytes(), () -> store.totals(operation).errors(), () -> store.totals(operation).nanos());
-}
-metrics.watchCache(cache::sizeBytes, cache::hits, cache::misses);
-metrics.intervals(local.settings().uploadIntervalMs(), local.settings().backupIntervalMs());
-publish(List.of());
-scheduler.every(INTERVAL_MS, () -> { var unused = local.report(false).thenAccept(report -> publish(report.replicas())); });
-}
+    void start(MeteredStore store, BlockCache cache, Scheduler scheduler) {
+        for (StoreOperation operation : StoreOperation.values()) {
+            metrics.watchRequests(
+                    operation,
+                    () -> store.totals(operation).requests(),
+                    () -> store.totals(operation).bytes(),
+                    () -> store.totals(operation).errors(),
+                    () -> store.totals(operation).nanos());
+        }
+        metrics.watchCache(cache::sizeBytes, cache::hits, cache::misses);
+        metrics.intervals(local.settings().uploadIntervalMs(), local.settings().backupIntervalMs());
+        publish(List.of());
+        scheduler.every(INTERVAL_MS, () -> {
+            var unused = local.report(false).thenAccept(report -> publish(report.replicas()));
+        });
+    }
 
-private void publish(List<ShardStorage> replicas) {
-List<ShardStorage> led = replicas.stream().filter(one -> local.leads(one.shard())).toList();
-BackupStatus backup = local.backups().get();
-long backupMs = backup.lastSuccessMs() < 0 ? startedMs : backup.lastSuccessMs();
-metrics.report(new ArchiveMetrics.Led(sum(led, ShardStorage::objects), sum(led, ShardStorage::storedBytes), sum(led, ShardStorage::dataBytes), sum(led, ShardStorage::pendingBytes), sum(led, ShardStorage::deadBytes), sum(led, ShardStorage::garbageObjects), max(led, ShardStorage::uploadLagMs), max(led, ShardStorage::overdueMs)),
-sum(replicas, ShardStorage::localBytes), sum(replicas, one -> one.failure().isEmpty() ? 0 : 1), backup.scheduling() ? Math.max(0, System.currentTimeMillis() - backupMs) : 0);
-}
+    private void publish(List<ShardStorage> replicas) {
+        List<ShardStorage> led =
+                replicas.stream().filter(one -> local.leads(one.shard())).toList();
+        BackupStatus backup = local.backups().get();
+        long backupMs = backup.lastSuccessMs() < 0 ? startedMs : backup.lastSuccessMs();
+        metrics.report(
+                new ArchiveMetrics.Led(
+                        sum(led, ShardStorage::objects),
+                        sum(led, ShardStorage::storedBytes),
+                        sum(led, ShardStorage::dataBytes),
+                        sum(led, ShardStorage::pendingBytes),
+                        sum(led, ShardStorage::deadBytes),
+                        sum(led, ShardStorage::garbageObjects),
+                        max(led, ShardStorage::uploadLagMs),
+                        max(led, ShardStorage::overdueMs)),
+                sum(replicas, ShardStorage::localBytes),
+                sum(replicas, one -> one.failure().isEmpty() ? 0 : 1),
+                backup.scheduling() ? Math.max(0, System.currentTimeMillis() - backupMs) : 0);
+    }
 }

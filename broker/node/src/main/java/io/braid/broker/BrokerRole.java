@@ -172,6 +172,7 @@ final class BrokerRole implements AutoCloseable {
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);
         handlers.backups().addTo(peerHandlers);
+        handlers.storage().addTo(peerHandlers);
         handlers.transactions().addTo(peerHandlers);
         handlers.queues().addTo(peerHandlers);
         this.replication = new ReplicationRole(
@@ -209,6 +210,9 @@ final class BrokerRole implements AutoCloseable {
         ShardTotals totals = new ShardTotals(shards);
         totals.bind(metrics.gauges());
         totals.schedule(timers);
+        ArchiveSampler sampler = new ArchiveSampler(handlers.storage().local(), metrics.archive());
+        archive.store()
+                .ifPresent(store -> sampler.start(store, archive.storage().cache(), timers));
         new StateMemoryShares(state, metadata, logConfig.state(), shards, handlers).schedule(timers);
         metrics.state().bind(logConfig.state(), shards.counters(), shards.transactionLimit());
         handlers.transactions().schedule(timers);

@@ -1,6 +1,5 @@
 package io.braid.broker;
 
-import io.braid.broker.http.cluster.StorageRoutes;
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.HostPort;
@@ -23,6 +22,7 @@ import io.braid.broker.http.api.OpenApiFile;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Router;
 import io.braid.broker.http.cluster.ClusterRoutes;
+import io.braid.broker.http.cluster.StorageRoutes;
 import io.braid.broker.http.group.GroupRoutes;
 import io.braid.broker.http.mirror.MirrorRoutes;
 import io.braid.broker.http.queue.QueueRoutes;
@@ -108,7 +108,7 @@ final class HttpInterface {
         routes.addAll(new RuleRoutes(cluster).routes());
         routes.addAll(new TransactionRoutes(cluster).routes());
         routes.addAll(new MirrorRoutes(cluster).routes());
-routes.addAll(new StorageRoutes(cluster).routes());
+        routes.addAll(new StorageRoutes(cluster).routes());
         routes.addAll(new AclRoutes(cluster, aclsEnabled).routes());
         routes.addAll(new UserRoutes(cluster).routes());
         routes.addAll(new QuotaRoutes(cluster, storedBytes).routes());

@@ -7,6 +7,8 @@ import io.braid.broker.admin.InitProducerIdHandler;
 import io.braid.broker.admin.ListingQueue;
 import io.braid.broker.admin.ResponseLimits;
 import io.braid.broker.archive.backup.Backups;
+import io.braid.broker.archive.status.LocalStorage;
+import io.braid.broker.archive.status.StorageHandler;
 import io.braid.broker.audit.AuditedAuthorizer;
 import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.authentication.Passwords;
@@ -130,6 +132,7 @@ final class NodeHandlers implements AutoCloseable {
     private final StoredLimits stored;
     private final Mirroring mirroring;
     private final Backups backups;
+    private final StorageHandler storage;
     private final AuditedAuthorizer auditedAuthorizer;
 
     NodeHandlers(
@@ -331,6 +334,15 @@ final class NodeHandlers implements AutoCloseable {
                 shards,
                 peers));
         backups.addTo(builder);
+        LocalStorage local = new LocalStorage(
+                config.node().nodeId(),
+                config.remoteStorage(),
+                archive.storage().settings().eraseAfterMs(),
+                metadata,
+                shards,
+                backups::status);
+        storage = new StorageHandler(local, authorizer, peers, background);
+        storage.addTo(builder);
         watch = new WatchHandler(metadata, authorizer, background);
         builder.vendor(
                 WatchApi.KEY,
@@ -391,7 +403,8 @@ final class NodeHandlers implements AutoCloseable {
 
     /** Returns the handler chain for clients: response limits, listing queue, audit, quotas, and the handler table. */
     RequestHandler clientHandler() {
-        return responses.before(new ListingQueue(QueueOperations.limit(new ChangeAudit(throttle))));
+        return responses.before(
+                new ListingQueue(QueueOperations.limit(StorageHandler.limit(new ChangeAudit(throttle)))));
     }
 
     ClientMemory clients() {
@@ -408,6 +421,10 @@ final class NodeHandlers implements AutoCloseable {
 
     StoredLimits stored() {
         return stored;
+    }
+
+    StorageHandler storage() {
+        return storage;
     }
 
     Backups backups() {

@@ -1,12 +1,12 @@
 package io.braid.cli.log;
 
-import io.braid.cli.console.Fields;
-import io.braid.log.inspect.InspectedObject;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
 import io.braid.log.inspect.InspectedCheckpoint;
 import io.braid.log.inspect.InspectedEntry;
+import io.braid.log.inspect.InspectedObject;
 import io.braid.log.inspect.InspectedSegment;
 import io.braid.log.inspect.LogInspection;
 import io.braid.log.inspect.LogProblem;
@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "inspect",
-        description = "Print checkpoints, segments and archived objects, and with --entries or a filter, local entries too.",
+        description =
+                "Print checkpoints, segments and archived objects, and with --entries or a filter, local entries too.",
         sortOptions = false)
 final class LogInspectCommand implements Callable<Integer> {
 
@@ -122,23 +123,25 @@ final class LogInspectCommand implements Callable<Integer> {
         }
 
         @Override
-public void onArchive(String catalog, long endLsn, long frontierLsn) { lines.print("archive", Fields.of("catalog", catalog, "endLsn", endLsn, "frontierLsn", frontierLsn)); }
+        public void onArchive(String catalog, long endLsn, long frontierLsn) {
+            lines.print("archive", Fields.of("catalog", catalog, "endLsn", endLsn, "frontierLsn", frontierLsn));
+        }
 
-@Override
-public void onObject(InspectedObject object) {
-Map<String, Object> line = new LinkedHashMap<>();
-line.put("name", object.name());
-line.put("compacted", object.compacted());
-line.put("inUse", object.inUse());
-line.put("firstLsn", object.firstLsn());
-line.put("endLsn", object.endLsn());
-line.put("storedBytes", object.storedBytes());
-line.put("dataBytes", object.dataBytes());
-line.put("indexBytes", object.indexBytes());
-lines.print("object", line);
-}
+        @Override
+        public void onObject(InspectedObject object) {
+            Map<String, Object> line = new LinkedHashMap<>();
+            line.put("name", object.name());
+            line.put("compacted", object.compacted());
+            line.put("inUse", object.inUse());
+            line.put("firstLsn", object.firstLsn());
+            line.put("endLsn", object.endLsn());
+            line.put("storedBytes", object.storedBytes());
+            line.put("dataBytes", object.dataBytes());
+            line.put("indexBytes", object.indexBytes());
+            lines.print("object", line);
+        }
 
-@Override
+        @Override
         public void onEntry(InspectedEntry entry) {
             if (matches(entry)) {
                 printed++;

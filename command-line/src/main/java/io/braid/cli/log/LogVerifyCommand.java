@@ -1,9 +1,9 @@
 package io.braid.cli.log;
 
-import io.braid.log.inspect.InspectedObject;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.log.disk.CheckedProperties;
+import io.braid.log.inspect.InspectedObject;
 import io.braid.log.inspect.InspectedSegment;
 import io.braid.log.inspect.LogInspection;
 import io.braid.log.inspect.LogProblem;
@@ -34,7 +34,7 @@ final class LogVerifyCommand implements Callable<Integer> {
     private long shards;
     private long segments;
     private long entries;
-private long objects;
+    private long objects;
     private long bytes;
     private long problems;
 
@@ -83,7 +83,8 @@ private long objects;
     private void printTotals() {
         if (!options.json()) {
             console.line((problems == 0 ? "good: " : problems + " problems in ") + shards + " shards, " + segments
-                    + " segments, " + entries + " entries, " + bytes + " bytes" + (objects == 0 ? "" : ", " + objects + " object indexes"));
+                    + " segments, " + entries + " entries, " + bytes + " bytes"
+                    + (objects == 0 ? "" : ", " + objects + " object indexes"));
             return;
         }
         Map<String, Object> line = new LinkedHashMap<>();
@@ -93,7 +94,9 @@ private long objects;
         line.put("segments", segments);
         line.put("entries", entries);
         line.put("bytes", bytes);
-if (objects > 0) { line.put("objectIndexes", objects); }
+        if (objects > 0) {
+            line.put("objectIndexes", objects);
+        }
         console.line(Json.of(line));
     }
 
@@ -107,9 +110,11 @@ if (objects > 0) { line.put("objectIndexes", objects); }
         }
 
         @Override
-public void onObject(InspectedObject object) { objects++; }
+        public void onObject(InspectedObject object) {
+            objects++;
+        }
 
-@Override
+        @Override
         public void onProblem(LogProblem problem) {
             print(problem);
         }

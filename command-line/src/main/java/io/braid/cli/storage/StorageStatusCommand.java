@@ -1,66 +1,89 @@
 package io.braid.cli.storage;
 
-import java.util.List;
-import java.io.IOException;
-import io.braid.protocol.json.Json;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.operator.StorageStatus;
 import io.braid.cli.console.Console;
-import io.braid.cli.console.Fields;
-import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.console.ExitCode;
-import java.util.Map;
-import java.time.Instant;
-import io.braid.broker.operator.OperatorApis;
-import java.util.LinkedHashMap;
+import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
-import io.braid.broker.operator.ShardStorage;
-import picocli.CommandLine;
+import io.braid.cli.operator.OperatorCommand;
+import io.braid.protocol.json.Json;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "status", description = {"Show the archive's size, the upload lag, and by when deleted records are erased.", "Exits with 1 if a problem delays uploads or erasure."}, sortOptions = false)
+@Command(
+        name = "status",
+        description = {
+            "Show the archive's size, the upload lag, and by when deleted records are erased.",
+            "Exits with 1 if a problem delays uploads or erasure."
+        },
+        sortOptions = false)
 final class StorageStatusCommand extends OperatorCommand {
-@Option(names = "--shards", description = "Also print a line for each shard.")
-private boolean shards;
+    @Option(names = "--shards", description = "Also print a line for each shard.")
+    private boolean shards;
 
-StorageStatusCommand(Console console) { super(console); }
+    StorageStatusCommand(Console console) {
+        super(console);
+    }
 
-@Override
-protected int run(OperatorClient client) throws IOException, InterruptedException {
-StorageStatus status = StorageCommand.request(client, OperatorApis.DESCRIBE_STORAGE);
-if (status.url().isEmpty()) {
-text(json() ? Json.of(Fields.of("enabled", false)) : "no object store; set remote.storage.url on all brokers to use one");
-return ExitCode.DONE;
-}
-if (json()) { printJson(status); } else { printText(status); }
-if (shards) { status.shards().forEach(this::printShard); }
-return status.problems().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
-}
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        StorageStatus status = StorageCommand.request(client, OperatorApis.DESCRIBE_STORAGE);
+        if (status.url().isEmpty()) {
+            text(
+                    json()
+                            ? Json.of(Fields.of("enabled", false))
+                            : "no object store; set remote.storage.url on all brokers to use one");
+            return ExitCode.DONE;
+        }
+        if (json()) {
+            printJson(status);
+        } else {
+            printText(status);
+        }
+        if (shards) {
+            status.shards().forEach(this::printShard);
+        }
+        return status.problems().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+    }
 
-private void printShard(ShardStorage shard) {
-Map<String, Object> line = Fields.of("shard", shard.shard(), "leader", shard.broker());
-line.putAll(ShardStorage.totals(List.of(shard)));
-print(line);
-}
+    private void printShard(ShardStorage shard) {
+        Map<String, Object> line = Fields.of("shard", shard.shard(), "leader", shard.broker());
+        line.putAll(ShardStorage.totals(List.of(shard)));
+        print(line);
+    }
 
-private void printText(StorageStatus status) {
-print(Fields.of("store", status.url(), "lastBackup", time(status.lastBackupMs())));
-print(new LinkedHashMap<>(ShardStorage.totals(status.shards())));
-print(Fields.of("erasure", status.erasureState(), "erasedBy", time(status.erasedByMs())));
-status.erasure().forEach(step -> text("  by " + time(step.byMs()) + ": " + step.waitingFor()));
-status.problems().forEach(problem -> text("  problem: " + problem));
-}
+    private void printText(StorageStatus status) {
+        print(Fields.of("store", status.url(), "lastBackup", time(status.lastBackupMs())));
+        print(new LinkedHashMap<>(ShardStorage.totals(status.shards())));
+        print(Fields.of("erasure", status.erasureState(), "erasedBy", time(status.erasedByMs())));
+        status.erasure().forEach(step -> text("  by " + time(step.byMs()) + ": " + step.waitingFor()));
+        status.problems().forEach(problem -> text("  problem: " + problem));
+    }
 
-private void printJson(StorageStatus status) {
-Map<String, Object> line = Fields.of("enabled", true, "store", status.url());
-line.putAll(ShardStorage.totals(status.shards()));
-line.put("lastBackup", status.lastBackupMs() < 0 ? null : status.lastBackupMs());
-line.put("erasure", status.erasureState());
-line.put("erasedBy", status.erasedByMs() < 0 ? null : status.erasedByMs());
-line.put("erasureSteps", status.erasure().stream().map(step -> Fields.of("location", step.location(), "by", step.byMs(), "waitingFor", step.waitingFor())).toList());
-line.put("problems", status.problems());
-print(line);
-}
+    private void printJson(StorageStatus status) {
+        Map<String, Object> line = Fields.of("enabled", true, "store", status.url());
+        line.putAll(ShardStorage.totals(status.shards()));
+        line.put("lastBackup", status.lastBackupMs() < 0 ? null : status.lastBackupMs());
+        line.put("erasure", status.erasureState());
+        line.put("erasedBy", status.erasedByMs() < 0 ? null : status.erasedByMs());
+        line.put(
+                "erasureSteps",
+                status.erasure().stream()
+                        .map(step -> Fields.of(
+                                "location", step.location(), "by", step.byMs(), "waitingFor", step.waitingFor()))
+                        .toList());
+        line.put("problems", status.problems());
+        print(line);
+    }
 
-private static String time(long timeMs) { return timeMs < 0 ? "-" : Instant.ofEpochSecond(timeMs / 1000).toString(); }
+    private static String time(long timeMs) {
+        return timeMs < 0 ? "-" : Instant.ofEpochSecond(timeMs / 1000).toString();
+    }
 }

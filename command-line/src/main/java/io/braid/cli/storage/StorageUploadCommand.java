@@ -1,61 +1,82 @@
 package io.braid.cli.storage;
 
-import java.io.IOException;
-import io.braid.broker.operator.StorageStatus;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.Fields;
-import io.braid.cli.operator.OperatorCommand;
-import io.braid.cli.console.ExitCode;
-import java.util.Map;
-import java.util.HashMap;
 import io.braid.broker.operator.OperatorApis;
-import io.braid.cli.units.Units;
-import java.util.concurrent.TimeUnit;
-import io.braid.cli.operator.OperatorClient;
+import io.braid.broker.operator.StorageStatus;
 import io.braid.cli.console.CliException;
-import picocli.CommandLine;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import io.braid.cli.units.Units;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "upload", description = "Upload the records that have been written so far, and wait until they are archived.", sortOptions = false)
+@Command(
+        name = "upload",
+        description = "Upload the records that have been written so far, and wait until they are archived.",
+        sortOptions = false)
 final class StorageUploadCommand extends OperatorCommand {
-private static final long POLL_MS = 250;
+    private static final long POLL_MS = 250;
 
-/** The request is repeated, because a new leader does not know about it. */
-private static final int POLLS_PER_UPLOAD = 40;
+    /** The request is repeated, because a new leader does not know about it. */
+    private static final int POLLS_PER_UPLOAD = 40;
 
-@Option(names = "--wait", paramLabel = "SECONDS", converter = Units.Seconds.class, defaultValue = "300", description = "How long to wait for the uploads; 0 only starts them. Default: 300.")
-private int waitSeconds;
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            converter = Units.Seconds.class,
+            defaultValue = "300",
+            description = "How long to wait for the uploads; 0 only starts them. Default: 300.")
+    private int waitSeconds;
 
-/** The end of each shard's log when its leader first reported. */
-private final Map<Integer, Long> targets = new HashMap<>();
+    /** The end of each shard's log when its leader first reported. */
+    private final Map<Integer, Long> targets = new HashMap<>();
 
-StorageUploadCommand(Console console) { super(console); }
+    StorageUploadCommand(Console console) {
+        super(console);
+    }
 
-@Override
-protected void check() { if (waitSeconds < 0) { throw CliException.usage("--wait must be at least 0"); } }
+    @Override
+    protected void check() {
+        if (waitSeconds < 0) {
+            throw CliException.usage("--wait must be at least 0");
+        }
+    }
 
-@Override
-protected int run(OperatorClient client) throws IOException, InterruptedException {
-long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
-for (int poll = 0; ; poll++) {
-StorageStatus status = StorageCommand.request(client, poll % POLLS_PER_UPLOAD == 0 ? OperatorApis.UPLOAD_SHARDS : OperatorApis.DESCRIBE_STORAGE);
-boolean archived = isArchived(status);
-if (archived || waitSeconds == 0) {
-print(Fields.of("upload", archived ? "complete" : "started", "shards", status.shards().size()));
-return ExitCode.DONE;
-}
-if (System.nanoTime() - deadlineNs >= 0) {
-status.problems().forEach(this::problem);
-problem("the uploads did not finish within " + waitSeconds + " s, and continue in the background; see braid storage status");
-return ExitCode.FAILED;
-}
-Thread.sleep(POLL_MS);
-}
-}
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        for (int poll = 0; ; poll++) {
+            StorageStatus status = StorageCommand.request(
+                    client, poll % POLLS_PER_UPLOAD == 0 ? OperatorApis.UPLOAD_SHARDS : OperatorApis.DESCRIBE_STORAGE);
+            boolean archived = isArchived(status);
+            if (archived || waitSeconds == 0) {
+                print(Fields.of(
+                        "upload",
+                        archived ? "complete" : "started",
+                        "shards",
+                        status.shards().size()));
+                return ExitCode.DONE;
+            }
+            if (System.nanoTime() - deadlineNs >= 0) {
+                status.problems().forEach(this::problem);
+                problem("the uploads did not finish within " + waitSeconds
+                        + " s, and continue in the background; see braid storage status");
+                return ExitCode.FAILED;
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
 
-private boolean isArchived(StorageStatus status) {
-status.shards().forEach(one -> targets.putIfAbsent(one.shard(), one.endLsn()));
-return status.complete() && status.shards().stream().allMatch(one -> one.pendingBytes() == 0 || one.archivedLsn() >= targets.get(one.shard()));
-}
+    private boolean isArchived(StorageStatus status) {
+        status.shards().forEach(one -> targets.putIfAbsent(one.shard(), one.endLsn()));
+        return status.complete()
+                && status.shards().stream()
+                        .allMatch(one -> one.pendingBytes() == 0 || one.archivedLsn() >= targets.get(one.shard()));
+    }
 }

@@ -246,6 +246,19 @@ public final class LogArchive {
                 failure());
     }
 
+    /** Returns whether this replica leads and has searched all objects since the last deletion. */
+    public boolean isScanned() {
+        return leadership != null && leadership.rewrites().scannedMs(Long.MAX_VALUE) == Long.MAX_VALUE;
+    }
+
+    /** Returns the earliest time at which dead batches were found in a current object, or {@link CatalogEntry#NEVER}. */
+    public long oldestDeadMs() {
+        return replica.catalog().entries().stream()
+                .mapToLong(CatalogEntry::deadSinceMs)
+                .min()
+                .orElse(CatalogEntry.NEVER);
+    }
+
     private long erasedByMs(CatalogEntry entry) {
         if (entry.deadSinceMs() != CatalogEntry.NEVER) {
             return entry.deadSinceMs() + remote.settings().eraseAfterMs();

@@ -1,7 +1,7 @@
 package io.braid.log.inspect;
 
-import io.braid.log.index.SegmentIndex;
 import io.braid.log.files.LogFiles;
+import io.braid.log.index.SegmentIndex;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedFile;
 import io.braid.log.table.PartitionTable;
@@ -42,15 +42,15 @@ final class CompactedEnds {
         return read;
     }
 
-/** Adds an archived segment from its index; blocks. */
-void add(int run, SegmentIndex index) throws IOException {
-PartitionTable ends = runs.computeIfAbsent(run, none -> new PartitionTable());
-index.forEach(entry -> {
-int row = ends.findOrAdd(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
-ends.setNextOffset(row, Math.max(ends.nextOffset(row), entry.lastOffset() + 1));
-return true;
-});
-}
+    /** Adds an archived segment from its index; blocks. */
+    void add(int run, SegmentIndex index) throws IOException {
+        PartitionTable ends = runs.computeIfAbsent(run, none -> new PartitionTable());
+        index.forEach(entry -> {
+            int row = ends.findOrAdd(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+            ends.setNextOffset(row, Math.max(ends.nextOffset(row), entry.lastOffset() + 1));
+            return true;
+        });
+    }
 
     /**
      * Returns the offset below which a partition's batches outside compacted segments are dead, or 0 if it has no

@@ -7,4 +7,12 @@ package io.braid.log.inspect;
  * @param inUse whether the replica reads this object instead of its own segments
  * @param dataBytes the size of the data before compression
  */
-public record InspectedObject(String name, boolean compacted, boolean inUse, long firstLsn, long endLsn, long storedBytes, long dataBytes, long indexBytes) {}
+public record InspectedObject(
+        String name,
+        boolean compacted,
+        boolean inUse,
+        long firstLsn,
+        long endLsn,
+        long storedBytes,
+        long dataBytes,
+        long indexBytes) {}

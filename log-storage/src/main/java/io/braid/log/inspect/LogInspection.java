@@ -83,15 +83,18 @@ public final class LogInspection {
 
     private void inspect(int tag, Optional<Checkpoint> checkpoint) throws IOException {
         ArchiveInspection archive = new ArchiveInspection(files, visitor);
-SegmentManifest listed = manifest();
-SegmentManifest manifest = listed.without(listed.segments().stream().filter(segment -> archive.replaces(segment.lastOrdinal())).map(SegmentManifest.Sorted::firstOrdinal).toList());
-List<SegmentPath> segments = segments(manifest);
-segments.removeIf(segment -> archive.replaces(segment.ordinal()));
+        SegmentManifest listed = manifest();
+        SegmentManifest manifest = listed.without(listed.segments().stream()
+                .filter(segment -> archive.replaces(segment.lastOrdinal()))
+                .map(SegmentManifest.Sorted::firstOrdinal)
+                .toList());
+        List<SegmentPath> segments = segments(manifest);
+        segments.removeIf(segment -> archive.replaces(segment.ordinal()));
         List<SegmentManifest.Sorted> compacted = manifest.segments().stream()
                 .filter(segment -> segment.isCompacted() && Files.exists(path(segment)))
                 .toList();
         CompactedEnds ends = CompactedEnds.read(files, compacted, tag);
-archive.inspect(ends);
+        archive.inspect(ends);
         LogStarts starts = LogStarts.read(files, segments, checkpoint, tag);
         int firstUnindexed =
                 checkpoint.map(read -> read.at().firstUnindexedSegment()).orElse(0);

@@ -19,11 +19,11 @@ public interface LogVisitor {
      *
      * @param frontierLsn the LSN below which the replica has no segments of its own
      */
-default void onArchive(String catalog, long endLsn, long frontierLsn) {}
+    default void onArchive(String catalog, long endLsn, long frontierLsn) {}
 
-default void onObject(InspectedObject object) {}
+    default void onObject(InspectedObject object) {}
 
-default void onEntry(InspectedEntry entry) {}
+    default void onEntry(InspectedEntry entry) {}
 
     /** Called after the segment's entries. */
     default void onSegment(InspectedSegment segment) {}

@@ -1,56 +1,73 @@
 package io.braid.broker.metrics;
 
+import io.braid.log.store.StoreOperation;
 import java.util.Locale;
 import java.util.Map;
-import io.braid.log.store.StoreOperation;
-import java.util.function.LongSupplier;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 /** Metrics for the object store, the archives and backups. A broker without a store has none of them. Thread-safe. */
 public final class ArchiveMetrics {
-/** The totals of the shards that a broker leads. */
-public record Led(long objects, long storedBytes, long dataBytes, long pendingBytes, long deadBytes, long garbageObjects, long uploadLagMs, long overdueMs) {}
+    /** The totals of the shards that a broker leads. */
+    public record Led(
+            long objects,
+            long storedBytes,
+            long dataBytes,
+            long pendingBytes,
+            long deadBytes,
+            long garbageObjects,
+            long uploadLagMs,
+            long overdueMs) {}
 
-private final Meters meters;
-private final Map<Metric, Long> values = new ConcurrentHashMap<>();
+    private final Meters meters;
+    private final Map<Metric, Long> values = new ConcurrentHashMap<>();
 
-ArchiveMetrics(Meters meters) { this.meters = meters; }
+    ArchiveMetrics(Meters meters) {
+        this.meters = meters;
+    }
 
-public void watchRequests(StoreOperation operation, LongSupplier requests, LongSupplier bytes, LongSupplier errors, LongSupplier nanos) {
-String tag = operation.name().toLowerCase(Locale.ROOT);
-meters.counter(Metric.ARCHIVE_REQUESTS, requests::getAsLong, tag);
-meters.counter(Metric.ARCHIVE_REQUEST_BYTES, bytes::getAsLong, tag);
-meters.counter(Metric.ARCHIVE_REQUEST_ERRORS, errors::getAsLong, tag);
-meters.counter(Metric.ARCHIVE_REQUEST_SECONDS, () -> nanos.getAsLong() / 1e9, tag);
-}
+    public void watchRequests(
+            StoreOperation operation,
+            LongSupplier requests,
+            LongSupplier bytes,
+            LongSupplier errors,
+            LongSupplier nanos) {
+        String tag = operation.name().toLowerCase(Locale.ROOT);
+        meters.counter(Metric.ARCHIVE_REQUESTS, requests::getAsLong, tag);
+        meters.counter(Metric.ARCHIVE_REQUEST_BYTES, bytes::getAsLong, tag);
+        meters.counter(Metric.ARCHIVE_REQUEST_ERRORS, errors::getAsLong, tag);
+        meters.counter(Metric.ARCHIVE_REQUEST_SECONDS, () -> nanos.getAsLong() / 1e9, tag);
+    }
 
-public void watchCache(LongSupplier bytes, LongSupplier hits, LongSupplier misses) {
-meters.gauge(Metric.ARCHIVE_CACHE_BYTES, bytes);
-meters.counter(Metric.ARCHIVE_CACHE_HITS, hits::getAsLong);
-meters.counter(Metric.ARCHIVE_CACHE_MISSES, misses::getAsLong);
-}
+    public void watchCache(LongSupplier bytes, LongSupplier hits, LongSupplier misses) {
+        meters.gauge(Metric.ARCHIVE_CACHE_BYTES, bytes);
+        meters.counter(Metric.ARCHIVE_CACHE_HITS, hits::getAsLong);
+        meters.counter(Metric.ARCHIVE_CACHE_MISSES, misses::getAsLong);
+    }
 
-/** Publishes the settings with which the alert rules compare. */
-public void intervals(long uploadMs, long backupMs) {
-set(Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS, uploadMs / 1000);
-set(Metric.BACKUP_INTERVAL_SECONDS, (backupMs + 999) / 1000);
-}
+    /** Publishes the settings with which the alert rules compare. */
+    public void intervals(long uploadMs, long backupMs) {
+        set(Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS, uploadMs / 1000);
+        set(Metric.BACKUP_INTERVAL_SECONDS, (backupMs + 999) / 1000);
+    }
 
-public void report(Led led, long localBytes, long failingReplicas, long backupAgeMs) {
-set(Metric.ARCHIVE_OBJECTS, led.objects());
-set(Metric.ARCHIVE_STORED_BYTES, led.storedBytes());
-set(Metric.ARCHIVE_DATA_BYTES, led.dataBytes());
-set(Metric.ARCHIVE_PENDING_BYTES, led.pendingBytes());
-set(Metric.ARCHIVE_DEAD_BYTES, led.deadBytes());
-set(Metric.ARCHIVE_GARBAGE_OBJECTS, led.garbageObjects());
-set(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, led.uploadLagMs() / 1000);
-set(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, led.overdueMs() / 1000);
-set(Metric.ARCHIVE_LOCAL_BYTES, localBytes);
-set(Metric.ARCHIVE_FAILING_REPLICAS, failingReplicas);
-set(Metric.BACKUP_AGE_SECONDS, backupAgeMs / 1000);
-}
+    public void report(Led led, long localBytes, long failingReplicas, long backupAgeMs) {
+        set(Metric.ARCHIVE_OBJECTS, led.objects());
+        set(Metric.ARCHIVE_STORED_BYTES, led.storedBytes());
+        set(Metric.ARCHIVE_DATA_BYTES, led.dataBytes());
+        set(Metric.ARCHIVE_PENDING_BYTES, led.pendingBytes());
+        set(Metric.ARCHIVE_DEAD_BYTES, led.deadBytes());
+        set(Metric.ARCHIVE_GARBAGE_OBJECTS, led.garbageObjects());
+        set(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, led.uploadLagMs() / 1000);
+        set(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, led.overdueMs() / 1000);
+        set(Metric.ARCHIVE_LOCAL_BYTES, localBytes);
+        set(Metric.ARCHIVE_FAILING_REPLICAS, failingReplicas);
+        set(Metric.BACKUP_AGE_SECONDS, backupAgeMs / 1000);
+    }
 
-private void set(Metric metric, long value) {
-if (values.put(metric, value) == null) { meters.gauge(metric, () -> values.get(metric)); }
-}
+    private void set(Metric metric, long value) {
+        if (values.put(metric, value) == null) {
+            meters.gauge(metric, () -> values.get(metric));
+        }
+    }
 }

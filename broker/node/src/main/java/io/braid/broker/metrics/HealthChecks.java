@@ -72,7 +72,8 @@ public final class HealthChecks {
             checks.logs();
             checks.state();
             checks.coordinators();
-            checks.mirrors(); checks.archives();
+            checks.mirrors();
+            checks.archives();
             checks.process();
         });
         return checks.issues.values().stream().flatMap(List::stream).toList();
@@ -339,25 +340,42 @@ public final class HealthChecks {
         }
 
         void archives() {
-String action = "find the cause with braid storage status";
-if (increase(Metric.ARCHIVE_REQUEST_ERRORS, RATE_WINDOW_MS) > 0 || meters.sum(Metric.ARCHIVE_FAILING_REPLICAS) > 0) {
-report(Alert.OBJECT_STORE_FAILS, broker, "archiving or reading from the object store failed in the last 5 minutes", action + " or in the broker's log");
-}
-double lag = meters.sum(Metric.ARCHIVE_UPLOAD_LAG_SECONDS);
-if (lag > meters.sum(Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS) + 900) {
-report(Alert.UPLOAD_LAGS, broker, "records have waited " + count(lag / 60) + " minutes for their upload", action);
-}
-if (meters.sum(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS) > 3600) {
-report(Alert.ERASURE_OVERDUE, broker, "the rewrite of an object with deleted records is over an hour late", action);
-}
-double age = meters.sum(Metric.BACKUP_AGE_SECONDS);
-double interval = meters.sum(Metric.BACKUP_INTERVAL_SECONDS);
-if (interval > 0 && age > 2 * interval + 600) {
-report(Alert.BACKUP_OVERDUE, broker, "no restore point has been created for " + count(age / 60) + " minutes", "find the cause with braid backup create");
-}
-}
+            String action = "find the cause with braid storage status";
+            if (increase(Metric.ARCHIVE_REQUEST_ERRORS, RATE_WINDOW_MS) > 0
+                    || meters.sum(Metric.ARCHIVE_FAILING_REPLICAS) > 0) {
+                report(
+                        Alert.OBJECT_STORE_FAILS,
+                        broker,
+                        "archiving or reading from the object store failed in the last 5 minutes",
+                        action + " or in the broker's log");
+            }
+            double lag = meters.sum(Metric.ARCHIVE_UPLOAD_LAG_SECONDS);
+            if (lag > meters.sum(Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS) + 900) {
+                report(
+                        Alert.UPLOAD_LAGS,
+                        broker,
+                        "records have waited " + count(lag / 60) + " minutes for their upload",
+                        action);
+            }
+            if (meters.sum(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS) > 3600) {
+                report(
+                        Alert.ERASURE_OVERDUE,
+                        broker,
+                        "the rewrite of an object with deleted records is over an hour late",
+                        action);
+            }
+            double age = meters.sum(Metric.BACKUP_AGE_SECONDS);
+            double interval = meters.sum(Metric.BACKUP_INTERVAL_SECONDS);
+            if (interval > 0 && age > 2 * interval + 600) {
+                report(
+                        Alert.BACKUP_OVERDUE,
+                        broker,
+                        "no restore point has been created for " + count(age / 60) + " minutes",
+                        "find the cause with braid backup create");
+            }
+        }
 
-void process() {
+        void process() {
             double paused = history.increase("pauses", meters.totalMs("jvm.gc.pause"), RATE_WINDOW_MS) / RATE_WINDOW_MS;
             if (paused > 0.2) {
                 report(

@@ -38,7 +38,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final TrafficMetrics traffic;
     private final QuotaMetrics quotas;
     private final MirrorMetrics mirrors = new MirrorMetrics(registry);
-private final ArchiveMetrics archive = new ArchiveMetrics(new Meters(registry));
+    private final ArchiveMetrics archive = new ArchiveMetrics(new Meters(registry));
     private final QueueMetrics queues = new QueueMetrics(meters, registry);
     private final TelemetryMetrics telemetry = new TelemetryMetrics(meters);
     private final RatisMetrics ratis;
@@ -105,9 +105,11 @@ private final ArchiveMetrics archive = new ArchiveMetrics(new Meters(registry));
         return quotas;
     }
 
-    public ArchiveMetrics archive() { return archive; }
+    public ArchiveMetrics archive() {
+        return archive;
+    }
 
-public MirrorMetrics mirrors() {
+    public MirrorMetrics mirrors() {
         return mirrors;
     }
 

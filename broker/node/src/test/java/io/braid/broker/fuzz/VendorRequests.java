@@ -27,8 +27,9 @@ final class VendorRequests {
             Map.entry(OperatorApis.DESCRIBE_SHARDS, "string:topic"),
             Map.entry(OperatorApis.SHARD_STATS, "varint:broker_id"),
             Map.entry(OperatorApis.DESCRIBE_HEALTH, "varint:broker_id"),
-            Map.entry(OperatorApis.DESCRIBE_STORAGE, ""), Map.entry(OperatorApis.UPLOAD_SHARDS, ""),
-Map.entry(OperatorApis.LIST_QUEUES, "string:prefix string:after varint:count"),
+            Map.entry(OperatorApis.DESCRIBE_STORAGE, ""),
+            Map.entry(OperatorApis.UPLOAD_SHARDS, ""),
+            Map.entry(OperatorApis.LIST_QUEUES, "string:prefix string:after varint:count"),
             Map.entry(OperatorApis.DESCRIBE_QUEUES, "string:group string:topic varint:count"),
             Map.entry(OperatorApis.CREATE_BACKUP, "string:after"),
             Map.entry(OperatorApis.LIST_BACKUPS, "string:after"),
@@ -76,8 +77,10 @@ Map.entry(OperatorApis.LIST_QUEUES, "string:prefix string:after varint:count"),
     static byte[] body(short key, Choices choices, FieldValues values) {
         ByteWriter out = new ByteWriter();
         for (String field : LAYOUTS.get(key).split(" ", -1)) {
-            if (field.isEmpty()) { continue; }
-String type = field.substring(0, field.indexOf(':'));
+            if (field.isEmpty()) {
+                continue;
+            }
+            String type = field.substring(0, field.indexOf(':'));
             String name = field.substring(type.length() + 1);
             switch (type) {
                 case "string" -> out.writeBytes(OddStrings.encode(choices.string(values.string("", name))));

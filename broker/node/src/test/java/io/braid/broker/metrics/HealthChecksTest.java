@@ -103,10 +103,11 @@ class HealthChecksTest {
                 meters.gauge(Metric.QUEUE_PROBLEMS, () -> 1, "workers");
             }
             case "BraidObjectStoreFails" -> meters.counter(Metric.ARCHIVE_REQUEST_ERRORS, () -> 1, "put");
-case "BraidUploadLags" -> use(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, 1001, Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS);
-case "BraidErasureOverdue" -> meters.gauge(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, () -> 3601);
-case "BraidBackupOverdue" -> use(Metric.BACKUP_AGE_SECONDS, 801, Metric.BACKUP_INTERVAL_SECONDS);
-case "BraidMirrorLags" -> meters.gauge(Metric.MIRROR_LAG_SECONDS, () -> 301, "east");
+            case "BraidUploadLags" ->
+                use(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, 1001, Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS);
+            case "BraidErasureOverdue" -> meters.gauge(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, () -> 3601);
+            case "BraidBackupOverdue" -> use(Metric.BACKUP_AGE_SECONDS, 801, Metric.BACKUP_INTERVAL_SECONDS);
+            case "BraidMirrorLags" -> meters.gauge(Metric.MIRROR_LAG_SECONDS, () -> 301, "east");
             case "BraidMirrorStopped" -> meters.gauge(Metric.MIRROR_STOPPED, () -> 1, "east");
             case "BraidInternalErrors" ->
                 new RequestMetrics(meters).onError(ApiKeys.FETCH, Errors.UNKNOWN_SERVER_ERROR);
@@ -154,8 +155,8 @@ case "BraidMirrorLags" -> meters.gauge(Metric.MIRROR_LAG_SECONDS, () -> 301, "ea
         use(Metric.QUOTA_USE, 100, Metric.QUOTA_LIMIT, "user=a", "producer_byte_rate");
         use(Metric.DISK_FREE, 10, Metric.DISK_SIZE, "d");
         use(Metric.STATE_UNFLUSHED, 60, Metric.STATE_BUDGET);
-use(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, 1000, Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS);
-use(Metric.BACKUP_AGE_SECONDS, 800, Metric.BACKUP_INTERVAL_SECONDS);
+        use(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, 1000, Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS);
+        use(Metric.BACKUP_AGE_SECONDS, 800, Metric.BACKUP_INTERVAL_SECONDS);
         assertThat(alerts()).isEmpty();
 
         pass(30);

@@ -10,6 +10,7 @@ import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.share.NamedTotals;
 import io.braid.broker.share.QueueTotals;
 import io.braid.log.state.StateBudget;
+import io.braid.log.store.StoreOperation;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
@@ -39,6 +40,10 @@ class MetricsPageTest {
 
     private static void useEverything(NodeMetrics metrics) {
         metrics.queues().onCensus(new QueueCensus.Counts(1, List.of(new NamedTotals("workers", QueueTotals.NONE))));
+        metrics.archive().watchRequests(StoreOperation.PUT, () -> 1, () -> 1, () -> 1, () -> 1);
+        metrics.archive().watchCache(() -> 1, () -> 1, () -> 1);
+        metrics.archive().intervals(1, 1);
+        metrics.archive().report(new ArchiveMetrics.Led(1, 1, 1, 1, 1, 1, 1, 1), 1, 1, 1);
         metrics.mirrors().report("east", new MirrorMetrics.Values(1, 0, 0, 5, 1_000, 10, 100, false, false));
         var produce = ApiCatalog.builder()
                 .kafka(ApiKeys.PRODUCE)

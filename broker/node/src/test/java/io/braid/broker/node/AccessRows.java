@@ -1,6 +1,5 @@
 package io.braid.broker.node;
 
-import io.braid.broker.operator.StorageRequest;
 import static io.braid.broker.node.AccessRow.allTopics;
 import static io.braid.broker.node.AccessRow.cluster;
 import static io.braid.broker.node.AccessRow.group;
@@ -37,6 +36,7 @@ import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.broker.operator.RestartCheckRequest;
 import io.braid.broker.operator.ShardStatsRequest;
+import io.braid.broker.operator.StorageRequest;
 import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
 import io.braid.controller.Proposal;
@@ -665,8 +665,11 @@ final class AccessRows {
         add(OperatorApis.VERIFY_BACKUP, names -> new BackupRequest(OperatorApis.VERIFY_BACKUP, ""), cluster(ALTER));
         add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
-add(OperatorApis.DESCRIBE_STORAGE, names -> new StorageRequest(OperatorApis.DESCRIBE_STORAGE), cluster(DESCRIBE));
-add(OperatorApis.UPLOAD_SHARDS, names -> new StorageRequest(OperatorApis.UPLOAD_SHARDS), cluster(ALTER));
+        add(
+                OperatorApis.DESCRIBE_STORAGE,
+                names -> new StorageRequest(OperatorApis.DESCRIBE_STORAGE),
+                cluster(DESCRIBE));
+        add(OperatorApis.UPLOAD_SHARDS, names -> new StorageRequest(OperatorApis.UPLOAD_SHARDS), cluster(ALTER));
         add(
                 OperatorApis.SUBMIT_COMMAND,
                 names -> new SubmitCommandRequest(CommandCodec.encode(

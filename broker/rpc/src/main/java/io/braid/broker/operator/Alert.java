@@ -32,10 +32,10 @@ public enum Alert {
     MIRROR_LAGS("BraidMirrorLags", false),
     MIRROR_STOPPED("BraidMirrorStopped", true),
     OBJECT_STORE_FAILS("BraidObjectStoreFails", false),
-UPLOAD_LAGS("BraidUploadLags", false),
-ERASURE_OVERDUE("BraidErasureOverdue", false),
-BACKUP_OVERDUE("BraidBackupOverdue", false),
-FILES_RUN_OUT("BraidFilesRunOut", false);
+    UPLOAD_LAGS("BraidUploadLags", false),
+    ERASURE_OVERDUE("BraidErasureOverdue", false),
+    BACKUP_OVERDUE("BraidBackupOverdue", false),
+    FILES_RUN_OUT("BraidFilesRunOut", false);
 
     private final String rule;
     private final boolean error;

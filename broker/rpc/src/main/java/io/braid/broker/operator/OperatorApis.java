@@ -13,8 +13,8 @@ public final class OperatorApis {
     public static final short SHARD_STATS = 10_041;
     public static final short RESTART_CHECK = 10_042;
     public static final short DESCRIBE_HEALTH = 10_043;
-public static final short DESCRIBE_STORAGE = 10_110;
-public static final short UPLOAD_SHARDS = 10_111;
+    public static final short DESCRIBE_STORAGE = 10_110;
+    public static final short UPLOAD_SHARDS = 10_111;
     public static final short DESCRIBE_MIRRORS = 10_044;
     public static final short ALTER_MIRROR = 10_045;
     public static final short MIRROR_TOPICS = 10_046;
@@ -57,8 +57,20 @@ public static final short UPLOAD_SHARDS = 10_111;
                         DescribeHealthRequest::new,
                         DescribeHealthResponse::new,
                         "DescribeHealth")
-.vendor(DESCRIBE_STORAGE, v0, v0, () -> new StorageRequest(DESCRIBE_STORAGE), () -> new StorageResponse(DESCRIBE_STORAGE, StorageStatus.DISABLED), "DescribeStorage")
-.vendor(UPLOAD_SHARDS, v0, v0, () -> new StorageRequest(UPLOAD_SHARDS), () -> new StorageResponse(UPLOAD_SHARDS, StorageStatus.DISABLED), "UploadShards")
+                .vendor(
+                        DESCRIBE_STORAGE,
+                        v0,
+                        v0,
+                        () -> new StorageRequest(DESCRIBE_STORAGE),
+                        () -> new StorageResponse(DESCRIBE_STORAGE, StorageStatus.DISABLED),
+                        "DescribeStorage")
+                .vendor(
+                        UPLOAD_SHARDS,
+                        v0,
+                        v0,
+                        () -> new StorageRequest(UPLOAD_SHARDS),
+                        () -> new StorageResponse(UPLOAD_SHARDS, StorageStatus.DISABLED),
+                        "UploadShards")
                 .vendor(
                         DESCRIBE_MIRRORS,
                         v0,

@@ -1,12 +1,13 @@
 package io.braid.broker.operator;
 
-import java.util.List;
-import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.ByteReader;
-import java.util.Map;
+import io.braid.protocol.message.ByteWriter;
 import java.util.LinkedHashMap;
-import java.util.stream.LongStream;
+import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+
 /**
  * One replica's view of its shard's archive. Only the leader knows the upload lag, dead bytes and garbage.
  *
@@ -17,31 +18,80 @@ import java.util.function.ToLongFunction;
  * @param overdueMs the time for which the oldest rewrite has been due, or 0
  * @param failure the reason why work on the archive fails, or an empty string
  */
-public record ShardStorage(int shard, int broker, int objects, long storedBytes, long dataBytes, long localBytes, long pendingBytes, long uploadLagMs, long deadBytes, int garbageObjects, long endLsn, long archivedLsn, long rewriteByMs, long overdueMs, String failure) {
-public static void write(ByteWriter out, ShardStorage one) {
-LongStream.of(one.shard, one.broker, one.objects, one.storedBytes, one.dataBytes, one.localBytes, one.pendingBytes, one.uploadLagMs, one.deadBytes, one.garbageObjects, one.endLsn, one.archivedLsn, one.rewriteByMs, one.overdueMs).forEachOrdered(out::writeSigned);
-out.writeString(one.failure);
-}
+public record ShardStorage(
+        int shard,
+        int broker,
+        int objects,
+        long storedBytes,
+        long dataBytes,
+        long localBytes,
+        long pendingBytes,
+        long uploadLagMs,
+        long deadBytes,
+        int garbageObjects,
+        long endLsn,
+        long archivedLsn,
+        long rewriteByMs,
+        long overdueMs,
+        String failure) {
+    public static void write(ByteWriter out, ShardStorage one) {
+        LongStream.of(
+                        one.shard,
+                        one.broker,
+                        one.objects,
+                        one.storedBytes,
+                        one.dataBytes,
+                        one.localBytes,
+                        one.pendingBytes,
+                        one.uploadLagMs,
+                        one.deadBytes,
+                        one.garbageObjects,
+                        one.endLsn,
+                        one.archivedLsn,
+                        one.rewriteByMs,
+                        one.overdueMs)
+                .forEachOrdered(out::writeSigned);
+        out.writeString(one.failure);
+    }
 
-public static ShardStorage read(ByteReader in) {
-return new ShardStorage(in.readSignedInt(), in.readSignedInt(), in.readSignedInt(), in.readSigned(), in.readSigned(), in.readSigned(), in.readSigned(), in.readSigned(), in.readSigned(), in.readSignedInt(), in.readSigned(), in.readSigned(), in.readSigned(), in.readSigned(), in.readString());
-}
+    public static ShardStorage read(ByteReader in) {
+        return new ShardStorage(
+                in.readSignedInt(),
+                in.readSignedInt(),
+                in.readSignedInt(),
+                in.readSigned(),
+                in.readSigned(),
+                in.readSigned(),
+                in.readSigned(),
+                in.readSigned(),
+                in.readSigned(),
+                in.readSignedInt(),
+                in.readSigned(),
+                in.readSigned(),
+                in.readSigned(),
+                in.readSigned(),
+                in.readString());
+    }
 
-/** Returns the totals of some leaders, by their field names in the command line and the HTTP API. */
-public static Map<String, Long> totals(List<ShardStorage> leaders) {
-Map<String, Long> totals = new LinkedHashMap<>();
-totals.put("objects", sum(leaders, ShardStorage::objects));
-totals.put("storedBytes", sum(leaders, ShardStorage::storedBytes));
-totals.put("dataBytes", sum(leaders, ShardStorage::dataBytes));
-totals.put("pendingBytes", sum(leaders, ShardStorage::pendingBytes));
-totals.put("uploadLagMs", max(leaders, ShardStorage::uploadLagMs));
-totals.put("deadBytes", sum(leaders, ShardStorage::deadBytes));
-totals.put("garbageObjects", sum(leaders, ShardStorage::garbageObjects));
-return totals;
-}
+    /** Returns the totals of some leaders, by their field names in the command line and the HTTP API. */
+    public static Map<String, Long> totals(List<ShardStorage> leaders) {
+        Map<String, Long> totals = new LinkedHashMap<>();
+        totals.put("objects", sum(leaders, ShardStorage::objects));
+        totals.put("storedBytes", sum(leaders, ShardStorage::storedBytes));
+        totals.put("dataBytes", sum(leaders, ShardStorage::dataBytes));
+        totals.put("pendingBytes", sum(leaders, ShardStorage::pendingBytes));
+        totals.put("uploadLagMs", max(leaders, ShardStorage::uploadLagMs));
+        totals.put("deadBytes", sum(leaders, ShardStorage::deadBytes));
+        totals.put("garbageObjects", sum(leaders, ShardStorage::garbageObjects));
+        return totals;
+    }
 
-public static long sum(List<ShardStorage> shards, ToLongFunction<ShardStorage> value) { return shards.stream().mapToLong(value).sum(); }
+    public static long sum(List<ShardStorage> shards, ToLongFunction<ShardStorage> value) {
+        return shards.stream().mapToLong(value).sum();
+    }
 
-/** Returns the greatest value, or 0 if there are no shards. */
-public static long max(List<ShardStorage> shards, ToLongFunction<ShardStorage> value) { return shards.stream().mapToLong(value).max().orElse(0); }
+    /** Returns the greatest value, or 0 if there are no shards. */
+    public static long max(List<ShardStorage> shards, ToLongFunction<ShardStorage> value) {
+        return shards.stream().mapToLong(value).max().orElse(0);
+    }
 }

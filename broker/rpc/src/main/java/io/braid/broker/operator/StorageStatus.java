@@ -1,8 +1,9 @@
 package io.braid.broker.operator;
 
-import java.util.List;
-import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import java.util.List;
+
 /**
  * The state of a cluster's object storage.
  *
@@ -13,28 +14,51 @@ import io.braid.protocol.message.ByteReader;
  * @param erasure the locations that may still hold deleted records
  * @param problems the conditions that delay uploads or erasure; the times in {@code erasure} hold only without any
  */
-public record StorageStatus(String url, List<ShardStorage> shards, boolean complete, long lastBackupMs, List<Erasure> erasure, List<String> problems) {
-public static final StorageStatus DISABLED = new StorageStatus("", List.of(), false, -1, List.of(), List.of());
+public record StorageStatus(
+        String url,
+        List<ShardStorage> shards,
+        boolean complete,
+        long lastBackupMs,
+        List<Erasure> erasure,
+        List<String> problems) {
+    public static final StorageStatus DISABLED = new StorageStatus("", List.of(), false, -1, List.of(), List.of());
 
-/** The time by which all records that have been deleted so far leave one location. */
-public record Erasure(String location, long byMs, String waitingFor) {}
+    /** The time by which all records that have been deleted so far leave one location. */
+    public record Erasure(String location, long byMs, String waitingFor) {}
 
-/** Returns the time by which the deleted records have left all locations, or -1 if none holds any. */
-public long erasedByMs() { return erasure.stream().mapToLong(Erasure::byMs).max().orElse(-1); }
+    /** Returns the time by which the deleted records have left all locations, or -1 if none holds any. */
+    public long erasedByMs() {
+        return erasure.stream().mapToLong(Erasure::byMs).max().orElse(-1);
+    }
 
-/** Returns "blocked", "scheduled" or "complete". */
-public String erasureState() {
-if (!problems.isEmpty()) { return "blocked"; }
-return erasure.isEmpty() ? "complete" : "scheduled";
-}
+    /** Returns "blocked", "scheduled" or "complete". */
+    public String erasureState() {
+        if (!problems.isEmpty()) {
+            return "blocked";
+        }
+        return erasure.isEmpty() ? "complete" : "scheduled";
+    }
 
-void write(ByteWriter out) {
-out.writeString(url); out.writeList(shards, ShardStorage::write); out.writeBoolean(complete); out.writeSigned(lastBackupMs);
-out.writeList(erasure, (to, step) -> { to.writeString(step.location()); to.writeSigned(step.byMs()); to.writeString(step.waitingFor()); });
-out.writeList(problems, ByteWriter::writeString);
-}
+    void write(ByteWriter out) {
+        out.writeString(url);
+        out.writeList(shards, ShardStorage::write);
+        out.writeBoolean(complete);
+        out.writeSigned(lastBackupMs);
+        out.writeList(erasure, (to, step) -> {
+            to.writeString(step.location());
+            to.writeSigned(step.byMs());
+            to.writeString(step.waitingFor());
+        });
+        out.writeList(problems, ByteWriter::writeString);
+    }
 
-static StorageStatus read(ByteReader in) {
-return new StorageStatus(in.readString(), in.readList(ShardStorage::read), in.readBoolean(), in.readSigned(), in.readList(from -> new Erasure(from.readString(), from.readSigned(), from.readString())), in.readList(ByteReader::readString));
-}
+    static StorageStatus read(ByteReader in) {
+        return new StorageStatus(
+                in.readString(),
+                in.readList(ShardStorage::read),
+                in.readBoolean(),
+                in.readSigned(),
+                in.readList(from -> new Erasure(from.readString(), from.readSigned(), from.readString())),
+                in.readList(ByteReader::readString));
+    }
 }

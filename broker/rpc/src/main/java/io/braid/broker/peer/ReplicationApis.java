@@ -24,7 +24,7 @@ public final class ReplicationApis {
     public static final short EMPTY_TOPICS = 10_029;
     public static final short CLIENT_LINK = 10_030;
     public static final short STORED_BYTES = 10_031;
-public static final short STORAGE_REPORT = 10_112;
+    public static final short STORAGE_REPORT = 10_112;
     public static final short OFFSET_RANGES = 10_038;
     public static final short COPY_OFFSETS = 10_039;
     public static final short DEAD_LETTERS = 10_095;
@@ -101,7 +101,8 @@ public static final short STORAGE_REPORT = 10_112;
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
                 .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")
-.vendorInAnyOrder(STORAGE_REPORT, v0, v0, StorageReportRequest::new, StorageReport::new, "StorageReport")
+                .vendorInAnyOrder(
+                        STORAGE_REPORT, v0, v0, StorageReportRequest::new, StorageReport::new, "StorageReport")
                 .vendor(STORED_BYTES, v0, v0, StoredBytesRequest::new, StoredBytesResponse::new, "StoredBytes")
                 .build();
     }

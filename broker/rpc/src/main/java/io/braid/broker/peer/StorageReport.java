@@ -1,36 +1,62 @@
 package io.braid.broker.peer;
 
-import java.util.List;
-import io.braid.protocol.message.ByteWriter;
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.VendorMessage;
 import io.braid.broker.operator.ShardStorage;
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.message.VendorMessage;
+import java.util.List;
+
 /** A broker's part of the storage status. */
 public final class StorageReport extends VendorMessage {
-private String url;
-private List<ShardStorage> replicas;
-private long lastBackupMs;
-private String backupFailure;
+    private String url;
+    private List<ShardStorage> replicas;
+    private long lastBackupMs;
+    private String backupFailure;
 
-public StorageReport() { this("", List.of(), -1, ""); }
+    public StorageReport() {
+        this("", List.of(), -1, "");
+    }
 
-public StorageReport(String url, List<ShardStorage> replicas, long lastBackupMs, String backupFailure) {
-super(ReplicationApis.STORAGE_REPORT); this.url = url; this.replicas = replicas; this.lastBackupMs = lastBackupMs; this.backupFailure = backupFailure; }
+    public StorageReport(String url, List<ShardStorage> replicas, long lastBackupMs, String backupFailure) {
+        super(ReplicationApis.STORAGE_REPORT);
+        this.url = url;
+        this.replicas = replicas;
+        this.lastBackupMs = lastBackupMs;
+        this.backupFailure = backupFailure;
+    }
 
-/** Returns the broker's store, or an empty string. */
-public String url() { return url; }
+    /** Returns the broker's store, or an empty string. */
+    public String url() {
+        return url;
+    }
 
-public List<ShardStorage> replicas() { return replicas; }
+    public List<ShardStorage> replicas() {
+        return replicas;
+    }
 
-/** Returns the time of the newest restore point that the broker knows, or -1. */
-public long lastBackupMs() { return lastBackupMs; }
+    /** Returns the time of the newest restore point that the broker knows, or -1. */
+    public long lastBackupMs() {
+        return lastBackupMs;
+    }
 
-/** Returns the reason why the broker fails to create or expire restore points, or an empty string. */
-public String backupFailure() { return backupFailure; }
+    /** Returns the reason why the broker fails to create or expire restore points, or an empty string. */
+    public String backupFailure() {
+        return backupFailure;
+    }
 
-@Override
-protected void encode(ByteWriter out) { out.writeString(url); out.writeList(replicas, ShardStorage::write); out.writeSigned(lastBackupMs); out.writeString(backupFailure); }
+    @Override
+    protected void encode(ByteWriter out) {
+        out.writeString(url);
+        out.writeList(replicas, ShardStorage::write);
+        out.writeSigned(lastBackupMs);
+        out.writeString(backupFailure);
+    }
 
-@Override
-protected void decode(ByteReader in) { url = in.readString(); replicas = in.readList(ShardStorage::read); lastBackupMs = in.readSigned(); backupFailure = in.readString(); }
+    @Override
+    protected void decode(ByteReader in) {
+        url = in.readString();
+        replicas = in.readList(ShardStorage::read);
+        lastBackupMs = in.readSigned();
+        backupFailure = in.readString();
+    }
 }

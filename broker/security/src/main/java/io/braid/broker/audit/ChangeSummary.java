@@ -1,10 +1,10 @@
 package io.braid.broker.audit;
 
-import io.braid.broker.operator.StorageRequest;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.OperatorResponse;
 import io.braid.broker.operator.RedriveQueuesRequest;
+import io.braid.broker.operator.StorageRequest;
 import io.braid.controller.CommandCodec;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.page.DeletePrefixRequest;
@@ -137,7 +137,9 @@ final class ChangeSummary {
         if (request instanceof RedriveQueuesRequest redrive) {
             return redrive.group() + ": " + (redrive.topic().isEmpty() ? "all topics" : redrive.topic());
         }
-if (request instanceof StorageRequest) { return "all shards"; }
+        if (request instanceof StorageRequest) {
+            return "all shards";
+        }
         return request instanceof BackupRequest ? "restore point" : ofSettings(request);
     }
 

@@ -1,79 +1,118 @@
 package io.braid.broker.archive.status;
 
-import io.braid.broker.peer.ReplicationApis;
-import io.braid.protocol.network.RequestHandler;
-import io.braid.broker.admin.ListingQueue;
-import org.apache.kafka.common.acl.AclOperation;
-import io.braid.image.ClusterImage;
-import java.util.Optional;
-import io.braid.broker.peer.StorageReport;
-import io.braid.broker.operator.StorageRequest;
-import io.braid.broker.access.Caller;
-import io.braid.broker.handler.RespondingHandler;
-import io.braid.broker.operator.StorageStatus;
-import io.braid.broker.peer.StorageReportRequest;
-import java.util.Set;
-import io.braid.broker.replication.PeerCalls;
-import org.apache.kafka.common.protocol.Errors;
 import io.braid.broker.access.Authorizer;
-import io.braid.controller.MetadataVersion;
-import java.util.Map;
-import io.braid.broker.operator.StorageResponse;
-import java.util.concurrent.Executor;
+import io.braid.broker.access.Caller;
+import io.braid.broker.admin.ListingQueue;
 import io.braid.broker.config.RemoteStorageSettings;
-import io.braid.broker.operator.OperatorApis;
-import java.time.Duration;
 import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.StorageRequest;
+import io.braid.broker.operator.StorageResponse;
+import io.braid.broker.operator.StorageStatus;
 import io.braid.broker.peer.PeerHandlers;
-import java.util.concurrent.CompletableFuture;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.peer.StorageReport;
+import io.braid.broker.peer.StorageReportRequest;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.protocol.network.RequestHandler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
 /** Handles DescribeStorage and UploadShards by querying all running brokers. Thread-safe. */
-public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCalls peers, Executor background) implements RespondingHandler<StorageRequest, StorageResponse> {
-private static final Set<Short> APIS = Set.of(OperatorApis.DESCRIBE_STORAGE, OperatorApis.UPLOAD_SHARDS);
-private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
+public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCalls peers, Executor background)
+        implements RespondingHandler<StorageRequest, StorageResponse> {
+    private static final Set<Short> APIS = Set.of(OperatorApis.DESCRIBE_STORAGE, OperatorApis.UPLOAD_SHARDS);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
 
-/** Limits the concurrent requests, each of which holds a report of every replica. */
-public static RequestHandler limit(RequestHandler next) { return new ListingQueue(next, APIS); }
+    /** Limits the concurrent requests, each of which holds a report of every replica. */
+    public static RequestHandler limit(RequestHandler next) {
+        return new ListingQueue(next, APIS);
+    }
 
-public void addTo(HandlerTable.Builder table) { APIS.forEach(key -> table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), this)); }
+    public void addTo(HandlerTable.Builder table) {
+        APIS.forEach(key -> table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), this));
+    }
 
-public void addTo(PeerHandlers handlers) {
-handlers.register(context -> { var unused = local.report(((StorageReportRequest) context.body()).upload()).thenAccept(context::reply); }, ReplicationApis.STORAGE_REPORT);
-}
+    public void addTo(PeerHandlers handlers) {
+        handlers.register(
+                context -> {
+                    var unused = local.report(((StorageReportRequest) context.body()).upload())
+                            .thenAccept(context::reply);
+                },
+                ReplicationApis.STORAGE_REPORT);
+    }
 
-@Override
-public CompletableFuture<StorageResponse> respond(Caller caller, short version, StorageRequest request) {
-short api = request.apiKey();
-boolean upload = api == OperatorApis.UPLOAD_SHARDS;
-if (!authorizer.allowsOnCluster(caller, upload ? AclOperation.ALTER : AclOperation.DESCRIBE)) {
-return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-}
-if (!local.settings().enabled()) {
-return CompletableFuture.completedFuture(upload ? new StorageResponse(api, Errors.INVALID_REQUEST, "there is no object store; set remote.storage.url on all brokers") : new StorageResponse(api, StorageStatus.DISABLED));
-}
-ClusterImage image = local.metadata().image();
-if (image.metadataVersion() < MetadataVersion.ARCHIVE) {
-return CompletableFuture.completedFuture(new StorageResponse(api, Errors.INVALID_REQUEST, "nothing is archived below metadata.version " + MetadataVersion.ARCHIVE + "; run braid features upgrade"));
-}
-return collect(image, upload).thenApply(status -> new StorageResponse(api, status));
-}
+    @Override
+    public CompletableFuture<StorageResponse> respond(Caller caller, short version, StorageRequest request) {
+        short api = request.apiKey();
+        boolean upload = api == OperatorApis.UPLOAD_SHARDS;
+        if (!authorizer.allowsOnCluster(caller, upload ? AclOperation.ALTER : AclOperation.DESCRIBE)) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        }
+        if (!local.settings().enabled()) {
+            return CompletableFuture.completedFuture(
+                    upload
+                            ? new StorageResponse(
+                                    api,
+                                    Errors.INVALID_REQUEST,
+                                    "there is no object store; set remote.storage.url on all brokers")
+                            : new StorageResponse(api, StorageStatus.DISABLED));
+        }
+        ClusterImage image = local.metadata().image();
+        if (image.metadataVersion() < MetadataVersion.ARCHIVE) {
+            return CompletableFuture.completedFuture(new StorageResponse(
+                    api,
+                    Errors.INVALID_REQUEST,
+                    "nothing is archived below metadata.version " + MetadataVersion.ARCHIVE
+                            + "; run braid features upgrade"));
+        }
+        return collect(image, upload).thenApply(status -> new StorageResponse(api, status));
+    }
 
-private CompletableFuture<StorageStatus> collect(ClusterImage image, boolean upload) {
-Map<Integer, CompletableFuture<Optional<StorageReport>>> requests = new TreeMap<>();
-image.brokers().stream().filter(broker -> !broker.fenced()).forEach(broker -> requests.put(broker.id(), request(broker.id(), upload).handle((report, failure) -> Optional.ofNullable(report))));
-RemoteStorageSettings settings = local.settings();
-ErasureForecast forecast = new ErasureForecast(local.eraseAfterMs(), settings.uploadIntervalMs(), settings.backupRetentionMs(), settings.deleteGraceMs());
-return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new)).thenApplyAsync(done -> {
-Map<Integer, StorageReport> reports = new TreeMap<>();
-requests.forEach((id, request) -> request.join().ifPresent(report -> reports.put(id, report)));
-return new StorageSummary(local.url(), image, reports).status(forecast, System.currentTimeMillis());
-}, background);
-}
+    private CompletableFuture<StorageStatus> collect(ClusterImage image, boolean upload) {
+        Map<Integer, CompletableFuture<Optional<StorageReport>>> requests = new TreeMap<>();
+        image.brokers().stream()
+                .filter(broker -> !broker.fenced())
+                .forEach(broker -> requests.put(
+                        broker.id(),
+                        request(broker.id(), upload).handle((report, failure) -> Optional.ofNullable(report))));
+        RemoteStorageSettings settings = local.settings();
+        ErasureForecast forecast = new ErasureForecast(
+                local.eraseAfterMs(),
+                settings.uploadIntervalMs(),
+                settings.backupRetentionMs(),
+                settings.deleteGraceMs());
+        return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
+                .thenApplyAsync(
+                        done -> {
+                            Map<Integer, StorageReport> reports = new TreeMap<>();
+                            requests.forEach(
+                                    (id, request) -> request.join().ifPresent(report -> reports.put(id, report)));
+                            return new StorageSummary(local.url(), image, reports)
+                                    .status(forecast, System.currentTimeMillis());
+                        },
+                        background);
+    }
 
-private CompletableFuture<StorageReport> request(int broker, boolean upload) {
-return broker == local.nodeId() ? local.report(upload) : peers.send(broker, ReplicationApis.STORAGE_REPORT, new StorageReportRequest(upload), PEER_TIMEOUT).thenApply(StorageReport.class::cast);
-}
+    private CompletableFuture<StorageReport> request(int broker, boolean upload) {
+        return broker == local.nodeId()
+                ? local.report(upload)
+                : peers.send(broker, ReplicationApis.STORAGE_REPORT, new StorageReportRequest(upload), PEER_TIMEOUT)
+                        .thenApply(StorageReport.class::cast);
+    }
 
-@Override
-public StorageResponse failure(short version, StorageRequest request, Errors error) { return new StorageResponse(request.apiKey(), error, error.message()); }
+    @Override
+    public StorageResponse failure(short version, StorageRequest request, Errors error) {
+        return new StorageResponse(request.apiKey(), error, error.message());
+    }
 }

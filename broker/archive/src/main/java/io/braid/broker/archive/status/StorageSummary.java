@@ -1,68 +1,109 @@
 package io.braid.broker.archive.status;
 
-import java.util.List;
-import io.braid.image.ShardImage;
-import io.braid.image.ClusterImage;
-import io.braid.broker.peer.StorageReport;
+import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.operator.StorageStatus;
-import java.util.Set;
-import java.util.Map;
-import java.util.stream.Collectors;
+import io.braid.broker.peer.StorageReport;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.Comparator;
-import io.braid.broker.operator.ShardStorage;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /**
  * Combines the brokers' reports into the cluster's status. A pure function.
  *
  * @param reports by broker id; lacks the brokers that have not responded
  */
 record StorageSummary(String url, ClusterImage image, Map<Integer, StorageReport> reports) {
-private static final int MAX_LISTED_SHARDS = 10;
-private static final long OVERDUE_MS = 3_600_000;
+    private static final int MAX_LISTED_SHARDS = 10;
+    private static final long OVERDUE_MS = 3_600_000;
 
-StorageStatus status(ErasureForecast forecast, long nowMs) {
-List<ShardStorage> replicas = reports.values().stream().flatMap(report -> report.replicas().stream()).toList();
-List<ShardStorage> leaders = replicas.stream().filter(one -> image.shard(one.shard()).filter(shard -> shard.leader() == one.broker()).isPresent()).sorted(Comparator.comparingInt(ShardStorage::shard)).toList();
-long lastBackupMs = reports.values().stream().mapToLong(StorageReport::lastBackupMs).max().orElse(-1);
-List<String> problems = new ArrayList<>();
-image.brokers().forEach(broker -> checkBroker(broker.id(), problems));
-checkShards(leaders, replicas, problems);
-return new StorageStatus(url, leaders, leaders.size() == image.shards().size(), lastBackupMs, forecast.of(leaders, replicas, lastBackupMs, nowMs), problems);
-}
+    StorageStatus status(ErasureForecast forecast, long nowMs) {
+        List<ShardStorage> replicas = reports.values().stream()
+                .flatMap(report -> report.replicas().stream())
+                .toList();
+        List<ShardStorage> leaders = replicas.stream()
+                .filter(one -> image.shard(one.shard())
+                        .filter(shard -> shard.leader() == one.broker())
+                        .isPresent())
+                .sorted(Comparator.comparingInt(ShardStorage::shard))
+                .toList();
+        long lastBackupMs = reports.values().stream()
+                .mapToLong(StorageReport::lastBackupMs)
+                .max()
+                .orElse(-1);
+        List<String> problems = new ArrayList<>();
+        image.brokers().forEach(broker -> checkBroker(broker.id(), problems));
+        checkShards(leaders, replicas, problems);
+        return new StorageStatus(
+                url,
+                leaders,
+                leaders.size() == image.shards().size(),
+                lastBackupMs,
+                forecast.of(leaders, replicas, lastBackupMs, nowMs),
+                problems);
+    }
 
-private void checkBroker(int id, List<String> problems) {
-StorageReport report = reports.get(id);
-if (report == null) {
-problems.add("broker " + id + " does not respond, and its disks may hold deleted records; start it, or remove it and wipe its disks");
-return;
-}
-// A shared directory may be mounted at different paths.
-if (!report.url().equals(url) && !(url.startsWith("file:") && report.url().startsWith("file:"))) {
-problems.add("broker " + id + " has remote.storage.url=" + report.url() + "; set the same store on all brokers");
-}
-List<ShardStorage> failing = report.replicas().stream().filter(one -> !one.failure().isEmpty()).toList();
-if (!failing.isEmpty()) {
-add(problems, failing.stream().map(ShardStorage::shard), "archiving fails on broker " + id + ": " + failing.get(0).failure());
-}
-if (!report.backupFailure().isEmpty()) {
-problems.add("broker " + id + " cannot create or expire restore points: " + report.backupFailure());
-}
-}
+    private void checkBroker(int id, List<String> problems) {
+        StorageReport report = reports.get(id);
+        if (report == null) {
+            problems.add(
+                    "broker " + id
+                            + " does not respond, and its disks may hold deleted records; start it, or remove it and wipe its disks");
+            return;
+        }
+        // A shared directory may be mounted at different paths.
+        if (!report.url().equals(url)
+                && !(url.startsWith("file:") && report.url().startsWith("file:"))) {
+            problems.add(
+                    "broker " + id + " has remote.storage.url=" + report.url() + "; set the same store on all brokers");
+        }
+        List<ShardStorage> failing = report.replicas().stream()
+                .filter(one -> !one.failure().isEmpty())
+                .toList();
+        if (!failing.isEmpty()) {
+            add(
+                    problems,
+                    failing.stream().map(ShardStorage::shard),
+                    "archiving fails on broker " + id + ": " + failing.get(0).failure());
+        }
+        if (!report.backupFailure().isEmpty()) {
+            problems.add("broker " + id + " cannot create or expire restore points: " + report.backupFailure());
+        }
+    }
 
-private void checkShards(List<ShardStorage> leaders, List<ShardStorage> replicas, List<String> problems) {
-Set<Integer> led = leaders.stream().map(ShardStorage::shard).collect(Collectors.toSet());
-Map<Integer, Long> reported = replicas.stream().collect(Collectors.groupingBy(ShardStorage::shard, Collectors.counting()));
-add(problems, image.shards().stream().map(ShardImage::id).filter(id -> !led.contains(id)), "no leader responds, so the totals are incomplete; run braid health");
-add(problems, image.shards().stream().filter(shard -> led.contains(shard.id()) && Math.min(shard.isr().size(), reported.get(shard.id())) < shard.replicas().size()).map(ShardImage::id), "no objects are deleted until all replicas are in sync; run braid health");
-add(problems, leaders.stream().filter(one -> one.overdueMs() > OVERDUE_MS).map(ShardStorage::shard), "a rewrite is over an hour late; check the bandwidth to the store");
-}
+    private void checkShards(List<ShardStorage> leaders, List<ShardStorage> replicas, List<String> problems) {
+        Set<Integer> led = leaders.stream().map(ShardStorage::shard).collect(Collectors.toSet());
+        Map<Integer, Long> reported =
+                replicas.stream().collect(Collectors.groupingBy(ShardStorage::shard, Collectors.counting()));
+        add(
+                problems,
+                image.shards().stream().map(ShardImage::id).filter(id -> !led.contains(id)),
+                "no leader responds, so the totals are incomplete; run braid health");
+        add(
+                problems,
+                image.shards().stream()
+                        .filter(shard -> led.contains(shard.id())
+                                && Math.min(shard.isr().size(), reported.get(shard.id()))
+                                        < shard.replicas().size())
+                        .map(ShardImage::id),
+                "no objects are deleted until all replicas are in sync; run braid health");
+        add(
+                problems,
+                leaders.stream().filter(one -> one.overdueMs() > OVERDUE_MS).map(ShardStorage::shard),
+                "a rewrite is over an hour late; check the bandwidth to the store");
+    }
 
-private static void add(List<String> problems, Stream<Integer> shards, String problem) {
-List<String> ids = shards.sorted().map(String::valueOf).toList();
-int listed = Math.min(ids.size(), MAX_LISTED_SHARDS);
-if (listed > 0) {
-problems.add((listed == 1 ? "shard " : "shards ") + String.join(", ", ids.subList(0, listed)) + (listed < ids.size() ? " and " + (ids.size() - listed) + " more" : "") + ": " + problem);
-}
-}
+    private static void add(List<String> problems, Stream<Integer> shards, String problem) {
+        List<String> ids = shards.sorted().map(String::valueOf).toList();
+        int listed = Math.min(ids.size(), MAX_LISTED_SHARDS);
+        if (listed > 0) {
+            problems.add((listed == 1 ? "shard " : "shards ") + String.join(", ", ids.subList(0, listed))
+                    + (listed < ids.size() ? " and " + (ids.size() - listed) + " more" : "") + ": " + problem);
+        }
+    }
 }
