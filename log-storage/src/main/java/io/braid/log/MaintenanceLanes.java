@@ -127,7 +127,7 @@ final class MaintenanceLanes {
 
     /** Like {@link #start}, after a truncation that kept the log open. */
     void restart() throws IOException {
-        start(manifest.current());
+        exclusively(() -> start(manifest.current())); // the archive may be changing the manifest
     }
 
     /** Waits for the running housekeeping task. Pending and new tasks do nothing until {@link #start}. */

@@ -1,9 +1,12 @@
 package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
@@ -11,9 +14,12 @@ import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -254,6 +260,47 @@ class ArchiveTest {
         assertThat(Catalog.load(shard.store, follower.remote.keys(0), catalog.name()))
                 .isEqualTo(catalog);
         assertThat(follower.log().archive().isCurrent()).isTrue();
+    }
+
+    @Test
+    void aCorruptLocalBlockIsDownloadedAgain() throws IOException {
+        write(LOCAL, 3);
+        write(TIERED, 40);
+        shard.settle();
+        corruptFirstValue(follower, ".blocks", LOCAL);
+
+        assertThatThrownBy(() -> records.check(follower, LOCAL)).hasCauseInstanceOf(CorruptBatchException.class);
+        records.check(follower);
+    }
+
+    @Test
+    void aCorruptBatchStopsUploadsUntilItIsDeleted() throws IOException {
+        write(TIERED, 3);
+        shard.leader.log().rollActive();
+        shard.settle(0);
+        corruptFirstValue(shard.leader, ".log", TIERED);
+        shard.settle();
+        assertThat(shard.leader.status().failure()).contains("replace this replica");
+        records.check(follower);
+
+        records.deleteOldest(TIERED, 0);
+        shard.settle();
+        assertThat(shard.leader.status().pendingBytes()).isZero();
+        records.checkAll();
+    }
+
+    private static void corruptFirstValue(ArchivedShard.Replica replica, String suffix, PartitionKey partition)
+            throws IOException {
+        Path file = DurableFiles.list(replica.directory()).stream()
+                .filter(path -> path.toString().endsWith(suffix))
+                .sorted()
+                .findFirst()
+                .orElseThrow();
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.write(
+                    ByteBuffer.allocate(1),
+                    Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(ArchivedRecords.markOf(partition)));
+        }
     }
 
     @ParameterizedTest

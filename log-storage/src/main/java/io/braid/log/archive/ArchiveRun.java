@@ -27,6 +27,7 @@ final class ArchiveRun implements RunTarget {
     private final List<CatalogEntry> entries = new ArrayList<>();
     private Holder holder = Holder.JOBS;
     private int ordinal;
+    private volatile boolean yieldsToFullDisk;
 
     private enum Holder {
         NOBODY,
@@ -86,13 +87,16 @@ final class ArchiveRun implements RunTarget {
             return false;
         }
         holder = Holder.CLEANER;
+        yieldsToFullDisk = publisher.replica.context.directory().writable();
         entries.clear();
         return true;
     }
 
     @Override
     public boolean isCanceled() {
-        return publisher.hasEnded();
+        // A pass keeps local retention from freeing the disk.
+        return publisher.hasEnded()
+                || (yieldsToFullDisk && !publisher.replica.context.directory().writable());
     }
 
     @Override
@@ -121,6 +125,7 @@ final class ArchiveRun implements RunTarget {
 
     @Override
     public synchronized void end(boolean succeeded) throws IOException {
+        yieldsToFullDisk = false;
         holder = succeeded && !entries.isEmpty() ? Holder.RESULT : Holder.NOBODY;
         closeSegments();
     }

@@ -8,6 +8,7 @@ import io.braid.log.remote.ObjectFormat;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.segment.Segment;
+import io.braid.log.store.StoreException;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.util.BitSet;
@@ -65,16 +66,32 @@ final class LocalCopies extends ArchiveJob {
                 if (next != archive) {
                     return replica.save(next, List.of());
                 }
-                for (CatalogEntry entry : archive.catalog().entries()) {
-                    if (archive.state().reads(entry) && !hasWrittenEnough()) {
-                        keep(archive, entry, partitions, timeMs);
-                    }
-                }
+                keepAll(archive, partitions, timeMs);
                 return () -> due = hasWrittenEnough();
             } finally {
                 notBeforeMs = Math.max(notBeforeMs, nowMs + PAUSE_RATIO * scanMs);
             }
         };
+    }
+
+    /** Updates the kept blocks below the frontier. A damaged object fails the job, but only after the others' turn. */
+    private void keepAll(OpenArchive archive, TableReader partitions, long nowMs) throws IOException {
+        StoreException damage = null;
+        for (CatalogEntry entry : archive.catalog().entries()) {
+            try {
+                if (archive.state().reads(entry) && !hasWrittenEnough()) {
+                    keep(archive, entry, partitions, nowMs);
+                }
+            } catch (StoreException e) {
+                if (!e.concernsOneObject()) {
+                    throw e;
+                }
+                damage = e;
+            }
+        }
+        if (damage != null) {
+            throw damage;
+        }
     }
 
     private void repairIndexes(OpenArchive archive) throws IOException {

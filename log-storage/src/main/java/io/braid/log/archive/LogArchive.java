@@ -136,7 +136,7 @@ public final class LogArchive {
     private Runnable start(ArchiveJob job, Semaphore permits, long nowMs) {
         jobs.remove(job);
         jobs.add(job);
-        ArchiveJob.Task task = job.start(nowMs);
+        ArchiveJob.Task task = taskOf(job, nowMs);
         BooleanSupplier canceled = leadership != null && leadership.jobs().contains(job)
                 ? leadership.publisher()::hasEnded
                 : replica::isStopped;
@@ -148,7 +148,7 @@ public final class LogArchive {
                     job.onSucceeded();
                     step.run();
                 };
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | LinkageError e) { // the latter if zstd cannot be loaded
                 result = () -> onFailed(job, e);
             } finally {
                 permits.release();
@@ -156,7 +156,18 @@ public final class LogArchive {
         };
     }
 
-    private void onFailed(ArchiveJob job, Exception cause) {
+    /** Defers a failure to the task, which releases the permit. */
+    private static ArchiveJob.Task taskOf(ArchiveJob job, long nowMs) {
+        try {
+            return job.start(nowMs);
+        } catch (RuntimeException e) {
+            return () -> {
+                throw e;
+            };
+        }
+    }
+
+    private void onFailed(ArchiveJob job, Throwable cause) {
         boolean outdated = cause instanceof SegmentDeletedException || cause instanceof ClosedChannelException;
         String reason =
                 outdated ? job.failure() : cause instanceof StoreException ? cause.getMessage() : cause.toString();

@@ -9,6 +9,7 @@ import io.braid.log.remote.ObjectName;
 import io.braid.log.segment.CompactedCursor;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
+import io.braid.log.sorted.CorruptSegmentException;
 import io.braid.log.store.StoreException;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
@@ -170,8 +171,14 @@ final class Rewrites extends ArchiveJob {
             }
             return new ArchiveMerge(view, archive, segments, publisher.writer)
                     .run(nowMs, publisher::hasEnded).stream().toList();
+        } catch (CorruptSegmentException e) {
+            for (CatalogEntry entry : inputs) {
+                archive.object(entry).discardCopy();
+                damaged.put(entry.name(), e.getMessage());
+            }
+            throw e;
         } catch (StoreException e) {
-            if (e.kind() == StoreException.Kind.DAMAGED || e.kind() == StoreException.Kind.MISSING) {
+            if (e.concernsOneObject()) {
                 inputs.forEach(entry -> damaged.put(entry.name(), e.getMessage()));
             }
             throw e;

@@ -1,18 +1,19 @@
 package io.braid.log.archive;
 
 import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.merge.ArchiveMerge;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.remote.RemoteSettings;
 import io.braid.log.segment.ArchivedSegments;
 import io.braid.log.segment.Segment;
+import io.braid.log.sorted.CorruptSegmentException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -134,12 +135,19 @@ final class Uploads extends ArchiveJob {
                 .filter(segment -> segment.endLsn() > archivedLsn() && segment.firstLsn() < endLsn)
                 .toList();
         CompactionView view = log.view();
-        return () -> {
-            Optional<CatalogEntry> entry = inputs.isEmpty()
-                    ? Optional.empty()
-                    : new ArchiveMerge(view, publisher.replica.open(), inputs, publisher.writer)
-                            .run(nowMs, publisher::hasEnded);
-            return publisher.publish(endLsn, List.of(), entry.stream().toList());
-        };
+        return () -> publisher.publish(endLsn, List.of(), inputs.isEmpty() ? List.of() : upload(inputs, view, nowMs));
+    }
+
+    private List<CatalogEntry> upload(List<Segment> inputs, CompactionView view, long nowMs) throws IOException {
+        try {
+            return new ArchiveMerge(view, publisher.replica.open(), inputs, publisher.writer)
+                    .run(nowMs, publisher::hasEnded).stream().toList();
+        } catch (CorruptSegmentException | CorruptBatchException e) {
+            // An object without the batch would replace the other replicas' intact copies.
+            throw new IOException(
+                    "the leader's log is corrupt (" + e.getMessage()
+                            + "); replace this replica, or delete the records that braid log verify reports",
+                    e);
+        }
     }
 }

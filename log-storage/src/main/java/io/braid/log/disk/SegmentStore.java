@@ -16,4 +16,7 @@ public interface SegmentStore {
      * @throws java.nio.file.NoSuchFileException if the file does not exist
      */
     RangeReader open(Path file) throws IOException;
+
+    /** Discards any copy of a segment that turned out to be corrupt and that the store can replace. */
+    default void discardCopy() throws IOException {}
 }

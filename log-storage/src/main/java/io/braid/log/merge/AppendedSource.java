@@ -33,11 +33,18 @@ final class AppendedSource implements MergeSource {
     private long[] lsns = new long[1024];
     private int batches;
     private boolean scanned;
+    private boolean skipsCorruption;
 
     AppendedSource(Segment segment, int logTag, ControlFilter filter) throws IOException {
         this.segment = segment;
         this.filter = filter;
         this.scanner = new EntryScanner(segment.file().reader(), logTag);
+    }
+
+    /** Makes a corrupt entry fail the merge only if it is a live batch. */
+    AppendedSource skippingCorruption() {
+        skipsCorruption = true;
+        return this;
     }
 
     @Override
@@ -55,9 +62,12 @@ final class AppendedSource implements MergeSource {
         long from = scanner.endPosition();
         while (!scanned && scanner.endPosition() - from < maxBytes) {
             EntryScanner.Step next = scanner.next(EntryScanner.ANY_LSN);
-            if (next == EntryScanner.Step.ENTRY) {
+            if (next == EntryScanner.Step.ENTRY
+                    || (skipsCorruption
+                            && scanner.endPosition() < segment.endPosition()
+                            && scanner.search(EntryScanner.ANY_LSN))) {
                 take();
-            } else if (scanner.endPosition() < segment.endPosition()) {
+            } else if (!skipsCorruption && scanner.endPosition() < segment.endPosition()) {
                 throw new CorruptSegmentException(segment.ordinal(), scanner.position(), "no valid entry");
             } else {
                 scanned = true;

@@ -108,7 +108,7 @@ public final class ArchiveMerge implements MergeOutput {
         int logTag = rewrites ? CatalogEntry.SHARED : view.logTag();
         MergeSource source = segment.isSorted()
                 ? new SortedSource(segment, logTag, filter)
-                : new AppendedSource(segment, logTag, filter);
+                : new AppendedSource(segment, logTag, filter).skippingCorruption();
         source.prepare(Long.MAX_VALUE);
         sources.add(source);
     }

@@ -1,6 +1,5 @@
 package io.braid.log.merge;
 
-import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
@@ -117,8 +116,9 @@ final class SegmentReaders implements AutoCloseable {
                 || BatchHeader.baseOffset(buffer, before) != baseOffset
                 || BatchHeader.sizeInBytes(buffer, before) != size
                 || !BatchHeader.verifyCrc(buffer, before, size)) {
-            throw new CorruptBatchException("segment " + segment.ordinal() + " has no valid batch with base offset "
-                    + baseOffset + " at " + position);
+            throw segment.file()
+                    .corrupt("segment " + segment.ordinal() + " has no valid batch with base offset " + baseOffset
+                            + " at " + position);
         }
         return buffer.position(before);
     }

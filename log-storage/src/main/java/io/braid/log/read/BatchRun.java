@@ -468,8 +468,8 @@ public final class BatchRun {
 
     private void onChecked(SegmentFile file, int i, boolean good, boolean verifyContents) throws CorruptBatchException {
         if (!good) {
-            throw new CorruptBatchException(file.path().getFileName() + " has no valid batch with base offset "
-                    + baseOffsets[i] + " at position " + positions[i]);
+            throw file.corrupt(file.path().getFileName() + " has no valid batch with base offset " + baseOffsets[i]
+                    + " at position " + positions[i]);
         }
         if (verifyContents && file.checked() != null) {
             file.checked().onChecked(positions[i], sizes[i]);

@@ -1,6 +1,5 @@
 package io.braid.log.read;
 
-import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.index.CompactedSegments.Run;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.remote.ObjectReader;
@@ -125,8 +124,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
             file.release();
         }
         if (!window.matches(i, buffer.clear(), 0)) {
-            throw new CorruptBatchException(
-                    file.path().getFileName() + ": no valid batch at position " + window.position(i));
+            throw file.corrupt(file.path().getFileName() + ": no valid batch at position " + window.position(i));
         }
     }
 

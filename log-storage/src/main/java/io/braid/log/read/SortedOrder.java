@@ -1,6 +1,5 @@
 package io.braid.log.read;
 
-import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.remote.ObjectReader;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.Segment;
@@ -117,8 +116,9 @@ final class SortedOrder {
             readArchived(pass, at);
         }
         if (!window.matches(next, copies, at)) {
-            throw new CorruptBatchException(
-                    segment.file().path().getFileName() + ": no valid batch at position " + window.position(next));
+            throw segment.file()
+                    .corrupt(segment.file().path().getFileName() + ": no valid batch at position "
+                            + window.position(next));
         }
         pass.onRead(size);
         return pass.offer(

@@ -109,7 +109,7 @@ public final class RemoteObject implements SegmentStore {
         return stored.tailBytes() + Math.min(stored.dataBytes(), (long) kept.count() * ObjectFormat.BLOCK_BYTES);
     }
 
-    /** Keeps exactly these blocks on the local disk, and downloads the missing ones. One thread at a time. */
+    /** Keeps exactly these blocks on the local disk, and downloads the missing ones. */
     public void keep(BitSet blocks) throws IOException {
         if (!blocks.isEmpty()) {
             shard.create(blocksFile(), file -> write(blocks, file));
@@ -121,6 +121,11 @@ public final class RemoteObject implements SegmentStore {
             replace(KeptBlocks.open(blocksFile(), stored));
             return null;
         });
+    }
+
+    @Override
+    public void discardCopy() throws IOException {
+        keep(new BitSet());
     }
 
     private void write(BitSet blocks, FileChannel file) throws IOException {

@@ -96,6 +96,17 @@ public final class SegmentFile implements FileSource {
         return store;
     }
 
+    /** Returns the exception for a corrupt batch, after making the next read of an archived segment use the store. */
+    public CorruptBatchException corrupt(String message) {
+        CorruptBatchException corrupt = new CorruptBatchException(message);
+        try {
+            store.discardCopy();
+        } catch (IOException e) {
+            corrupt.addSuppressed(e);
+        }
+        return corrupt;
+    }
+
     /** Renames the file. Open channels remain valid. */
     synchronized void move(Path target) throws IOException {
         Files.move(path, target);

@@ -41,6 +41,11 @@ public final class StoreException extends IOException {
         return new StoreException(Kind.DAMAGED, "object " + key + " is larger than " + maxBytes + " bytes");
     }
 
+    /** Returns whether requests for other objects may still succeed. */
+    public boolean concernsOneObject() {
+        return kind == Kind.DAMAGED || kind == Kind.MISSING;
+    }
+
     public Kind kind() {
         return kind;
     }
