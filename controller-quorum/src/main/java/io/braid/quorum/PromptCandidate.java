@@ -61,7 +61,7 @@ final class PromptCandidate implements RaftInterceptor {
                 LOG.info("event=stands_for_election instead_of={} end={}", candidate, own);
                 // The candidate was down, and gRPC waits a second or more before it reconnects to an unreachable peer.
                 SilentVoters.renew(server, candidate);
-                server.startLeaderElection(takeOver(own));
+                server.startLeaderElection(takeOver(server.getId(), server.getId(), own));
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("cannot start an early election; waiting for the election timeout", e);
@@ -69,11 +69,10 @@ final class PromptCandidate implements RaftInterceptor {
     }
 
     /** Builds the request that a leader with the same log would send to transfer leadership. */
-    private StartLeaderElectionRequestProto takeOver(TermIndex end) {
-        RaftPeerId self = server.getId();
+    static StartLeaderElectionRequestProto takeOver(RaftPeerId leader, RaftPeerId self, TermIndex end) {
         return StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(
-                        RaftGroupMemberId.valueOf(self, RaftSetup.GROUP), self))
+                        RaftGroupMemberId.valueOf(leader, RaftSetup.GROUP), self))
                 .setLeaderLastEntry(
                         TermIndexProto.newBuilder().setTerm(end.getTerm()).setIndex(end.getIndex()))
                 .build();

@@ -61,7 +61,10 @@ final class RaftSetup {
         List<RaftPeer> peers = config.voters().stream().map(Voter::toPeer).toList();
         // A standalone node loads no gRPC classes.
         List<RaftInterceptor> interceptors = config.networked()
-                ? List.of(new NewVoterUnblocker(config.electionTimeoutMax().toMillis()), new PromptCandidate())
+                ? List.of(
+                        new NewVoterUnblocker(config.electionTimeoutMax().toMillis()),
+                        new PromptCandidate(),
+                        new LeaderLoss())
                 : List.of();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(config.self().toPeer().getId())

@@ -49,7 +49,15 @@ final class FailoverRun {
      * @param kills the number of nodes killed together
      * @param downSeconds the delay before the restart, or 0 for no restart
      */
-    record Plan(int loaded, int rate, int beforeSeconds, int afterSeconds, int perTopic, int kills, int downSeconds) {}
+    record Plan(
+            int loaded,
+            int rate,
+            int beforeSeconds,
+            int afterSeconds,
+            int perTopic,
+            int kills,
+            boolean killsController,
+            int downSeconds) {}
 
     private final LocalCluster nodes;
     private final ClientKind client;
@@ -81,7 +89,7 @@ final class FailoverRun {
             PartitionReadiness.await(Brokers.at(nodes.bootstrap()), topic);
             Map<Integer, Integer> leaders = leaders(admin, topic.topic(0));
             int controller = controllerLeader(admin);
-            int victim = victim(leaders, controller);
+            int victim = plan.killsController() ? controller : victim(leaders, controller);
             line.put("loadedPartitions", plan.loaded())
                     .put("replicas", REPLICAS)
                     .put("rate", plan.rate())

@@ -109,6 +109,11 @@ public final class PartitionsCommand extends PerfCommand {
     private int kills;
 
     @Option(
+            names = "--kill-controller",
+            description = "Failover: kill the active controller's node instead of another.")
+    private boolean killsController;
+
+    @Option(
             names = "--down",
             paramLabel = "SECONDS",
             defaultValue = "0",
@@ -170,8 +175,8 @@ public final class PartitionsCommand extends PerfCommand {
     }
 
     private void failovers(Path directory) throws IOException, InterruptedException {
-        FailoverRun.Plan plan =
-                new FailoverRun.Plan(loaded, rate, beforeSeconds, afterSeconds, perTopic, kills, downSeconds);
+        FailoverRun.Plan plan = new FailoverRun.Plan(
+                loaded, rate, beforeSeconds, afterSeconds, perTopic, kills, killsController, downSeconds);
         for (int count : counts) {
             Path own = directory.resolve(Integer.toString(count));
             try (LocalCluster cluster =
