@@ -41,7 +41,7 @@ class BackupCommandsTest {
         braid(node, "topics create t --partitions 1");
         try (var producer = node.producer()) {
             producer.send(record("t", 0, "old")).get();
-            WAIT.until(() -> !BackupSupport.objects(store, ".catalog").isEmpty());
+            WAIT.until(() -> BackupSupport.objects(store, ".catalog").size() > 1); // The first catalog is empty.
             producer.send(record("t", 0, "new")).get();
         }
     }

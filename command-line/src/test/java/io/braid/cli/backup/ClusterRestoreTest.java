@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a busy cluster, and restores it with other sizes. */
+@Tag("long")
 @Timeout(300)
 class ClusterRestoreTest {
     private static final int PARTITIONS = 3;
