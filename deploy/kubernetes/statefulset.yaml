@@ -15,7 +15,7 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  # A pod that has only just become ready may not have caught up yet.
+  # Gives clients time to find a restarted pod before the next one stops.
   minReadySeconds: 30
   selector:
     matchLabels:
@@ -93,10 +93,10 @@ spec:
               containerPort: 9095
             - name: admin
               containerPort: 9644
-          # A ready node has recovered, registered and started serving. A node waiting for a controller majority is live but not ready.
+          # A ready node is serving and has rejoined its ISRs. A node waiting for a controller majority is live but not ready.
           readinessProbe:
             httpGet:
-              path: /readyz
+              path: /readyz?in-sync
               port: admin
             periodSeconds: 3
             timeoutSeconds: 3

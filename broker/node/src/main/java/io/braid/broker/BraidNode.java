@@ -318,6 +318,8 @@ public final class BraidNode implements AutoCloseable {
                 return null;
             });
         }
+        admin.useCatchUpCheck(new InitialCatchUp(
+                config.node().nodeId(), () -> metadata().image().shards())::pending);
         admin.open(broker.http());
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.image.ClusterImage;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreOperation;
 
@@ -7,6 +8,10 @@ import io.braid.log.store.StoreOperation;
 public final class NodeInternals {
 
     private NodeInternals() {}
+
+    public static ClusterImage image(BraidNode node) {
+        return node.metadata().image();
+    }
 
     /** Returns the version of the broker's metadata image. */
     public static long imageVersion(BraidNode node) {

@@ -71,6 +71,7 @@ public final class AdminServer implements AutoCloseable {
     private final TlsTurns handshakes = new TlsTurns();
     private final OpenConnections connections = new OpenConnections();
     private volatile HttpService api = AdminServer::notOpen;
+    private volatile Supplier<Optional<String>> catchingUp = Optional::empty;
     private Channel acceptor; // set once, in start
 
     private AdminServer(
@@ -161,6 +162,11 @@ public final class AdminServer implements AutoCloseable {
         api = service;
     }
 
+    /** Sets the additional check of {@code /readyz?in-sync}, which returns a reason while the broker is catching up. */
+    public void useCatchUpCheck(Supplier<Optional<String>> check) {
+        catchingUp = check;
+    }
+
     /** Returns whether a path belongs to the REST API, which {@link #open} enables. */
     static boolean isApiPath(String path) {
         return path.startsWith(API_PREFIX)
@@ -242,10 +248,16 @@ public final class AdminServer implements AutoCloseable {
                         .orElseGet(() -> Response.of(HttpResponseStatus.OK, "ok"));
             case "/readyz" ->
                 notReady.get()
+                        .or(requiresInSync(request) ? catchingUp : Optional::empty)
                         .map(reason -> Response.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "not ready: " + reason))
                         .orElseGet(() -> Response.of(HttpResponseStatus.OK, "ready"));
             default -> console.responseFor(request);
         };
+    }
+
+    private static boolean requiresInSync(Request request) {
+        List<String> parameters = List.of(request.query().split("&", -1));
+        return parameters.contains("in-sync") || parameters.contains("in-sync=true");
     }
 
     private Response scrape() {

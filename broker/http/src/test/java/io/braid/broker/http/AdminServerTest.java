@@ -78,7 +78,13 @@ class AdminServerTest {
                 assertThat(response.statusCode()).isEqualTo(503);
                 assertThat(response.body()).contains("recovering");
             });
+            assertThat(call(server, "GET", "/readyz?in-sync").body()).contains("recovering");
             notReady.set(Optional.empty());
+            assertThat(call(server, "GET", "/readyz?in-sync").statusCode()).isEqualTo(200);
+            server.useCatchUpCheck(() -> Optional.of("shard 7 lags"));
+            assertThat(call(server, "GET", "/readyz?in-sync").statusCode()).isEqualTo(503);
+            assertThat(call(server, "GET", "/readyz?verbose&in-sync=true").body())
+                    .contains("shard 7 lags");
             assertThat(call(server, "GET", "/readyz").statusCode()).isEqualTo(200);
             failure.set(Optional.of("the disk is gone"));
             assertThat(call(server, "GET", "/healthz")).satisfies(response -> {

@@ -1,0 +1,40 @@
+package io.braid.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.image.ShardImage;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class InitialCatchUpTest {
+    private List<ShardImage> shards = List.of();
+    private final InitialCatchUp catchUp = new InitialCatchUp(1, () -> shards);
+
+    @Test
+    void waitsForEveryShardAndIgnoresLaterLag() {
+        shards = List.of(shard(0, 2, 1, 2, 3), shard(7, 2, 2, 3));
+        assertThat(catchUp.pending()).contains("broker 1 is not yet in sync for 1 of its shards, such as shard 7");
+        shards = List.of(shard(0, 2, 1, 2, 3), shard(7, 2, 1, 2, 3));
+        assertThat(catchUp.pending()).isEmpty();
+        shards = List.of(shard(0, 2, 2, 3));
+        assertThat(catchUp.pending()).isEmpty();
+    }
+
+    @Test
+    void doesNotWaitForOtherBrokers() {
+        shards = List.of(shard(0, 2, 1, 2), shard(1, ShardImage.NO_LEADER, 3), shard(2, ShardImage.NO_LEADER));
+        assertThat(catchUp.pending()).isEmpty();
+    }
+
+    @Test
+    void doesNotWaitForIncomingMovesOrForeignShards() {
+        shards = List.of(
+                shard(0, 2, 2, 3).withReplicas(List.of(1, 2, 3), List.of(1), List.of(3)),
+                shard(1, 2, 2).withReplicas(List.of(2, 3)));
+        assertThat(catchUp.pending()).isEmpty();
+    }
+
+    private static ShardImage shard(int id, int leader, Integer... isr) {
+        return new ShardImage(id, List.of(1, 2, 3), List.of(isr), leader, 1, 1, leader);
+    }
+}
