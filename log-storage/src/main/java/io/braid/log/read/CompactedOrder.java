@@ -3,6 +3,7 @@ package io.braid.log.read;
 import io.braid.log.index.CompactedSegments.Run;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.remote.ObjectReader;
+import io.braid.log.remote.Urgency;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
@@ -104,7 +105,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
             return true;
         }
         if (archived != null && archived.isAbsent(window.position(i), window.endPosition(i))) {
-            archived.prefetch(pass.blocks(window, i, archived.maxScanBlocks() / (cursors.size() + 1)));
+            archived.prefetch(pass.blocks(window, i, archived.maxScanBlocks() / (cursors.size() + 1)), Urgency.SOON);
         }
         read(cursor.member.segment(), window, i);
         pass.onRead(window.size(i));

@@ -6,6 +6,7 @@ import io.braid.log.segment.Segment;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 
 /** Reads sorted segments in append order, using {@link SortedWindows}, for a {@link LogOrderReader}. */
 final class SortedOrder {
@@ -21,6 +22,7 @@ final class SortedOrder {
     private final ExpectedBatches expected = new ExpectedBatches();
 
     // Set only during a read.
+    private EntryView view;
     private Segment segment;
     private LsnWindow window;
 
@@ -44,6 +46,7 @@ final class SortedOrder {
      * file.
      */
     long read(EntryView view, EntryView.Extent extent, long fromLsn, OrderedPass pass) throws IOException {
+        this.view = view;
         segment = extent.segment();
         boolean finished = false;
         try {
@@ -62,6 +65,7 @@ final class SortedOrder {
                 archived.onScanned(finished);
                 archived = null;
             }
+            this.view = null;
             segment = null;
             window = null;
             copies = null;
@@ -171,7 +175,11 @@ final class SortedOrder {
     /** Reads the next batch. A miss downloads all selected batches of the window, and no others. */
     private void readArchived(OrderedPass pass, int at) throws IOException {
         if (archived.isAbsent(window.position(next), window.endPosition(next))) {
-            archived.scan(pass.blocks(window, next, archived.maxScanBlocks()));
+            BitSet blocks = pass.blocks(window, next, archived.maxScanBlocks());
+            archived.scan(blocks);
+            if (window.endLsn() >= segment.endLsn() && blocks.cardinality() < archived.maxScanBlocks()) {
+                new OrderedReadAhead(pass).start(view, segment.endLsn());
+            }
         }
         segment.file().readFully(copies.slice(at, window.size(next)), window.position(next));
     }

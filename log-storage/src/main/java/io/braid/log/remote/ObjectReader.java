@@ -146,13 +146,13 @@ public final class ObjectReader implements RangeReader {
         while (count > cache.slots() / SMALL_SCAN && !cache.admitScan(object, count)) {
             RemoteWaits.await(BlockCache.delay());
         }
-        prefetch(blocks);
+        prefetch(blocks, Urgency.SOON);
     }
 
     /** Starts downloading as many of the blocks as the cache has room for. */
-    public void prefetch(BitSet blocks) {
+    public void prefetch(BitSet blocks, Urgency urgency) {
         int first = blocks.nextSetBit(0);
-        while (first >= 0 && cache.prefetch(object, first, blocks.nextClearBit(first), Urgency.SOON)) {
+        while (first >= 0 && cache.prefetch(object, first, blocks.nextClearBit(first), urgency)) {
             first = blocks.nextSetBit(blocks.nextClearBit(first));
         }
         cache.dispatch();

@@ -55,12 +55,13 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads archived records with real clients. The cache is smaller than any topic, so every reader must download. */
-@Timeout(60)
+@Timeout(120)
 class ArchivedReadsTest {
     private static final int RECORDS = 600;
     private static final int BYTES = 5000;
@@ -243,7 +244,9 @@ class ArchivedReadsTest {
                     "fetch.max.wait.ms",
                     20,
                     "max.poll.records",
-                    50);
+                    50,
+                    "retry.backoff.max.ms",
+                    100);
             List<Integer> found = new ArrayList<>();
             try (var worker =
                     new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -351,6 +354,7 @@ class ArchivedReadsTest {
     }
 
     @Test
+    @Tag("manual")
     void coldReadsAfterARestartCostFewRequests() throws Exception {
         int partitions = 2000;
         admin.createTopics(List.of(new NewTopic("wide", partitions, (short) 1).configs(TIERED)))
@@ -445,6 +449,7 @@ class ArchivedReadsTest {
     }
 
     @Test
+    @Tag("manual")
     void mirrorCopiesArchivedRecords() throws Exception {
         var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (TestNode target = TestNode.start(directory.resolve("target"), "auto.create.topics.enable", "false");

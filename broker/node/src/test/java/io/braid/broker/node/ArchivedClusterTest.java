@@ -1,0 +1,94 @@
+package io.braid.broker.node;
+
+import static io.braid.broker.node.TieredTopics.TIERED;
+import static io.braid.broker.node.TieredTopics.awaitLocalStart;
+import static io.braid.broker.node.TieredTopics.numbers;
+import static io.braid.broker.node.TieredTopics.read;
+import static io.braid.broker.node.TieredTopics.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.NodeInternals;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(180)
+class ArchivedClusterTest {
+    private static final String TOPIC = "history";
+    private static final int RECORDS = 200;
+    private static final int BYTES = 50_000;
+    private static final Map<TopicPartition, OffsetAndMetadata> COMMITTED =
+            Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(7));
+
+    @Test
+    void replacedBrokerCopiesOnlyTheTailAndServesEverything(@TempDir Path directory) throws Exception {
+        String[] settings = TieredTopics.settings(
+                directory.resolve("store"),
+                "listeners=PLAINTEXT://127.0.0.1:{kafka},GATE://127.0.0.1:{gateway}",
+                "listener.name.gate.gateway=true",
+                "broker.rack=rack-{kafka}",
+                "replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector",
+                "log.segment.bytes=1048576",
+                "auto.leader.rebalance.enable=false",
+                "remote.storage.cache.bytes=4194304");
+        try (var cluster = TestCluster.inThisJvm(directory, 3, settings)) {
+            cluster.createTopic(TOPIC, 1, TIERED);
+            cluster.awaitInSync(TOPIC, 3);
+            cluster.admin().alterConsumerGroupOffsets("group", COMMITTED).all().get();
+            int replaced = cluster.leader(TOPIC);
+            archive(cluster, 0, RECORDS / 2);
+
+            cluster.take(replaced).close();
+            cluster.await(
+                    TOPIC,
+                    partition ->
+                            partition.leader() != null && partition.leader().id() != replaced);
+            archive(cluster, RECORDS / 2, RECORDS);
+            int second = cluster.leader(TOPIC);
+            int third = 6 - replaced - second;
+            assertThat(read(cluster.node(third), TOPIC, "bootstrap.servers", cluster.gateway(third)))
+                    .isEqualTo(numbers(0, RECORDS));
+
+            Path shards = cluster.data(replaced).resolve("shards");
+            Utils.delete(shards.toFile());
+            cluster.start(replaced);
+            cluster.awaitInSync(TOPIC, 3);
+            TestNode node = cluster.node(replaced);
+            assertThat(TieredTopics.bytes(shards.resolve("0")) + downloadedBytes(node))
+                    .isLessThan(RECORDS * BYTES / 3);
+            assertThat(read(node, TOPIC, "client.rack", "rack-" + node.port())).isEqualTo(numbers(0, RECORDS));
+            assertThat(downloadedBytes(node))
+                    .as("the follower served the consumer")
+                    .isGreaterThan(RECORDS * BYTES / 2);
+
+            cluster.take(second).close();
+            cluster.await(
+                    TOPIC,
+                    partition ->
+                            partition.leader() != null && partition.leader().id() != second);
+            archive(cluster, RECORDS, RECORDS + 20);
+            assertThat(read(node, TOPIC)).isEqualTo(numbers(0, RECORDS + 20));
+            assertThat(cluster.admin()
+                            .listConsumerGroupOffsets("group")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .isEqualTo(COMMITTED);
+        }
+    }
+
+    private static long downloadedBytes(TestNode node) {
+        return NodeInternals.downloads(node.node()).bytes();
+    }
+
+    private static void archive(TestCluster<TestNode> cluster, int from, int to) throws Exception {
+        try (var producer = cluster.node(cluster.leader(TOPIC)).producer()) {
+            write(producer, TOPIC, from, to, BYTES);
+        }
+        awaitLocalStart(cluster.admin(), TOPIC, to);
+    }
+}
