@@ -8,13 +8,18 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 /** Writes the records that give the queues keys to order and delays to wait for. */
 final class Jobs implements Workload {
     private static final int KEYS = 24;
+    private static final int SHORT_DELAY_MS = 2_000;
+    private static final int LONG_DELAY_MS = 600_000;
 
     private final MixClients clients;
     private final Random random;
+    private final int minDelayMs;
 
-    Jobs(MixClients clients, Random random) {
+    /** @param delaysIgnored whether the queues ignore delays; long ones then cost no time, and expose that even to slow workers */
+    Jobs(MixClients clients, Random random, boolean delaysIgnored) {
         this.clients = clients;
         this.random = random;
+        this.minDelayMs = delaysIgnored ? LONG_DELAY_MS : SHORT_DELAY_MS;
     }
 
     @Override
@@ -36,7 +41,7 @@ final class Jobs implements Workload {
                         write.orderBy("job-" + key);
                     }
                     if (random.nextInt(6) == 0) {
-                        write.delayBy(2_000 + random.nextInt(2_000));
+                        write.delayBy(minDelayMs + random.nextInt(SHORT_DELAY_MS));
                     }
                     var unused = write.send(producer);
                 }

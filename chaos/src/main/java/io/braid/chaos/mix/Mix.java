@@ -57,7 +57,7 @@ public final class Mix implements AutoCloseable {
                 new QueueGroup(clients, "view-queue", List.of(MixTopics.ALL_VIEW), List.of(MixTopics.PREFIX)));
     }
 
-    private List<Workload> workloads(Random seeds, boolean transactions) {
+    private List<Workload> workloads(Random seeds, boolean transactions, boolean delaysIgnored) {
         List<Workload> all = new ArrayList<>();
         if (transactions) {
             all.add(new Transactions(clients, "txn-1", DIRECT, new Random(seeds.nextLong())));
@@ -73,7 +73,7 @@ public final class Mix implements AutoCloseable {
         for (int i = 0; i < readers.size(); i++) {
             all.add(new SeekingReader(clients, "seeker-" + (i + 1), readers.get(i), new Random(seeds.nextLong())));
         }
-        all.add(new Jobs(clients, new Random(seeds.nextLong())));
+        all.add(new Jobs(clients, new Random(seeds.nextLong()), delaysIgnored));
         for (QueueGroup group : queues) {
             all.add(new QueueWorker(clients, group, DIRECT, new Random(seeds.nextLong())));
             all.add(new QueueWorker(clients, group, GATEWAY, new Random(seeds.nextLong())));
@@ -91,7 +91,8 @@ public final class Mix implements AutoCloseable {
             group.create(queueSettings); // A leader that knows the topics then also knows these settings.
         }
         MixTopics.create(clients.admin());
-        for (Workload workload : workloads(new Random(seed), transactions)) {
+        boolean delaysIgnored = "false".equals(queueSettings.get("share.delay.enable"));
+        for (Workload workload : workloads(new Random(seed), transactions, delaysIgnored)) {
             Thread thread = new Thread(() -> keepRunning(workload), "chaos-" + workload.name());
             thread.setDaemon(true);
             thread.start();
