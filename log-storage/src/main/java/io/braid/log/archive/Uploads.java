@@ -24,7 +24,7 @@ final class Uploads extends ArchiveJob {
     /** A cut comes 1/n early, so that a segment of the same size does not fill up just before it. */
     private static final int MARGIN_SHARE = 16;
 
-    private static final int MAX_INPUTS = 256;
+    private static final int MAX_INPUTS = 64;
 
     private final Publisher publisher;
     private final CompactedUploads compacted;

@@ -23,6 +23,9 @@ final class AppendedSource implements MergeSource {
     /** Batches up to this size are copied from the file's mapping. */
     private static final int MAPPED_BYTES = 4096;
 
+    /** Each input of a merge holds a direct buffer of this size. */
+    private static final int SCAN_BYTES = 128 << 10;
+
     private final Segment segment;
     private final ControlFilter filter;
     private final EntryScanner scanner;
@@ -38,7 +41,7 @@ final class AppendedSource implements MergeSource {
     AppendedSource(Segment segment, int logTag, ControlFilter filter) throws IOException {
         this.segment = segment;
         this.filter = filter;
-        this.scanner = new EntryScanner(segment.file().reader(), logTag);
+        this.scanner = new EntryScanner(segment.file().reader(), logTag, 0, SCAN_BYTES);
     }
 
     /** Makes a corrupt entry fail the merge only if it is a live batch. */

@@ -165,11 +165,11 @@ public final class RemoteStorage implements AutoCloseable {
         }
     }
 
-    /** Stops all requests. Call this after closing the logs. */
+    /** Waits briefly for running requests, which can no longer change any file afterward. Call this after closing the logs. */
     @Override
     public void close() throws IOException {
-        jobs.shutdownNow();
-        requests.shutdownNow();
+        jobs.shutdown();
+        requests.shutdown();
         try {
             jobs.awaitTermination(1, TimeUnit.SECONDS);
             requests.awaitTermination(1, TimeUnit.SECONDS);
