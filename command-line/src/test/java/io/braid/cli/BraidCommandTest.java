@@ -191,7 +191,7 @@ class BraidCommandTest {
         assertThat(new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                         .lines()
                         .map(String::strip))
-                .containsExactly("", "trim", "--dry-run");
+                .containsExactly("restore", "trim", "--dry-run");
     }
 
     @ParameterizedTest

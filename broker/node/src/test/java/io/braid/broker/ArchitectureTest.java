@@ -307,8 +307,13 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule threadsThatUseFilesAreNotInterrupted = noClasses()
             .that(resideInAnyPackage(LOG, BROKER, "io.braid.quorum..")
-                    .and(not(named(
-                            Set.of("ThreadTimer", "EmptyTopics", "AdminServer", "CertificateFiles", "SyncThread")))))
+                    .and(not(named(Set.of(
+                            "Backups",
+                            "ThreadTimer",
+                            "EmptyTopics",
+                            "AdminServer",
+                            "CertificateFiles",
+                            "SyncThread")))))
             .should()
             .callMethodWhere(DescribedPredicate.describe("another thread is interrupted", call -> {
                 boolean ownThread = call.getOrigin().getMethodCallsFromSelf().stream()

@@ -9,7 +9,7 @@ import java.util.List;
 public final class BackupStepRequest extends ReplicationMessage {
     /** The steps, in order. Their names are sent. */
     public enum Step {
-        /** Checks that the shards can be cut. */
+        /** Waits until the shards can be cut. */
         CHECK,
         /** Takes the snapshots and holds commits. */
         CUT,

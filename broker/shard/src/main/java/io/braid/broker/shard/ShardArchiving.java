@@ -12,11 +12,15 @@ public final class ShardArchiving {
     /** A busy shard is maintained after every append, which is far more often than the archive needs. */
     private static final long POLL_INTERVAL_MS = 5;
 
+    private static final long MAX_PAUSE_MS = 10_000;
+    private static final long NOT_PAUSED = Long.MIN_VALUE / 2;
+
     private final ShardHost host;
     private final SharedLog log;
     private final ShardReplica replica;
     private final Leader role = new Role();
     private long polledMs;
+    private long pausedMs = NOT_PAUSED;
 
     ShardArchiving(ShardHost host, SharedLog log, ShardReplica replica) {
         this.host = host;
@@ -33,7 +37,7 @@ public final class ShardArchiving {
     private void poll(long nowMs) {
         polledMs = nowMs;
         try {
-            if (!host.offline()) {
+            if (!host.offline() && !(nowMs - pausedMs < MAX_PAUSE_MS && isCurrent())) {
                 log.archive().poll(nowMs, role).ifPresent(this::inBackground);
             }
         } catch (IOException e) {
@@ -46,6 +50,20 @@ public final class ShardArchiving {
             job.run();
             host.submit(this::poll);
         });
+    }
+
+    /**
+     * Keeps the archive {@linkplain #isCurrent current} once it is, because a restore point needs that of all shards at one
+     * moment. Without {@link #resume}, pauses expire and cover at most half of the time.
+     */
+    void pause(long nowMs) {
+        if (nowMs - pausedMs >= 2 * MAX_PAUSE_MS) {
+            pausedMs = nowMs;
+        }
+    }
+
+    void resume() {
+        pausedMs = NOT_PAUSED;
     }
 
     public ArchiveStatus status() {

@@ -15,10 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Thread-safe. Futures complete on the shard thread, and fail with an {@link IOException}.
  */
 public final class ShardCut implements AutoCloseable {
-    /** In a busy cluster, some shard is often between two catalogs, so a cut waits briefly instead of failing. */
-    private static final int CATALOG_RETRIES = 20;
+    /** With the delay below, a preparation waits up to 8 s for the leader to apply its latest catalog. */
+    private static final int CATALOG_RETRIES = 400;
 
-    private static final long CATALOG_RETRY_MS = 5;
+    private static final long CATALOG_RETRY_MS = 20;
 
     private final ShardHost host;
     private final int leaderEpoch;
@@ -31,14 +31,16 @@ public final class ShardCut implements AutoCloseable {
         this.snapshot = host.log().snapshot();
     }
 
-    /** Checks that {@link #take} would succeed now, without holding commits. */
-    public static CompletableFuture<Void> check(Shards shards, int shardId, int leaderEpoch) {
-        return whenReady(shards, shardId, leaderEpoch, (host, result) -> result.complete(null));
+    /** Pauses the archive, and waits until {@link #take} would succeed. Does not hold commits. */
+    public static CompletableFuture<Void> prepare(Shards shards, int shardId, int leaderEpoch) {
+        shards.open().submit(shardId, (host, nowMs) -> host.archive().pause(nowMs));
+        return whenReady(shards, shardId, leaderEpoch, CATALOG_RETRIES, (host, result) -> result.complete(null));
     }
 
     /** Takes the snapshot, and holds commits for at most {@code leaseMs}. */
     public static CompletableFuture<ShardCut> take(Shards shards, int shardId, int leaderEpoch, long leaseMs) {
-        return whenReady(shards, shardId, leaderEpoch, (host, result) -> {
+        return whenReady(shards, shardId, leaderEpoch, 0, (host, result) -> {
+            host.archive().resume();
             if (!host.replica().holdCommits()) {
                 fail(result, shardId, "is being cut for another restore point");
                 return;
@@ -50,9 +52,13 @@ public final class ShardCut implements AutoCloseable {
     }
 
     private static <T> CompletableFuture<T> whenReady(
-            Shards shards, int shardId, int leaderEpoch, BiConsumer<ShardHost, CompletableFuture<T>> action) {
+            Shards shards,
+            int shardId,
+            int leaderEpoch,
+            int retries,
+            BiConsumer<ShardHost, CompletableFuture<T>> action) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        submit(shards, shardId, leaderEpoch, CATALOG_RETRIES, action, result);
+        submit(shards, shardId, leaderEpoch, retries, action, result);
         return result;
     }
 

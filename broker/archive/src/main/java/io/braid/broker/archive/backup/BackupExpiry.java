@@ -4,6 +4,7 @@ import io.braid.broker.archive.point.PointId;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,8 +15,10 @@ import java.util.Set;
  * Deletes expired restore points and the leftovers of failed attempts, without reading any object. The archive's
  * sweeper then deletes the objects that are no longer pinned. A run can be interrupted, repeated, or overlap with
  * another run or with a backup.
+ *
+ * @param keepsNewest whether the newest complete point stays until another replaces it
  */
-record BackupExpiry(ObjectStore store, String clusterId, long retentionMs) {
+record BackupExpiry(ObjectStore store, String clusterId, long retentionMs, boolean keepsNewest) {
     /** The age at which an attempt can no longer complete. */
     static final long FAILED_AFTER_MS = 2 * BackupAttempt.UPLOAD_TIMEOUT.toMillis();
 
@@ -28,6 +31,12 @@ record BackupExpiry(ObjectStore store, String clusterId, long retentionMs) {
                 expired.add(id);
             }
         });
+        if (keepsNewest) {
+            index.keySet().stream()
+                    .filter(index::get)
+                    .max(Comparator.comparing(PointId::name))
+                    .ifPresent(expired::remove);
+        }
         if (!expired.isEmpty()) {
             store.delete(expired.stream().map(PointId::pointKey).toList());
             deleteUnowned(shardIds, expired);

@@ -67,7 +67,7 @@ final class BackupParticipant implements AutoCloseable {
                 points.size() >= MAX_POINTS
                         ? busy()
                         : whenAll(request.shards().stream()
-                                .map(shard -> ShardCut.check(node.shards(), shard.id(), shard.leaderEpoch()))
+                                .map(shard -> ShardCut.prepare(node.shards(), shard.id(), shard.leaderEpoch()))
                                 .toList());
             case CUT -> cut(id, request.shards());
             case RELEASE ->

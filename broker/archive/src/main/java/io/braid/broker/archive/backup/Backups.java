@@ -163,8 +163,11 @@ public final class Backups implements AutoCloseable {
     private void expire() {
         ClusterImage image = node.metadata().image();
         long nowMs = System.currentTimeMillis();
+        long intervalMs = node.settings().backupIntervalMs();
+        // If a newer point should exist by now, then backups are failing, and the last one is needed most.
+        boolean keepsNewest = intervalMs >= 0 && intervalMs <= node.settings().backupRetentionMs();
         BackupExpiry expiry =
-                new BackupExpiry(store(), image.clusterId(), node.settings().backupRetentionMs());
+                new BackupExpiry(store(), image.clusterId(), node.settings().backupRetentionMs(), keepsNewest);
         try {
             schedule.onExpired(
                     expiry.run(image.shards().stream().map(ShardImage::id).toList(), nowMs), nowMs);

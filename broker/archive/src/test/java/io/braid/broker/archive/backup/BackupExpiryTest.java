@@ -14,6 +14,7 @@ import io.braid.log.store.StoreOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,11 +54,21 @@ class BackupExpiryTest {
                 request.send();
             }
         };
-        new BackupExpiry(watched, "c", RETENTION_MS).run(List.of(7), NOW_MS);
+        new BackupExpiry(watched, "c", RETENTION_MS, false).run(List.of(7), NOW_MS);
     }
 
     private interface Hook {
         void run() throws StoreException;
+    }
+
+    @Test
+    void lastPointOutlivesItsRetentionWhileBackupsFail() throws StoreException {
+        attempt(3 * RETENTION_MS, true);
+        List<String> last = attempt(2 * RETENTION_MS, true);
+        attempt(RETENTION_MS, false);
+        assertThat(new BackupExpiry(store, "c", RETENTION_MS, true).run(List.of(7), NOW_MS))
+                .hasSize(1);
+        assertThat(store.keys()).containsExactlyInAnyOrderElementsOf(last);
     }
 
     @ParameterizedTest
