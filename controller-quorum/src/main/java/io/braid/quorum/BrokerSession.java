@@ -2,6 +2,7 @@ package io.braid.quorum;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.RestoredMetadata;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.message.MalformedException;
 import io.braid.quorum.message.AlterQuorumRequest;
@@ -265,7 +266,12 @@ public final class BrokerSession implements AutoCloseable {
 
     private void sendRegistration(CommandSender.Pending registration) {
         ControllerChannel to = controllers.leader();
-        String cluster = config.clusterId().isEmpty() ? images.image().clusterId() : config.clusterId();
+        ClusterImage image = images.image();
+        // After a restore, the cluster id proves that the broker has its replicas, so it must come from the disk.
+        boolean needsProof = image.broker(config.registration().brokerId())
+                .filter(RestoredMetadata::awaitsFirstStart)
+                .isPresent();
+        String cluster = config.clusterId().isEmpty() && !needsProof ? image.clusterId() : config.clusterId();
         RegisterBrokerRequest request = new RegisterBrokerRequest(registration.bytes, cluster);
         thread.request(to, request, RegisterBrokerResponse.class, (response, failure) -> {
             if (failure == null && response.error() == Errors.NONE) {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,7 +99,8 @@ class StoredPointTest {
         assertThat(failure(restore("two") + " --point none")).contains("no restore point none");
     }
 
-    @Test
+    /** Repeated, because the broker may receive the metadata before or after it registers. */
+    @RepeatedTest(5)
     void brokerThatWasNotRestoredCannotServeEmptyReplicas() {
         braid(restore("node") + " --set metadata.log.dir=" + dir.resolve("quorum"));
         assertThatThrownBy(() ->
