@@ -44,7 +44,7 @@ class ErasureForecastTest {
     @Test
     void restorePointDelaysGarbageUntilItExpires() {
         assertThat(forecast(NOW - 100, shard(0, -1, 1))).containsExactly("backups 1000", "garbage 1004");
-        assertThat(forecast(NOW - 2000, shard(0, -1, 1))).containsExactly("garbage 4");
-        assertThat(forecast(NOW - 2000, shard(0, -1, 0))).isEmpty();
+        assertThat(forecast(NOW - 2000, shard(0, -1, 1))).containsExactly("backups 0", "garbage 4");
+        assertThat(forecast(-1, shard(0, -1, 0))).isEmpty();
     }
 }
