@@ -25,7 +25,7 @@ import { Empty } from './parts/states.js';
 const SECTIONS = [
   ['Overview', []],
   ['Topics', ['topics']],
-  ['Consumer groups', ['groups']],
+  ['Groups', ['groups']],
   ['Queues', ['queues']],
   ['Transactions', ['transactions']],
   ['Rules', ['rules']],

@@ -28,8 +28,8 @@ const Summary = (storage) => [
   storage.problems.length > 0 && section({ class: 'attention', 'aria-label': 'Problems' }, ul(storage.problems.map((problem) => li({ class: 'warning' }, sentence(problem))))),
   div(
     { class: 'figures' },
-    figure('Stored', bytes(storage.storedBytes)),
-    figure('Before compression', bytes(storage.dataBytes)),
+    figure('Stored, with indexes', bytes(storage.storedBytes)),
+    figure('Uncompressed records', bytes(storage.dataBytes)),
     figure('Objects', count(storage.objects)),
     figure('Pending', bytes(storage.pendingBytes)),
     figure('Upload lag', duration(storage.uploadLagMs)),

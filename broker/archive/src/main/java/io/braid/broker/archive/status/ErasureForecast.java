@@ -25,7 +25,8 @@ record ErasureForecast(long eraseAfterMs, long uploadIntervalMs, long backupRete
         return Stream.of(
                         new Erasure("objects", objectsMs, "leaders rewrite the objects that hold deleted records"),
                         new Erasure("replicas", replicasMs, "replicas replace their local copies"),
-                        new Erasure("backups", expiredMs < 0 ? -1 : Math.max(nowMs, expiredMs), "restore points expire"),
+                        new Erasure(
+                                "backups", expiredMs < 0 ? -1 : Math.max(nowMs, expiredMs), "restore points expire"),
                         new Erasure(
                                 "garbage",
                                 garbage ? Math.max(nowMs, expiredMs) + 2 * graceMs : -1,

@@ -47,8 +47,10 @@ public record LocalStorage(
         List<CompletableFuture<Optional<ShardStorage>>> replicas =
                 shards.ids().stream().map(id -> query(id, upload)).toList();
         BackupStatus backup = backups.get();
-// Only the scheduling broker learns that a point has expired.
-boolean exists = backup.points() > 0 && (backup.scheduling() || backup.lastSuccessMs() + settings.backupRetentionMs() > System.currentTimeMillis());
+        // Only the scheduling broker learns that a point has expired.
+        boolean exists = backup.points() > 0
+                && (backup.scheduling()
+                        || backup.lastSuccessMs() + settings.backupRetentionMs() > System.currentTimeMillis());
         return CompletableFuture.allOf(replicas.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> new StorageReport(
                         url(),
