@@ -113,6 +113,18 @@ check "queue-delays" 'x["good"] and x["lateLatencies"] > 0 and x["pending"] > 0 
 check "queue-tenants" 'x["good"] and x["p99Ratio"] > 0 and 0 < x["backlogLeft"] < x["backlog"]' \
   queue-tenants --topics 1000 --tenants 10 --backlog 30000 --rate 50 --seconds 1 --heap 256m
 
+check "archive capacity" 'x["good"] and x["records"] == 20000 and x["puts"] > 0 and x["idleGets"] == 0 and x["verifyGets"] > 0 and x["storedBytes"] > x["bytes"]' \
+  archive capacity --gb 0.02 --partitions 2000 --local-mib 1 --idle-seconds 1 --heap 256m \
+  --set remote.storage.upload.interval.ms=1000 --set remote.storage.object.bytes=131072
+check "archive reads" 'x["localGets"] == 0 and x["archiveDownloadedBytes"] > x["bytes"] / 3 and x["speedOfLocal"] > 0 and x["p99OfAlone"] > 0 and x["firstRecordGets"]' \
+  archive reads --gb 0.1 --partitions 1000 --rate 100 --seconds 1 --heap 256m
+check "archive upload" 'all(x[size + mode + "CpuSecondsPerGb"] > 0 for size in ("large", "small") for mode in ("Local", "Archive"))' \
+  archive upload --gb 0.02 --small-gb 0.001 --partitions 1000 --heap 256m --set remote.storage.upload.interval.ms=1000
+check "archive size" '0 < x["storedBytes"] < x["producedBytes"]' \
+  archive size --partitions 2000 --heap 256m --set remote.storage.upload.interval.ms=1000
+check "archive replace" 'x["shards"] > 0 and x["tailBytes"] > 0 and x["timeOfLocal"] > 0 and x["archiveDiskBytes"] < x["localDiskBytes"]' \
+  archive replace --gb 0.2 --tail-gb 0.001 --partitions 16 --heap 256m --set shards.per.pool=4
+
 report=$here/../perf/src/test/resources/report/raw.jsonl
 tool report "$report" --out "$work/report" > /dev/null
 [[ -s $work/report/README.md && -s $work/report/memory.svg && -s $work/report/memory.png ]] || { echo "FAIL perf report" >&2; exit 1; }

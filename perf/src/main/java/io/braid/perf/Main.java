@@ -2,6 +2,7 @@ package io.braid.perf;
 
 import io.braid.perf.compare.CompareCommand;
 import io.braid.perf.fleet.FleetCommand;
+import io.braid.perf.fleet.archive.ArchiveCommand;
 import io.braid.perf.groups.GroupLoadCommand;
 import io.braid.perf.load.CatchUpCommand;
 import io.braid.perf.load.ConnectionsCommand;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Command;
             ReadBacklogCommand.class,
             FloodCommand.class,
             FleetCommand.class,
+            ArchiveCommand.class,
             FillCommand.class,
             GroupLoadCommand.class,
             TransactionLoadCommand.class,

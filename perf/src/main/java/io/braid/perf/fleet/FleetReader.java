@@ -36,6 +36,10 @@ final class FleetReader {
     private static final int MAX_BYTES = 16 << 20;
     private static final int NO_SESSION_EPOCH = -1;
 
+    // The defaults of Kafka's consumer.
+    private static final int PARTITION_MAX_BYTES = 1 << 20;
+    private static final int MAX_WAIT_MS = 500;
+
     private final Router router;
     private final LoadTopics topics;
     private final Ledger ledger;
@@ -86,6 +90,17 @@ final class FleetReader {
             progress.addAndGet(partitions.length);
         }
         return counted;
+    }
+
+    /** Fetches a partition from offset 0 until a response has records, and checks them. */
+    void verifyFirst(int partition) throws InterruptedException {
+        Chunk chunk = new Chunk(partition, new long[1]);
+        router.exchange(ApiKeys.FETCH, FETCH_VERSION, new int[] {partition}, chunk::request, body -> {
+            chunk.onResponse(body);
+            if (chunk.next[0] > 0) {
+                router.complete(partition);
+            }
+        });
     }
 
     private long[] listOffsets(int[] partitions, long timestamp) throws InterruptedException {
@@ -152,6 +167,8 @@ final class FleetReader {
 
         FetchRequestData request(int[] partitions) {
             return new FetchRequestData()
+                    .setMinBytes(1)
+                    .setMaxWaitMs(MAX_WAIT_MS)
                     .setMaxBytes(MAX_BYTES)
                     .setSessionEpoch(NO_SESSION_EPOCH)
                     .setTopics(ByTopic.group(
@@ -160,7 +177,7 @@ final class FleetReader {
                             partition -> new FetchPartition()
                                     .setPartition(topics.partitionOf(partition))
                                     .setFetchOffset(next[partition - first])
-                                    .setPartitionMaxBytes(MAX_BYTES),
+                                    .setPartitionMaxBytes(PARTITION_MAX_BYTES),
                             (name, entries) -> new FetchTopic().setTopic(name).setPartitions(entries)));
         }
 

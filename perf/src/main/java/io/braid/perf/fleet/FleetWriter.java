@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -114,29 +115,34 @@ final class FleetWriter {
         if (batches.capacity() < partitions.length * pattern.batchBytes()) {
             batches = ByteBuffer.allocate(partitions.length * pattern.batchBytes());
         }
-        router.exchange(ApiKeys.PRODUCE, VERSION, partitions, this::request, this::onResponse);
+        write(partitions, timestampMs, this::batch);
+    }
+
+    /** Writes one single-record batch to each partition. A retry calls {@code batch} again. */
+    void write(int[] partitions, long timestampMs, IntFunction<MemoryRecords> batch) throws InterruptedException {
+        router.exchange(ApiKeys.PRODUCE, VERSION, partitions, led -> request(led, batch), this::onResponse);
         ledger.add(partitions, timestampMs);
         progress.addAndGet(partitions.length);
     }
 
-    private ProduceRequestData request(int[] partitions) {
+    private ProduceRequestData request(int[] partitions, IntFunction<MemoryRecords> batch) {
+        IntFunction<PartitionProduceData> entry = partition -> new PartitionProduceData()
+                .setIndex(topics.partitionOf(partition))
+                .setRecords(batch.apply(partition));
         batches.clear();
         ProduceRequestData request =
                 new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-        request.topicData()
-                .addAll(ByTopic.group(topics, partitions, this::batch, (name, entries) -> new TopicProduceData()
-                        .setName(name)
-                        .setPartitionData(entries)));
+        request.topicData().addAll(ByTopic.group(topics, partitions, entry, (name, entries) -> new TopicProduceData()
+                .setName(name)
+                .setPartitionData(entries)));
         return request;
     }
 
-    private PartitionProduceData batch(int partition) {
+    private MemoryRecords batch(int partition) {
         int start = batches.position();
         int offset = ledger.endOffset(partition);
         pattern.put(batches, partition, offset, producerIds[offset % producerIds.length], offset / producerIds.length);
-        return new PartitionProduceData()
-                .setIndex(topics.partitionOf(partition))
-                .setRecords(MemoryRecords.readableRecords(batches.slice(start, pattern.batchBytes())));
+        return MemoryRecords.readableRecords(batches.slice(start, pattern.batchBytes()));
     }
 
     private void onResponse(ByteBufferAccessor body) {

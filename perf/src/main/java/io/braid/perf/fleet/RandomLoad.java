@@ -4,6 +4,7 @@ import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Writes to random partitions at a fixed rate, and measures each write from the time when it was due. Like a producer
@@ -50,13 +51,7 @@ final class RandomLoad {
             long endNs = schedule.startNs() + durationNs / windows * window;
             LatencyRecorder latencies = new LatencyRecorder();
             while (schedule.dueNs(sent) - endNs < 0 && System.nanoTime() - endNs < 0) {
-                int count = awaitDue(schedule, sent);
-                writer.writeAtRandom(count);
-                long acknowledgedNs = System.nanoTime();
-                for (long end = sent + count; sent < end; sent += perWrite) {
-                    latencies.record(acknowledgedNs - schedule.dueNs(sent));
-                    all.record(acknowledgedNs - schedule.dueNs(sent));
-                }
+                sent = writeDue(schedule, sent, latencies, all);
             }
             if (latencies.count() > 0) {
                 worstP99Ms = Math.max(worstP99Ms, latencies.percentileMs(99));
@@ -64,6 +59,28 @@ final class RandomLoad {
         }
         TimeUnit.NANOSECONDS.sleep(schedule.startNs() + durationNs - System.nanoTime());
         return new Result(sent, (System.nanoTime() - schedule.startNs()) / 1e9, worstP99Ms, all);
+    }
+
+    /** Writes at least once, and then until the condition holds. */
+    void runUntil(BooleanSupplier done, LatencyRecorder latencies) throws InterruptedException {
+        FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
+        long sent = 0;
+        do {
+            sent = writeDue(schedule, sent, latencies);
+        } while (!done.getAsBoolean());
+    }
+
+    /** Performs the next write, and returns the new number of sent records. */
+    private long writeDue(FixedSchedule schedule, long sent, LatencyRecorder... recorders) throws InterruptedException {
+        int count = awaitDue(schedule, sent);
+        writer.writeAtRandom(count);
+        long acknowledgedNs = System.nanoTime();
+        for (long number = sent; number < sent + count; number += perWrite) {
+            for (LatencyRecorder recorder : recorders) {
+                recorder.record(acknowledgedNs - schedule.dueNs(number));
+            }
+        }
+        return sent + count;
     }
 
     /** Waits for the next write, and returns the number of records that are due. */

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /** Runs the steps of a scenario, reports their progress, and ends a step that stalls. Owned by one thread. */
-final class Steps implements AutoCloseable {
+public final class Steps implements AutoCloseable {
     private static final long REPORT_MS = 10_000;
 
     /** Lets a step's own timeouts expire first, because they name the cause. */
@@ -22,18 +22,18 @@ final class Steps implements AutoCloseable {
     private final TimeLimit limit;
 
     @FunctionalInterface
-    interface Step {
+    public interface Step {
         void run() throws Exception;
     }
 
-    Steps(PrintWriter err, String prefix, Duration limit, BooleanSupplier nodesDied) {
+    public Steps(PrintWriter err, String prefix, Duration limit, BooleanSupplier nodesDied) {
         this.err = err;
         this.prefix = prefix;
         this.limit = new TimeLimit(limit.toSeconds() + GRACE_SECONDS, nodesDied, progress::get);
     }
 
     /** Returns the counter that the running step increases. */
-    AtomicLong progress() {
+    public AtomicLong progress() {
         return progress;
     }
 
@@ -49,7 +49,7 @@ final class Steps implements AutoCloseable {
      * @param total the expected final value of {@link #progress}
      * @return the duration in seconds
      */
-    double run(String name, long total, Step step) throws StepFailed {
+    public double run(String name, long total, Step step) throws StepFailed {
         progress.set(0);
         log(name);
         long startedNs = System.nanoTime();

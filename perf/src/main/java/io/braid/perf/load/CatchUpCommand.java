@@ -1,5 +1,6 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Backlog;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadSession;

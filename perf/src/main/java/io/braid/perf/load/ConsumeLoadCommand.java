@@ -1,5 +1,6 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Backlog;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadSession;
 import io.braid.perf.measure.LoadTopics;

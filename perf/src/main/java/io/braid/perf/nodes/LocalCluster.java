@@ -80,6 +80,11 @@ public class LocalCluster implements NodeCluster {
         return "127.0.0.1:" + ports.of(node, Ports.CONTROLLER);
     }
 
+    /** Returns the {@code host:port} of a node's admin listener. */
+    public String admin(int node) {
+        return "127.0.0.1:" + ports.of(node, Ports.ADMIN);
+    }
+
     @Override
     public void start() throws IOException, InterruptedException {
         start(size());

@@ -1,17 +1,10 @@
-package io.braid.perf.load;
+package io.braid.perf.measure;
 
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.LoadProducer;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.ProducerSettings;
-import io.braid.perf.measure.ProgressLines;
-import io.braid.perf.measure.SendFailures;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Writes the records that a consumer workload reads. Stateless; blocks. */
-final class Backlog {
+public final class Backlog {
     private Backlog() {}
 
     /**
@@ -20,7 +13,7 @@ final class Backlog {
      * @param size the value size in bytes
      * @param progress reports the number of records sent
      */
-    static void fill(
+    public static void fill(
             ProducerSettings settings,
             LoadTopics topics,
             int size,

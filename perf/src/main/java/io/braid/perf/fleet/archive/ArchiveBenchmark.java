@@ -1,0 +1,104 @@
+package io.braid.perf.fleet.archive;
+
+import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.nodes.BraidNodes;
+import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.TimeLimit.StepFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import picocli.CommandLine.Option;
+
+/** The options and the error handling that the archive benchmarks share. */
+abstract class ArchiveBenchmark extends PerfCommand {
+    static final double GB = 1e9;
+    static final double MB = 1e6;
+    static final int LARGE_BATCH_BYTES = 128 << 10;
+    static final String UPLOAD_INTERVAL = "remote.storage.upload.interval.ms";
+    static final String DELAY = "remote.storage.testing.delay.ms";
+
+    /** The topic configuration that deletes local copies as soon as they are archived. */
+    static final Map<String, String> ARCHIVE_ONLY = Map.of("remote.storage.enable", "true", "local.retention.ms", "1");
+
+    @FunctionalInterface
+    interface Measurement {
+        void run(ArchiveNodes nodes) throws Exception;
+    }
+
+    @Option(
+            names = "--heap",
+            paramLabel = "SIZE",
+            defaultValue = "1g",
+            description = "Heap size per node (default: ${DEFAULT-VALUE}).")
+    private String heap;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "Configuration of every node; repeatable. remote.storage.url selects another store, which is not cleaned up.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            defaultValue = "${sys:java.io.tmpdir}",
+            description = "Parent of the temporary directory for the nodes and the store (default: ${DEFAULT-VALUE}).")
+    private Path data;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "SECONDS",
+            defaultValue = "120",
+            description = "Fail if a step makes no progress for this long (default: ${DEFAULT-VALUE}).")
+    private int limitSeconds;
+
+    /** Validates the options, runs the benchmark and adds its results. */
+    abstract void measure(ResultLine line) throws Exception;
+
+    @Override
+    public final Integer call() throws Exception {
+        requirePositive("--limit", limitSeconds);
+        require(Files.isDirectory(data), "--data " + data + " is not a directory");
+        ResultLine line =
+                new ResultLine("archive-" + spec.name()).put("broker", "braid").put("heap", heap);
+        try {
+            measure(line);
+        } catch (StepFailed e) {
+            print(line.put("good", false).put("stopped", e.step() + ": " + e.getMessage()));
+            return 1;
+        }
+        print(line.put("good", true));
+        return 0;
+    }
+
+    final void requirePositive(String option, Number value) {
+        require(value.doubleValue() > 0, option + " must be positive, but is " + value);
+    }
+
+    /** Rejects a run that would fill the disk. */
+    final void requireSpace(double bytes) throws IOException {
+        long free = Files.getFileStore(data).getUsableSpace();
+        require(
+                bytes < (double) free,
+                "the run needs %.0f GB, but %s has %.0f GB free; reduce its size or set --data"
+                        .formatted(bytes / GB, data, free / GB));
+    }
+
+    /** Runs a measurement on new nodes, which it must start. Only a failed run leaves files: the nodes' logs. */
+    final void onNodes(int count, Measurement measurement) throws Exception {
+        Path directory = Files.createTempDirectory(data.toAbsolutePath(), "braid-archive-");
+        var setup = new BraidNodes.Setup(BraidNodes.command(), directory, count, heap, Map.of());
+        try (ArchiveNodes nodes = new ArchiveNodes(setup, settings, Duration.ofSeconds(limitSeconds), err())) {
+            measurement.run(nodes);
+        } catch (Exception e) {
+            log("failed; the node logs are in " + directory);
+            throw e;
+        }
+        Directories.remove(directory);
+    }
+}

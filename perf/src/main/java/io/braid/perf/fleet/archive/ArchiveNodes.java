@@ -1,0 +1,201 @@
+package io.braid.perf.fleet.archive;
+
+import io.braid.perf.fleet.Fleet;
+import io.braid.perf.fleet.Steps;
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.PageCache;
+import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.BraidNodes;
+import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.DiskUse;
+import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Ports;
+import io.braid.perf.nodes.TimeLimit.StepFailed;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * The nodes, the directory store and the clients of one benchmark. Node 1 is the only controller, and the node that is
+ * measured. Used by one thread at a time; blocks.
+ */
+final class ArchiveNodes implements AutoCloseable {
+    private static final String URL = "remote.storage.url";
+    private static final int PARTITIONS_PER_TOPIC = 10_000;
+    static final long POLL_MS = 200;
+    private static final long QUIET_MS = 2_000;
+    private static final double QUIET_CORES = 0.1;
+
+    /** Compression is off, because the fleet's values repeat and would shrink to almost nothing. */
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "remote.storage.compression", "none",
+            "log.retention.check.interval.ms", "1000",
+            "backup.interval.ms", "-1");
+
+    private final LocalCluster cluster;
+    private final String voters;
+    private final Path store;
+    private final Map<String, String> overrides;
+    private final Duration limit;
+    private final Steps steps;
+    private final List<Fleet> fleets = new ArrayList<>();
+    private final Thread onExit = new Thread(this::destroy);
+
+    /** @param overrides the user's node configuration, which takes precedence over a benchmark's */
+    ArchiveNodes(BraidNodes.Setup setup, Map<String, String> overrides, Duration limit, PrintWriter err)
+            throws IOException {
+        this.overrides = overrides;
+        this.limit = limit;
+        Ports ports = Ports.free(setup.nodes());
+        cluster = BraidNodes.cluster(setup, ports, node -> "127.0.0.1", node -> "127.0.0.1", node -> "");
+        voters = BraidNodes.voters(ports, List.of(1));
+        store = Files.createDirectory(setup.directory().resolve("store"));
+        steps = new Steps(
+                err, "archive", limit, () -> !cluster.unexpectedExits().isEmpty());
+        Runtime.getRuntime().addShutdownHook(onExit);
+    }
+
+    LocalCluster cluster() {
+        return cluster;
+    }
+
+    Steps steps() {
+        return steps;
+    }
+
+    Brokers brokers() {
+        return Brokers.at("127.0.0.1:" + cluster.address(1).getPort());
+    }
+
+    /** Starts or restarts a node, and returns the seconds until it was ready. */
+    double start(int node, boolean withStore, Map<String, String> settings) throws StepFailed {
+        Map<String, String> all = new HashMap<>(DEFAULTS);
+        all.put("process.roles", node == 1 ? "broker,controller" : "broker");
+        all.put("controller.quorum.voters", voters);
+        all.put(URL, store.toUri().toString());
+        all.putAll(settings);
+        all.putAll(overrides);
+        all.keySet().removeIf(key -> !withStore && key.contains("remote.storage."));
+        List<String> arguments = new ArrayList<>();
+        all.forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
+        return steps.run("starting node " + node + (withStore ? " with" : " without") + " a store", 0, () -> {
+            cluster.stop(node);
+            cluster.launch(node, arguments);
+            if (!cluster.awaitReady(node, limit)) {
+                throw new IOException("the node did not become ready");
+            }
+        });
+    }
+
+    /** Creates topics with a replica on every node, and returns their client. */
+    Fleet fleet(String prefix, int partitions, int recordBytes, Map<String, String> configs) throws StepFailed {
+        LoadTopics topics =
+                new LoadTopics(prefix, partitions, Math.min(partitions, PARTITIONS_PER_TOPIC), cluster.size());
+        Fleet fleet = new Fleet(brokers(), topics, recordBytes, limit, steps);
+        fleets.add(fleet);
+        try (Admin admin = Admin.create(brokers().forKafka())) {
+            fleet.create(admin, configs);
+        }
+        return fleet;
+    }
+
+    void configure(Fleet fleet, Map<String, String> configs) throws ExecutionException, InterruptedException {
+        List<AlterConfigOp> changes = new ArrayList<>();
+        configs.forEach(
+                (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+        try (Admin admin = Admin.create(brokers().forKafka())) {
+            for (int number = 0; number < fleet.topics().topics(); number++) {
+                var topic = new ConfigResource(
+                        ConfigResource.Type.TOPIC, fleet.topics().topic(number));
+                admin.incrementalAlterConfigs(Map.of(topic, changes)).all().get();
+            }
+        }
+    }
+
+    NodeMetrics metrics() throws IOException {
+        return NodeMetrics.scrape(cluster.admin(1));
+    }
+
+    long localBytes() throws IOException, InterruptedException {
+        return DiskUse.bytes(cluster.data(1));
+    }
+
+    /** Waits until a decreasing value is at most {@code goal}, and returns the seconds waited. */
+    double await(String step, Callable<Long> value, long goal) throws StepFailed {
+        return steps.run(step, goal, () -> {
+            for (long least = value.call(); least > goal; least = Math.min(least, value.call())) {
+                steps.progress().set(least);
+                Thread.sleep(POLL_MS);
+            }
+        });
+    }
+
+    /** Waits until all records are in the store, and returns the seconds waited. */
+    double awaitUploads() throws StepFailed {
+        return steps.run("waiting for uploads", 0, () -> {
+            NodeMetrics now;
+            do {
+                Thread.sleep(NodeMetrics.MAX_AGE_MS);
+                now = metrics();
+                steps.progress().set(now.pendingBytes());
+            } while (now.pendingBytes() > 0 || now.storedBytes() == 0);
+        });
+    }
+
+    /** Waits until the nodes use little CPU and no longer free disk space. */
+    void awaitQuiet() throws StepFailed {
+        steps.run("waiting for background work", 0, () -> {
+            UsageWindow.Usage usage;
+            do {
+                steps.progress().set(localBytes());
+                UsageWindow window = UsageWindow.start(cluster.pids());
+                Thread.sleep(QUIET_MS);
+                usage = window.stop();
+            } while (usage.brokerCpuSeconds() > QUIET_CORES * usage.seconds()
+                    || localBytes() < steps.progress().get());
+        });
+    }
+
+    /** Evicts the files of node 1 and of the store from the page cache. */
+    void evict() throws StepFailed {
+        steps.run("evicting files from the page cache", 0, () -> {
+            PageCache.evict(cluster.data(1));
+            PageCache.evict(store);
+        });
+    }
+
+    /** Kills the nodes, and deletes their data and the store. */
+    private synchronized void destroy() {
+        cluster.close();
+        try {
+            for (int node = 1; node <= cluster.size(); node++) {
+                Directories.remove(cluster.data(node));
+            }
+            Directories.remove(store);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        steps.close();
+        destroy();
+        fleets.forEach(Fleet::close);
+        Runtime.getRuntime().removeShutdownHook(onExit);
+    }
+}

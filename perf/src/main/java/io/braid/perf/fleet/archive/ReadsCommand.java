@@ -1,0 +1,184 @@
+package io.braid.perf.fleet.archive;
+
+import io.braid.perf.fleet.Fleet;
+import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.TimeLimit.StepFailed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code braid perf archive reads}. */
+@Command(
+        name = "reads",
+        description = "Compare reads from a slow store with reads from disk, and measure their effect on a producer.")
+final class ReadsCommand extends ArchiveBenchmark {
+    private static final int RECORD_BYTES = 1024;
+    private static final int LIVE_PARTITIONS = 64;
+    private static final int WARM_UP_RATE = 20_000;
+    private static final int COLD_ROUNDS = 4;
+    private static final int PROBES = 16;
+    private static final long READ_AHEAD_MS = 200;
+
+    @Option(
+            names = "--gb",
+            defaultValue = "2",
+            description = "Size of the busy partition, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+    private double gb;
+
+    @Option(
+            names = "--partitions",
+            defaultValue = "20000",
+            description = "Number of cold partitions (default: ${DEFAULT-VALUE}).")
+    private int partitions;
+
+    @Option(
+            names = "--delay-ms",
+            defaultValue = "30",
+            description = "Delay of every request to the store (default: ${DEFAULT-VALUE}).")
+    private int delayMs;
+
+    @Option(
+            names = "--rate",
+            defaultValue = "1000",
+            description = "Records per second of the producer (default: ${DEFAULT-VALUE}).")
+    private int rate;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "8",
+            description =
+                    "Duration of the producer's warm-up, and of its measurement alone (default: ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    private ArchiveNodes nodes;
+    private Fleet busy;
+    private Fleet cold;
+    private Fleet live;
+
+    @Override
+    void measure(ResultLine line) throws Exception {
+        requirePositive("--gb", gb);
+        requirePositive("--partitions", partitions);
+        requirePositive("--rate", rate);
+        requirePositive("--seconds", seconds);
+        require(delayMs >= 0, "--delay-ms must not be negative, but is " + delayMs);
+        requireSpace(3 * gb * GB);
+        line.put("delayMs", delayMs).put("rate", rate);
+        onNodes(1, created -> {
+            nodes = created;
+            fill();
+            // The restart restores the default upload interval. The cache is too small to serve a repeated read.
+            long cacheBytes = Math.max(1 << 20, Math.min(1 << 30, busy.bytes() / 2));
+            nodes.start(
+                    1,
+                    true,
+                    Map.of(DELAY, Integer.toString(delayMs), "remote.storage.cache.bytes", Long.toString(cacheBytes)));
+            line.put("bytes", busy.bytes()).put("cacheBytes", cacheBytes);
+            compare(line);
+            readFirstRecords(line);
+        });
+    }
+
+    private void fill() throws StepFailed {
+        nodes.start(1, true, Map.of(UPLOAD_INTERVAL, "1000"));
+        live = nodes.fleet("live", LIVE_PARTITIONS, RECORD_BYTES, Map.of());
+        cold = nodes.fleet("cold", partitions, RECORD_BYTES, ARCHIVE_ONLY);
+        busy = nodes.fleet("busy", 1, LARGE_BATCH_BYTES, Map.of());
+        for (int round = 0; round < COLD_ROUNDS; round++) {
+            cold.fill((double) partitions * RECORD_BYTES);
+            nodes.awaitUploads(); // Puts each record of a partition into another object.
+        }
+        busy.fill(gb * GB);
+        nodes.awaitUploads();
+    }
+
+    private void compare(ResultLine line) throws Exception {
+        produce("warming up the producer", WARM_UP_RATE);
+        double localMbPerS = catchUp("local", new LatencyRecorder(), line);
+        long before = nodes.localBytes();
+        nodes.configure(busy, ARCHIVE_ONLY);
+        nodes.await("waiting for local retention", nodes::localBytes, before - busy.bytes() / 2);
+        nodes.awaitQuiet();
+        double aloneP99Ms = produce("producing alone", rate).percentileMs(99);
+        LatencyRecorder beside = new LatencyRecorder();
+        double archiveMbPerS = catchUp("archive", beside, line);
+        line.put("aloneP99Ms", aloneP99Ms)
+                .put("speedOfLocal", archiveMbPerS / localMbPerS)
+                .put("p99OfAlone", beside.percentileMs(99) / aloneP99Ms);
+        busy.drainRetriesInto(line);
+    }
+
+    private LatencyRecorder produce(String step, int perSecond) throws StepFailed {
+        LatencyRecorder latencies = new LatencyRecorder();
+        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        nodes.steps()
+                .run(
+                        step,
+                        (long) perSecond * seconds,
+                        () -> live.writeUntil(perSecond, () -> System.nanoTime() - endNs >= 0, latencies));
+        return latencies;
+    }
+
+    /** Reads the busy partition once to warm up and once from a cold page cache, and returns the MB/s of the latter. */
+    private double catchUp(String source, LatencyRecorder latencies, ResultLine line) throws Exception {
+        readWhileProducing("warming up " + source + " reads", new LatencyRecorder());
+        nodes.evict();
+        NodeMetrics before = nodes.metrics();
+        UsageWindow window = UsageWindow.start(nodes.cluster().pids());
+        double mbPerS = busy.bytes() / MB / readWhileProducing("measuring " + source + " reads", latencies);
+        UsageWindow.Usage usage = window.stop();
+        NodeMetrics after = nodes.metrics();
+        line.put(source + "MbPerS", mbPerS)
+                .put(source + "CpuSecondsPerGb", usage.brokerCpuSeconds() * GB / busy.bytes())
+                .put(source + "Gets", after.gets() - before.gets())
+                .put(source + "DownloadedBytes", after.downloadedBytes() - before.downloadedBytes())
+                .put(source + "P99Ms", latencies.percentileMs(99));
+        return mbPerS;
+    }
+
+    private double readWhileProducing(String step, LatencyRecorder latencies) throws StepFailed {
+        return nodes.steps().run(step, 0, () -> {
+            FutureTask<Void> read = new FutureTask<>(() -> {
+                busy.verify();
+                return null;
+            });
+            new Thread(read, "catch-up").start();
+            try {
+                live.writeUntil(rate, read::isDone, latencies);
+                read.get();
+            } finally {
+                read.cancel(true);
+            }
+        });
+    }
+
+    /** Counts all requests that the first fetch of a partition causes, including read-ahead. */
+    private void readFirstRecords(ResultLine line) throws StepFailed {
+        List<Long> gets = new ArrayList<>();
+        LatencyRecorder latencies = new LatencyRecorder();
+        nodes.steps().run("reading cold partitions", PROBES, () -> {
+            for (int partition :
+                    new SplittableRandom(1).ints(PROBES, 0, partitions).toArray()) {
+                long before = nodes.metrics().gets();
+                long startedNs = System.nanoTime();
+                cold.verifyFirst(partition);
+                long tookNs = System.nanoTime() - startedNs;
+                Thread.sleep(READ_AHEAD_MS + 2L * delayMs);
+                long requests = nodes.metrics().gets() - before;
+                if (requests > 0) { // Otherwise an earlier probe had cached the record.
+                    gets.add(requests);
+                    latencies.record(tookNs);
+                }
+                nodes.steps().progress().incrementAndGet();
+            }
+        });
+        line.put("firstRecordGets", gets).put("firstRecordP50Ms", latencies.percentileMs(50));
+    }
+}

@@ -1,0 +1,121 @@
+package io.braid.perf.fleet.archive;
+
+import io.braid.perf.fleet.Fleet;
+import io.braid.perf.measure.LiveDirectory;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.DiskUse;
+import io.braid.perf.nodes.TimeLimit.StepFailed;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.ElectionType;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code braid perf archive replace}. Node 1 holds the data, and node 2 joins twice with an empty disk: before and after
+ * the cluster gets a store. The data is therefore written only once.
+ */
+@Command(name = "replace", description = "Time the replacement of a broker with and without a store.")
+final class ReplaceCommand extends ArchiveBenchmark {
+    private static final int REPLACED = 2;
+    private static final int PROBES = 20;
+
+    @Option(
+            names = "--gb",
+            defaultValue = "20",
+            description = "Data of the broker, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+    private double gb;
+
+    @Option(
+            names = "--tail-gb",
+            defaultValue = "0.2",
+            description = "Additional data that is not yet archived (default: ${DEFAULT-VALUE}).")
+    private double tailGb;
+
+    @Option(
+            names = "--partitions",
+            defaultValue = "240",
+            description = "Number of partitions (default: ${DEFAULT-VALUE}).")
+    private int partitions;
+
+    @Option(
+            names = "--delay-ms",
+            defaultValue = "30",
+            description = "Delay of the new broker's requests to the store (default: ${DEFAULT-VALUE}).")
+    private int delayMs;
+
+    @Override
+    void measure(ResultLine line) throws Exception {
+        requirePositive("--gb", gb);
+        requirePositive("--tail-gb", tailGb);
+        requirePositive("--partitions", partitions);
+        require(delayMs >= 0, "--delay-ms must not be negative, but is " + delayMs);
+        requireSpace(2.5 * (gb + tailGb) * GB);
+        onNodes(2, nodes -> {
+            nodes.start(1, false, Map.of());
+            nodes.start(REPLACED, false, Map.of());
+            Fleet fleet = nodes.fleet("events", partitions, LARGE_BATCH_BYTES, Map.of());
+            remove(nodes);
+            fleet.fill(gb * GB);
+            line.put("partitions", partitions).put("bytes", fleet.bytes()).put("delayMs", delayMs);
+            double localSeconds = replace(nodes, false, line);
+            remove(nodes);
+            archive(nodes, fleet);
+            line.put("tailBytes", nodes.metrics().pendingBytes());
+            line.put("timeOfLocal", replace(nodes, true, line) / localSeconds);
+            verify(nodes, fleet);
+        });
+    }
+
+    private static void remove(ArchiveNodes nodes) throws StepFailed {
+        nodes.steps().run("stopping node " + REPLACED + " and deleting its data", 0, () -> {
+            nodes.cluster().stop(REPLACED);
+            Directories.remove(nodes.cluster().data(REPLACED));
+        });
+    }
+
+    private void archive(ArchiveNodes nodes, Fleet fleet) throws Exception {
+        nodes.start(1, true, Map.of(UPLOAD_INTERVAL, "1000"));
+        nodes.configure(fleet, ARCHIVE_ONLY);
+        nodes.awaitUploads();
+        nodes.awaitQuiet();
+        nodes.start(1, true, Map.of()); // With the default upload interval, the tail stays local.
+        fleet.fill(tailGb * GB);
+        nodes.awaitQuiet();
+    }
+
+    /** Returns the seconds from the start of the empty node's process until all shards are in sync. */
+    private double replace(ArchiveNodes nodes, boolean withStore, ResultLine line) throws Exception {
+        nodes.evict();
+        line.put("shards", nodes.metrics().underReplicatedShards());
+        Path data = nodes.cluster().data(REPLACED);
+        double startSeconds = nodes.start(REPLACED, withStore, Map.of(DELAY, Integer.toString(delayMs)));
+        double seconds = startSeconds
+                + nodes.steps().run("copying bytes", nodes.localBytes(), () -> {
+                    while (nodes.metrics().underReplicatedShards() > 0) {
+                        nodes.steps().progress().set(LiveDirectory.bytes(data));
+                        Thread.sleep(ArchiveNodes.POLL_MS);
+                    }
+                });
+        log("in sync after %.1f s".formatted(seconds));
+        String mode = withStore ? "archive" : "local";
+        line.put(mode + "Seconds", seconds)
+                .put(mode + "StartSeconds", startSeconds)
+                .put(mode + "DiskBytes", DiskUse.bytes(data));
+        return seconds;
+    }
+
+    /** Returns the new broker's shards to it, and reads the oldest records of some partitions. */
+    private void verify(ArchiveNodes nodes, Fleet fleet) throws StepFailed {
+        nodes.steps().run("reading from the new broker", 0, () -> {
+            try (Admin admin = Admin.create(nodes.brokers().forKafka())) {
+                admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+            }
+            for (int partition = 0; partition < Math.min(PROBES, partitions); partition++) {
+                fleet.verifyFirst(partition);
+            }
+        });
+    }
+}

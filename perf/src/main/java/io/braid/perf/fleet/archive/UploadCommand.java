@@ -1,0 +1,117 @@
+package io.braid.perf.fleet.archive;
+
+import io.braid.perf.fleet.Fleet;
+import io.braid.perf.measure.Backlog;
+import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.ProducerSettings;
+import io.braid.perf.measure.ProgressLines;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.TimeLimit.StepFailed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code braid perf archive upload}. */
+@Command(name = "upload", description = "Compare the broker's CPU time per GB written with and without a store.")
+final class UploadCommand extends ArchiveBenchmark {
+    private static final int LARGE_PARTITIONS = 16;
+    private static final int LARGE_RECORD_BYTES = 1024;
+    private static final int SMALL_RECORD_BYTES = 100;
+
+    /** Writes a number of bytes, and returns that number after rounding. */
+    @FunctionalInterface
+    private interface Writes {
+        long run(double bytes) throws StepFailed;
+    }
+
+    @Option(
+            names = "--gb",
+            defaultValue = "3",
+            description = "Data in 128 KiB batches of 1 KiB records, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+    private double gb;
+
+    @Option(
+            names = "--small-gb",
+            defaultValue = "0.3",
+            description = "Data in batches of one 100-byte record (default: ${DEFAULT-VALUE}).")
+    private double smallGb;
+
+    @Option(
+            names = "--partitions",
+            defaultValue = "100000",
+            description = "Number of partitions for the small batches (default: ${DEFAULT-VALUE}).")
+    private int partitions;
+
+    @Override
+    void measure(ResultLine line) throws Exception {
+        requirePositive("--gb", gb);
+        requirePositive("--small-gb", smallGb);
+        requirePositive("--partitions", partitions);
+        requireSpace(4 * (gb + 2 * smallGb) * GB);
+        List<Double> large = new ArrayList<>();
+        List<Double> small = new ArrayList<>();
+        for (boolean withStore : List.of(false, true)) {
+            onNodes(1, nodes -> {
+                nodes.start(1, withStore, Map.of(UPLOAD_INTERVAL, "5000"));
+                large.add(cpuSecondsPerGb(nodes, withStore, largeBatches(nodes), gb * GB));
+                small.add(cpuSecondsPerGb(nodes, withStore, smallBatches(nodes), smallGb * GB));
+            });
+        }
+        put(line.put("gb", gb), "large", large.get(0), large.get(1));
+        put(line.put("smallGb", smallGb).put("partitions", partitions), "small", small.get(0), small.get(1));
+    }
+
+    private static void put(ResultLine line, String batches, double local, double archive) {
+        line.put(batches + "LocalCpuSecondsPerGb", local)
+                .put(batches + "ArchiveCpuSecondsPerGb", archive)
+                .put(batches + "AddedPercent", 100 * (archive / local - 1));
+    }
+
+    private Writes largeBatches(ArchiveNodes nodes) throws StepFailed {
+        LoadTopics topics = nodes.fleet("large", LARGE_PARTITIONS, LARGE_RECORD_BYTES, Map.of())
+                .topics();
+        return bytes -> {
+            long records = (long) Math.ceil(bytes / LARGE_RECORD_BYTES);
+            Backlog.fill(
+                    ProducerSettings.of(nodes.brokers()),
+                    topics,
+                    LARGE_RECORD_BYTES,
+                    records,
+                    sent -> new ProgressLines(err(), "archive: writing records,", () -> "%,d of %,d"
+                            .formatted(sent.getAsLong(), records)));
+            return records * LARGE_RECORD_BYTES;
+        };
+    }
+
+    private Writes smallBatches(ArchiveNodes nodes) throws StepFailed {
+        Fleet fleet = nodes.fleet("small", partitions, SMALL_RECORD_BYTES, Map.of());
+        return bytes -> {
+            long before = fleet.bytes();
+            fleet.fill(bytes);
+            return fleet.bytes() - before;
+        };
+    }
+
+    /** Warms up with half of the size. The measurement includes the background work that follows the writes. */
+    private double cpuSecondsPerGb(ArchiveNodes nodes, boolean withStore, Writes writes, double bytes)
+            throws StepFailed {
+        writes.run(bytes / 2);
+        settle(nodes, withStore);
+        UsageWindow window = UsageWindow.start(nodes.cluster().pids());
+        long written = writes.run(bytes);
+        settle(nodes, withStore);
+        double result = window.stop().brokerCpuSeconds() * GB / written;
+        log("%.2f CPU seconds per GB".formatted(result));
+        return result;
+    }
+
+    private static void settle(ArchiveNodes nodes, boolean withStore) throws StepFailed {
+        if (withStore) {
+            nodes.awaitUploads();
+        }
+        nodes.awaitQuiet();
+    }
+}
