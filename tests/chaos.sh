@@ -16,7 +16,9 @@ trap 'rm -rf "$work"' EXIT
 
 for client in ${CLIENTS:-kafka braid}; do
   part=$(awk -v m="$minutes" -v c="$client" 'BEGIN { printf "%.2f", c == "kafka" ? m * 0.6 : m * 0.3 }')
-  if ! "$braid" chaos --minutes "$part" --seed "$seed" --client "$client" --data "$work/$client"; then
+  options=(--client "$client")
+  [ "$client" = kafka ] || options+=(--no-store) # Replicas merge their own segments only without an object store.
+  if ! "$braid" chaos --minutes "$part" --seed "$seed" "${options[@]}" --data "$work/$client"; then
     rm -rf braid-chaos-failed
     mkdir braid-chaos-failed
     cp "$work/$client/history.jsonl" "$work/$client"/*.log braid-chaos-failed/ 2>/dev/null || true

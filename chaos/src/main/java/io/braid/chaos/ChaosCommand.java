@@ -124,6 +124,9 @@ public final class ChaosCommand implements Callable<Integer> {
                             + " appends.")
     private boolean noMix;
 
+    @Option(names = "--no-store", description = "Runs the feature mix without an object store.")
+    private boolean noStore;
+
     @Option(
             names = "--gateways",
             description = "Connects each client to one gateway, which forwards requests to the leaders.")
@@ -174,7 +177,7 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         return switch (scenarios.scenario) {
             case ScenarioOptions.ROLLING -> rolling(plan, out);
-            case ScenarioOptions.GROW -> grow(plan, out);
+            case ScenarioOptions.GROW, ScenarioOptions.DISASTER -> scenario(plan, out);
             default -> run(plan, out);
         };
     }
@@ -227,9 +230,10 @@ public final class ChaosCommand implements Callable<Integer> {
         return good ? 0 : 1;
     }
 
-    private int grow(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
+    private int scenario(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
         PrintWriter progress = progress(out);
-        Scenarios.Outcome outcome = new Scenarios(plan, scenarios, line -> printLine(progress, line)).grow();
+        Scenarios runs = new Scenarios(plan, scenarios, line -> printLine(progress, line));
+        Scenarios.Outcome outcome = scenarios.scenario.equals(ScenarioOptions.GROW) ? runs.grow() : runs.disaster();
         print(outcome, out);
         keep(plan, outcome.history(), outcome.passed(), progress);
         return outcome.passed() ? 0 : 1;
@@ -293,7 +297,8 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         if (!ScenarioOptions.ALL.contains(scenarios.scenario)) {
             throw new ParameterException(
-                    spec.commandLine(), "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling or grow");
+                    spec.commandLine(),
+                    "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling, grow or disaster");
         }
         if (scenarios.plans != null) {
             chosenPlans();
@@ -323,6 +328,23 @@ public final class ChaosCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--gateways cannot be combined with --kafka-home, --plans or --scenario");
         }
+        boolean disaster = scenarios.scenario.equals(ScenarioOptions.DISASTER);
+        if (disaster
+                && (noStore
+                        || noTransactions
+                        || planted != PlantedBug.NONE
+                        || scenarios.kafkaHome.isPresent()
+                        || scenarios.plans != null
+                        || scenarios.bootstrap != null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--scenario disaster cannot be combined with --no-store, --no-transactions, --plant, --kafka-home,"
+                            + " --plans or --bootstrap");
+        }
+        if (scenarios.restoreNodes < 1 || scenarios.restoreNodes > 9) {
+            throw new ParameterException(
+                    spec.commandLine(), "--restore-nodes must be 1 to 9, but is " + scenarios.restoreNodes);
+        }
         return new RunPlan(
                 seed == null ? System.currentTimeMillis() % 1_000_000 : seed,
                 (long) (minutes * 60_000),
@@ -339,6 +361,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 !noTransactions && planted == PlantedBug.NONE,
                 gateways || planted == PlantedBug.SENT_TWICE,
                 (!noMix || planted == PlantedBug.PLAIN_QUEUES) && mixApplies(planted),
+                disaster || (!noStore && !noMix && planted == PlantedBug.NONE && mixApplies(planted)),
                 settings);
     }
 

@@ -4,6 +4,7 @@ import io.braid.chaos.clock.NodeClocks;
 import io.braid.chaos.cluster.BraidMachines;
 import io.braid.chaos.cluster.ClusterAdmin;
 import io.braid.chaos.cluster.ShardMoves;
+import io.braid.chaos.cluster.SharedStore;
 import io.braid.chaos.fault.BraidFaults;
 import io.braid.chaos.fault.Fault;
 import io.braid.chaos.fault.FaultLog;
@@ -44,7 +45,7 @@ final class ChaosRun {
             "group.consumer.min.heartbeat.interval.ms", "1000",
             "group.consumer.heartbeat.interval.ms", "1000");
 
-    private static final Duration RECOVERY = Duration.ofMinutes(3);
+    static final Duration RECOVERY = Duration.ofMinutes(3);
     private static final int WRITERS = 3;
     private static final int RECORD_BYTES = 150;
     static final int SMALL_DISK_SPARE_MIB = 700;
@@ -108,9 +109,10 @@ final class ChaosRun {
         Optional<BraidMachines> braid =
                 Optional.of(cluster).filter(BraidMachines.class::isInstance).map(BraidMachines.class::cast);
         Optional<ShardMoves> moves = braid.map(each -> new ShardMoves(each, plan.replicas()));
-        Optional<BraidFaults> braidFaults = braid.map(each -> new BraidFaults(each, admin, moves.get(), clocks, done));
+        Optional<BraidFaults> braidFaults = braid.map(
+                each -> new BraidFaults(each, admin, moves.get(), clocks, new SharedStore(plan.directory()), done));
         Nemesis nemesis = new Nemesis(cluster, admin, braidFaults, done);
-        try (Load load = new Load(load(cluster), history);
+        try (Load load = new Load(load(plan, cluster), history);
                 TransactionalLoad transactions =
                         new TransactionalLoad(clients(cluster), RunPlan.TOPIC, history, plan.seed());
                 Mix mix = new Mix(clients(cluster), cluster.gateways(), history)) {
@@ -149,11 +151,14 @@ final class ChaosRun {
                 mix.readAll(RECOVERY);
             }
             recordUnexpectedExits(cluster, history);
+            if (plan.store()) {
+                log.accept("the store holds " + new SharedStore(plan.directory()).objects() + " objects");
+            }
         }
         return done.done();
     }
 
-    private void awaitRecovery(LocalCluster cluster, ClusterAdmin admin, HistoryFile history)
+    static void awaitRecovery(LocalCluster cluster, ClusterAdmin admin, HistoryFile history)
             throws InterruptedException {
         for (int node = 1; node <= cluster.size(); node++) {
             if (!cluster.awaitReady(node, RECOVERY)) {
@@ -191,7 +196,9 @@ final class ChaosRun {
             throws IOException, InterruptedException {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
         for (Fault fault : wantedFaults()) {
-            if ((moves.isEmpty() && !fault.isProcessFault()) || (fault == Fault.CLOCK && !clocks)) {
+            if ((moves.isEmpty() && !fault.isProcessFault())
+                    || (fault == Fault.CLOCK && !clocks)
+                    || (fault == Fault.STORE && !plan.store())) {
                 continue;
             }
             if (fault.isNetworkFault() && !BraidMachines.networkCanBeCut()) {
@@ -209,7 +216,7 @@ final class ChaosRun {
         return plan.gateways() ? cluster.gateways() : cluster.bootstrap();
     }
 
-    private LoadPlan load(LocalCluster cluster) {
+    static LoadPlan load(RunPlan plan, LocalCluster cluster) {
         return new LoadPlan(
                 plan.client(),
                 plan.gateways() ? Brokers.at(cluster.gateways()) : cluster.brokers(),
@@ -241,7 +248,7 @@ final class ChaosRun {
                 new KafkaNodes.Setup(home, directory, plan.nodes(), plan.heap(), KAFKA_GROUP_SETTINGS));
     }
 
-    private BraidMachines.Setup setup() {
+    private BraidMachines.Setup setup() throws IOException {
         boolean cuttable = BraidMachines.networkCanBeCut()
                 && (plan.plant() != PlantedBug.NONE || plan.faults().stream().anyMatch(Fault::isNetworkFault));
         boolean smallDisk = plan.plant() == PlantedBug.NONE && plan.faults().contains(Fault.DISK);
@@ -254,7 +261,8 @@ final class ChaosRun {
      * Returns a setup with few shards and small segments, so that even a short run puts many partitions in each shard,
      * rolls segments, writes checkpoints and evicts partitions.
      */
-    static BraidMachines.Setup setup(RunPlan plan, BraidMachines.Network cuttable, int smallDiskMib) {
+    static BraidMachines.Setup setup(RunPlan plan, BraidMachines.Network cuttable, int smallDiskMib)
+            throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("default.replication.factor", Integer.toString(plan.replicas()));
         settings.put("min.insync.replicas", Integer.toString(plan.minInSync()));
@@ -270,6 +278,9 @@ final class ChaosRun {
         settings.put("group.consumer.heartbeat.interval.ms", "1000");
         if (plan.mix()) {
             settings.putAll(Mix.NODE_SETTINGS);
+        }
+        if (plan.store()) {
+            settings.putAll(new SharedStore(plan.directory()).create());
         }
         settings.putAll(plan.settings());
         BraidMachines.Gateways gateways =

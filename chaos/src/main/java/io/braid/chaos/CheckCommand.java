@@ -2,7 +2,9 @@ package io.braid.chaos;
 
 import io.braid.chaos.check.CheckReport;
 import io.braid.chaos.check.Checker;
+import io.braid.chaos.check.Rollback;
 import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Op;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -44,7 +46,7 @@ final class CheckCommand implements Callable<Integer> {
 
     static CheckReport check(Path file) throws IOException {
         Checker checker = new Checker();
-        HistoryFile.read(file, checker);
+        HistoryFile.forEach(file, new Rollback(HistoryFile.events(file, Op.RESTORE), checker));
         return checker.finish();
     }
 }

@@ -89,7 +89,7 @@ final class PlanRuns {
         return run;
     }
 
-    private BraidMachines.Setup braid(Path directory, int nodes, int diskMib) {
+    private BraidMachines.Setup braid(Path directory, int nodes, int diskMib) throws IOException {
         BraidMachines.Setup usual = ChaosRun.setup(settings, BraidMachines.Network.ALL, diskMib);
         return new BraidMachines.Setup(
                 usual.command(),

@@ -20,6 +20,7 @@ import java.util.Set;
  * @param transactions whether the load includes transactions
  * @param gateways whether each client connects to one gateway at a time
  * @param mix whether the feature mix runs alongside the other load
+ * @param store whether the nodes archive their records in an object store
  * @param settings node configuration that overrides the defaults for short runs
  */
 record RunPlan(
@@ -38,6 +39,7 @@ record RunPlan(
         boolean transactions,
         boolean gateways,
         boolean mix,
+        boolean store,
         Map<String, String> settings) {
 
     static final String TOPIC = "chaos";
@@ -45,6 +47,28 @@ record RunPlan(
 
     Path history() {
         return directory.resolve(HISTORY);
+    }
+
+    /** Returns this plan for a cluster of another size in the same directory. */
+    RunPlan withNodes(int count) {
+        return new RunPlan(
+                seed,
+                lengthMs,
+                count,
+                faults,
+                plant,
+                client,
+                kafkaHome,
+                braid,
+                directory,
+                heap,
+                partitions,
+                rate,
+                transactions,
+                gateways,
+                mix,
+                store,
+                settings);
     }
 
     int replicas() {
@@ -77,6 +101,9 @@ record RunPlan(
         }
         if (!mix && plant == PlantedBug.NONE && kafkaHome.isEmpty()) {
             command.append(" --no-mix");
+        }
+        if (mix && !store && plant == PlantedBug.NONE) {
+            command.append(" --no-store");
         }
         kafkaHome.ifPresent(home -> command.append(" --kafka-home ").append(home));
         settings.forEach((key, value) ->

@@ -12,14 +12,16 @@ final class ScenarioOptions {
     static final String CHAOS = "chaos";
     static final String ROLLING = "rolling";
     static final String GROW = "grow";
-    static final List<String> ALL = List.of(CHAOS, ROLLING, GROW);
+    static final String DISASTER = "disaster";
+    static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER);
 
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
             defaultValue = CHAOS,
             description = "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;"
-                    + " grow: adds a fourth broker and balances shards onto it (default: ${DEFAULT-VALUE}).")
+                    + " grow: adds a fourth broker and balances shards onto it; disaster: destroys all nodes and"
+                    + " restores a backup (default: ${DEFAULT-VALUE}).")
     String scenario;
 
     @Option(
@@ -93,4 +95,11 @@ final class ScenarioOptions {
             defaultValue = "20000000",
             description = "grow: copy rate limit of the new broker, in bytes per second (default: ${DEFAULT-VALUE}).")
     long copyRate;
+
+    @Option(
+            names = "--restore-nodes",
+            paramLabel = "N",
+            defaultValue = "2",
+            description = "disaster: number of nodes in the restored cluster (default: ${DEFAULT-VALUE}).")
+    int restoreNodes;
 }

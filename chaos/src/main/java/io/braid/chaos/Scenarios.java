@@ -5,6 +5,7 @@ import io.braid.chaos.check.PhaseLatencies;
 import io.braid.chaos.cluster.BraidMachines;
 import io.braid.chaos.cluster.ExternalCluster;
 import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Op;
 import io.braid.perf.nodes.NodeCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,6 +71,19 @@ final class Scenarios {
         about.put("nodes", plan.nodes());
         boolean good = report.valid() && report.errors().isEmpty();
         return new Outcome(report, about, good, history);
+    }
+
+    /** Destroys a loaded cluster and restores it from a backup. */
+    Outcome disaster() throws IOException, InterruptedException {
+        String replay = plan.replay() + " --scenario disaster --restore-nodes " + options.restoreNodes;
+        try (HistoryFile history = new HistoryFile(plan.history())) {
+            history.note(Op.Note.Kind.RUN, "chaos", replay);
+            log.accept("replay: " + replay);
+            new DisasterRun(plan, history, log).run(options.restoreNodes);
+        }
+        CheckReport report = CheckCommand.check(plan.history());
+        return new Outcome(
+                report, Map.of("scenario", options.scenario, "replay", replay), report.valid(), plan.history());
     }
 
     /** Adds a fourth broker and balances shards onto it. */

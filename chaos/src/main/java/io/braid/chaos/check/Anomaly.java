@@ -67,7 +67,11 @@ public enum Anomaly {
     /** A queue delivered a record before the time in its delay header. */
     EARLY_DELIVERY,
     /** A record has several dead letters from one share group. */
-    DOUBLED_DEAD_LETTER;
+    DOUBLED_DEAD_LETTER,
+    /** A transaction of the destroyed cluster stayed open after a restore. */
+    OPEN_TRANSACTION,
+    /** A group's restored offset is beyond the end of the restored partition. */
+    OFFSET_AHEAD;
 
     /** Returns the name used in reports, such as {@code lost-write}. */
     public String text() {

@@ -29,6 +29,7 @@ public final class Checker implements OpVisitor {
 
     private final Anomalies anomalies = new Anomalies();
     private final TransactionHistory transactions = new TransactionHistory();
+    private final RestoreCheck restore = new RestoreCheck(anomalies);
     private final MixChecker mix = new MixChecker();
     private final Map<Integer, PartitionLog> logs = new TreeMap<>();
     private final Map<Integer, ProducerSends> producers = new TreeMap<>();
@@ -54,6 +55,7 @@ public final class Checker implements OpVisitor {
     @Override
     public void onSend(Op.Send send) {
         sends.merge(send.outcome(), 1L, Long::sum);
+        restore.onSend(send);
         pauses.sent(send.partition(), send.sentMs());
         ProducerSends producer = producer(send.value());
         int sequence = Value.sequence(send.value());
@@ -121,6 +123,7 @@ public final class Checker implements OpVisitor {
 
     @Override
     public void onTransaction(Op.Transaction transaction) {
+        restore.onTransaction(transaction);
         transactions.ended(transaction);
         if (transaction.outcome() == Outcome.INFO) {
             errors.merge("transaction: " + transaction.error(), 1L, Long::sum);
@@ -139,7 +142,11 @@ public final class Checker implements OpVisitor {
 
     @Override
     public void onEvent(Op.Event event) {
-        mix.add(event);
+        if (event.process().equals(Op.RESTORE)) {
+            restore.onEvent(event);
+        } else {
+            mix.add(event);
+        }
     }
 
     @Override
@@ -169,6 +176,7 @@ public final class Checker implements OpVisitor {
         starts.forEach(this::check);
         logs.forEach(this::checkOrder);
         producers.forEach(this::checkSends);
+        restore.finish();
         transactions.check(anomalies);
         Map<String, Long> mixCounts = mix.check(anomalies);
         Map<Integer, WritePauses.Pause> longest = pauses.longest();

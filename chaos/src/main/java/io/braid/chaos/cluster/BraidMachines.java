@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -223,6 +225,31 @@ public final class BraidMachines extends LocalCluster implements Machines {
         } else {
             stop(size());
             launch(size());
+        }
+    }
+
+    /** Takes a restore point and returns its id. Any thread may call this. */
+    public String backUp() throws IOException, InterruptedException {
+        Commands.Outcome outcome = braid(List.of("backup", "create", "--bootstrap", bootstrap()));
+        requireSuccess(outcome, "backup", "create");
+        Matcher point = Pattern.compile("point=(\\S+)").matcher(outcome.output());
+        if (!point.find()) {
+            throw new IOException("braid backup create named no restore point: " + outcome.output());
+        }
+        return point.group(1);
+    }
+
+    /** Restores a point into the empty directories of all nodes. */
+    public void restore(String point) throws IOException, InterruptedException {
+        String brokers =
+                IntStream.rangeClosed(1, size()).mapToObj(Integer::toString).collect(Collectors.joining(","));
+        for (int node = 1; node <= size(); node++) {
+            List<String> arguments = new ArrayList<>(
+                    List.of("restore", "--from", setup.settings().get(SharedStore.URL), "--point", point));
+            arguments.addAll(List.of("--cluster-id", "restored", "--brokers", brokers));
+            List<String> start = command(node);
+            arguments.addAll(start.subList(start.indexOf("start") + 1, start.size()));
+            requireSuccess(braid(arguments, COPY_TIMEOUT), "restore");
         }
     }
 

@@ -4,6 +4,7 @@ import io.braid.chaos.clock.NodeClocks;
 import io.braid.chaos.cluster.BraidMachines;
 import io.braid.chaos.cluster.ClusterAdmin;
 import io.braid.chaos.cluster.ShardMoves;
+import io.braid.chaos.cluster.SharedStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Injects the faults that require a Braid cluster: network, disk and clock faults, and shard moves. Used by one thread.
+ * Injects the faults that require a Braid cluster: network, disk, clock and store faults, and shard moves. Used by one
+ * thread.
  */
 public final class BraidFaults {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
@@ -20,15 +22,22 @@ public final class BraidFaults {
     private final ClusterAdmin admin;
     private final ShardMoves moves;
     private final Optional<NodeClocks> clocks;
+    private final SharedStore store;
     private final FaultLog log;
 
     /** Creates the injector. {@code clocks} is required if the schedule has clock jumps. */
     public BraidFaults(
-            BraidMachines cluster, ClusterAdmin admin, ShardMoves moves, Optional<NodeClocks> clocks, FaultLog log) {
+            BraidMachines cluster,
+            ClusterAdmin admin,
+            ShardMoves moves,
+            Optional<NodeClocks> clocks,
+            SharedStore store,
+            FaultLog log) {
         this.cluster = cluster;
         this.admin = admin;
         this.moves = moves;
         this.clocks = clocks;
+        this.store = store;
         this.log = log;
     }
 
@@ -52,6 +61,10 @@ public final class BraidFaults {
             }
             case WIPE -> wipe(step);
             case CLOCK -> shiftClock(step);
+            case STORE -> {
+                log.note(step, "disconnecting the object store");
+                store.disconnect();
+            }
             default -> throw new IllegalArgumentException(step.toString());
         }
         return 0;
@@ -66,6 +79,10 @@ public final class BraidFaults {
                     log.note("freeing the disk of node " + affectedNode);
                     cluster.emptyDisk();
                 }
+            }
+            case STORE -> {
+                log.note("reconnecting the object store");
+                store.reconnect();
             }
             default -> {}
         }

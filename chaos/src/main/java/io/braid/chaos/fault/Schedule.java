@@ -34,8 +34,11 @@ public record Schedule(List<Step> steps, long lengthMs) {
         List<Step> steps = bouts(seed, nodes, lengthMs, faults);
         if (faults.contains(Fault.CLOCK)) {
             steps.addAll(clockJumps(seed, nodes, lengthMs));
-            steps.sort(Comparator.comparingLong(Step::atMs));
         }
+        if (faults.contains(Fault.STORE)) {
+            steps.addAll(storeOutages(seed, nodes, lengthMs, steps));
+        }
+        steps.sort(Comparator.comparingLong(Step::atMs));
         return new Schedule(steps, lengthMs);
     }
 
@@ -49,9 +52,27 @@ public record Schedule(List<Step> steps, long lengthMs) {
         return steps;
     }
 
+    /** Avoids the exclusive faults, which wait for new replicas that need the store. */
+    private static List<Step> storeOutages(long seed, int nodes, long lengthMs, List<Step> others) {
+        Random random = new Random(new Random(seed).nextLong());
+        List<Step> steps = new ArrayList<>();
+        for (long atMs = 2L * FIRST_MS; atMs < lengthMs; ) {
+            Step outage = step(random, Fault.STORE, nodes, atMs);
+            if (outage.endMs() <= lengthMs
+                    && others.stream()
+                            .noneMatch(other -> other.fault().isExclusive()
+                                    && other.atMs() <= outage.endMs()
+                                    && other.endMs() >= outage.atMs())) {
+                steps.add(outage);
+            }
+            atMs = outage.endMs() + MAX_GAP_MS + random.nextInt(2 * MAX_GAP_MS);
+        }
+        return steps;
+    }
+
     private static List<Step> bouts(long seed, int nodes, long lengthMs, Set<Fault> faults) {
         List<Fault> chosen = faults.stream()
-                .filter(f -> f != Fault.CLOCK)
+                .filter(f -> !f.isConcurrent())
                 .filter(f -> nodes > 1 || !f.isNetworkFault())
                 .sorted()
                 .collect(Collectors.toList());

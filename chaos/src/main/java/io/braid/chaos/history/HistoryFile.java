@@ -7,6 +7,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Writes a history to a file. Thread-safe; lines appear in call order. */
 public final class HistoryFile implements AutoCloseable {
@@ -52,10 +55,27 @@ public final class HistoryFile implements AutoCloseable {
 
     /** Passes every operation in a file to the visitor. */
     public static void read(Path file, OpVisitor visitor) throws IOException {
+        forEach(file, op -> op.to(visitor));
+    }
+
+    /** Returns the events of one process. Parses only the lines that mention it. */
+    public static List<Op.Event> events(Path file, String process) throws IOException {
+        try (Stream<String> lines = Files.lines(file)) {
+            return lines.filter(line -> line.contains(process))
+                    .map(HistoryFormat::parse)
+                    .filter(op ->
+                            op instanceof Op.Event event && event.process().equals(process))
+                    .map(Op.Event.class::cast)
+                    .toList();
+        }
+    }
+
+    /** Passes every operation in a file to the action. */
+    public static void forEach(Path file, Consumer<Op> action) throws IOException {
         try (BufferedReader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
             String line;
             while ((line = in.readLine()) != null) {
-                HistoryFormat.parse(line).to(visitor);
+                action.accept(HistoryFormat.parse(line));
             }
         }
     }

@@ -129,8 +129,8 @@ public sealed interface Op {
     }
 
     /**
-     * An operation of the feature mix. The fields of each kind of event are a contract between the workload that
-     * records it and the check that reads it.
+     * An operation of the feature mix or of a restore. The fields of each kind of event are a contract between the
+     * workload that records it and the check that reads it.
      *
      * @param fields strings, integers and lists of them; the names f, t, p and e are reserved
      */
@@ -204,4 +204,10 @@ public sealed interface Op {
 
     /** The process that rereads all records after the run. */
     String FINAL_READER = "final";
+
+    /**
+     * The process that restores a backup. Its event {@code point} separates the operations of the two clusters, and its
+     * events {@code partition} and {@code group} describe the new cluster before clients use it.
+     */
+    String RESTORE = "restore";
 }

@@ -41,6 +41,26 @@ public final class Load implements AutoCloseable {
         this.random = new Random(plan.seed());
     }
 
+    /** Returns a load for another cluster, whose client names and values differ from this one's. */
+    public Load successor(LoadPlan next) {
+        Load load = new Load(next, history);
+        load.writersCreated = writersCreated;
+        load.tailsCreated = tailsCreated;
+        return load;
+    }
+
+    /** Returns the names of the consumer groups. */
+    public static List<String> groups() {
+        return PROTOCOLS.stream().map(protocol -> "group-" + protocol).toList();
+    }
+
+    /** Interrupts the readers, so that {@link #close} does not wait for a cluster that no longer exists. */
+    public void abandon() {
+        writers.keySet().forEach(Writer::stop);
+        tails.keySet().forEach(TailReader::stop);
+        tails.values().forEach(Thread::interrupt);
+    }
+
     /** Starts all clients. The topic must exist. */
     public void start() {
         for (int i = 0; i < plan.readers(); i++) {

@@ -24,6 +24,7 @@ public final class TransactionWriter implements Runnable {
     private final int number;
     private final Random random;
     private volatile boolean stopping;
+    private int sequence;
 
     /** @param number a producer number that is unique in the history */
     TransactionWriter(TransactionalLoad load, HistoryFile history, int number, long seed) {
@@ -33,13 +34,17 @@ public final class TransactionWriter implements Runnable {
         this.random = new Random(seed);
     }
 
+    /** Skips the values of a writer whose thread has exited. */
+    void continueAfter(TransactionWriter previous) {
+        sequence = previous.sequence;
+    }
+
     void stop() {
         stopping = true;
     }
 
     @Override
     public void run() {
-        int sequence = 0;
         while (!stopping) {
             try (KafkaProducer<byte[], byte[]> producer = load.producer(name())) {
                 producer.initTransactions();

@@ -27,7 +27,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  */
 public final class TransactionalLoad implements AutoCloseable {
     static final int PARTITIONS = 6;
-    static final String GROUP = "group-transactions";
+    public static final String GROUP = "group-transactions";
     private static final int CLIENTS = 2;
     /** The first transactional producer's number; greater than those of all non-transactional producers. */
     private static final int FIRST_NUMBER = 60_000;
@@ -51,6 +51,23 @@ public final class TransactionalLoad implements AutoCloseable {
             writers.add(new TransactionWriter(this, history, FIRST_NUMBER + i, seed + i));
             transformers.add(new Transformer(this, history, "x" + i, seed + CLIENTS + i));
         }
+    }
+
+    /** Returns a load for another cluster, with the same transactional ids and new values. Call after {@link #close}. */
+    public TransactionalLoad successor(String nextBootstrap, long seed) {
+        TransactionalLoad load = new TransactionalLoad(nextBootstrap, topic, history, seed);
+        for (int i = 0; i < CLIENTS; i++) {
+            load.writers.get(i).continueAfter(writers.get(i));
+        }
+        return load;
+    }
+
+    /** Interrupts the clients, so that {@link #close} does not wait for a cluster that no longer exists. */
+    public void abandon() {
+        writers.forEach(TransactionWriter::stop);
+        transformers.forEach(Transformer::stop);
+        writing.forEach(Thread::interrupt);
+        transforming.forEach(Thread::interrupt);
     }
 
     /** The topics to create before {@link #start}, each with {@link #PARTITIONS} partitions. */

@@ -31,7 +31,7 @@ class ScheduleTest {
         Schedule schedule = Schedule.of(1, 3, 30_000, ALL);
 
         assertThat(schedule.steps())
-                .filteredOn(step -> step.fault() != Fault.CLOCK)
+                .filteredOn(step -> !step.fault().isConcurrent())
                 .extracting(Step::toString)
                 .containsExactly(
                         "    4.0 s  cut              node 2 and 3 for 2.4 s",
@@ -93,7 +93,7 @@ class ScheduleTest {
                 "kill,pause|kill,pause",
                 "all|all",
                 "none|none",
-                "-wipe,-disk|kill,kill-controller,kill-all,restart,pause,cut,isolate,one-way,delay,drop,elect,move,clock",
+                "-wipe,-disk|kill,kill-controller,kill-all,restart,pause,cut,isolate,one-way,delay,drop,elect,move,clock,store",
                 "all,-kill,kill|all"
             })
     void faultNamesRoundTrip(String text, String again) {

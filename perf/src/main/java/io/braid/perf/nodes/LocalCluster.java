@@ -107,6 +107,11 @@ public class LocalCluster implements NodeCluster {
         launch(node, List.of());
     }
 
+    /** Returns the command line that starts a node. */
+    protected List<String> command(int node) {
+        return nodes.get(node).command();
+    }
+
     /** Appends a word to an environment variable of a node, for all later starts. */
     public void appendToEnvironment(int node, String name, String word) {
         nodes.get(node).appendToEnvironment(name, word);

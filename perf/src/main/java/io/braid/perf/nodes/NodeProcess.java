@@ -64,6 +64,10 @@ final class NodeProcess {
         wanted = true;
     }
 
+    List<String> command() {
+        return command;
+    }
+
     boolean runs() {
         return process != null && process.isAlive();
     }

@@ -1,0 +1,80 @@
+package io.braid.chaos;
+
+import io.braid.chaos.cluster.ClusterAdmin;
+import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Op;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** Records the offsets of a restored cluster, before new clients fence the old producers. Used by one thread. */
+final class RestoredState {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final long POLL_MS = 200;
+
+    /** The growth of a partition that covers about ten transactions, so that some of them commit. */
+    private static final int NEW_OFFSETS = 20;
+
+    private final ClusterAdmin admin;
+    private final HistoryFile history;
+    private final List<TopicPartition> partitions = new ArrayList<>();
+    private Map<TopicPartition, Long> ends;
+
+    RestoredState(ClusterAdmin admin, HistoryFile history) {
+        this.admin = admin;
+        this.history = history;
+    }
+
+    void addTopic(String topic, int count) {
+        IntStream.range(0, count).forEach(partition -> partitions.add(new TopicPartition(topic, partition)));
+    }
+
+    /** Records the end offsets, after allowing the coordinators time to end the open transactions. */
+    void recordPartitions() throws InterruptedException {
+        long deadlineMs = history.nowMs() + TIMEOUT.toMillis();
+        Map<TopicPartition, Long> stable;
+        do {
+            Thread.sleep(POLL_MS);
+            ends = admin.endOffsets(partitions, IsolationLevel.READ_UNCOMMITTED);
+            stable = admin.endOffsets(partitions, IsolationLevel.READ_COMMITTED);
+        } while ((ends.isEmpty() || !ends.equals(stable)) && history.nowMs() < deadlineMs);
+        if (ends.isEmpty() || stable.isEmpty()) {
+            throw new KafkaException("cannot fetch the end offsets of the restored cluster");
+        }
+        for (TopicPartition partition : partitions) {
+            add("partition", partition, ends.get(partition), "stable", stable.get(partition));
+        }
+    }
+
+    void recordGroup(String group) throws InterruptedException {
+        admin.groupOffsets(group)
+                .orElseThrow(() -> new KafkaException("cannot fetch the restored offsets of " + group))
+                .forEach((partition, committed) -> add("group", partition, committed.offset(), "g", group));
+    }
+
+    /** Waits until every partition has grown. After a timeout, the checker reports the missing writes. */
+    void awaitNewRecords() throws InterruptedException {
+        long deadlineMs = history.nowMs() + TIMEOUT.toMillis();
+        while (history.nowMs() < deadlineMs && !hasGrown(admin.endOffsets(partitions, IsolationLevel.READ_COMMITTED))) {
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    private boolean hasGrown(Map<TopicPartition, Long> now) {
+        return partitions.stream()
+                .allMatch(partition -> now.getOrDefault(partition, 0L) >= ends.get(partition) + NEW_OFFSETS);
+    }
+
+    private void add(String kind, TopicPartition partition, long offset, String field, Object value) {
+        history.add(new Op.Event(
+                history.nowMs(),
+                Op.RESTORE,
+                kind,
+                Map.of("topic", partition.topic(), "k", partition.partition(), "o", offset, field, value)));
+    }
+}
