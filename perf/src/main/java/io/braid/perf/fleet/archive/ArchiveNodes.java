@@ -37,6 +37,7 @@ final class ArchiveNodes implements AutoCloseable {
     private static final String URL = "remote.storage.url";
     private static final int PARTITIONS_PER_TOPIC = 10_000;
     static final long POLL_MS = 200;
+    private static final long UPLOAD_POLL_MS = 1_000;
     private static final long QUIET_MS = 2_000;
     private static final double QUIET_CORES = 0.1;
 
@@ -147,9 +148,10 @@ final class ArchiveNodes implements AutoCloseable {
     /** Waits until all records are in the store, and returns the seconds waited. */
     double awaitUploads() throws StepFailed {
         return steps.run("waiting for uploads", 0, () -> {
+            Thread.sleep(NodeMetrics.MAX_AGE_MS - UPLOAD_POLL_MS);
             NodeMetrics now;
             do {
-                Thread.sleep(NodeMetrics.MAX_AGE_MS);
+                Thread.sleep(UPLOAD_POLL_MS);
                 now = metrics();
                 steps.progress().set(now.pendingBytes());
             } while (now.pendingBytes() > 0 || now.storedBytes() == 0);

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 /** One scrape of a node's metrics, in the Prometheus text format. */
 record NodeMetrics(String text) {
     /** The time after which the archive's gauges reflect a write. */
-    static final long MAX_AGE_MS = 1_500;
+    static final long MAX_AGE_MS = 2_200;
 
     static NodeMetrics scrape(String adminAddress) throws IOException {
         try (InputStream in =
