@@ -44,6 +44,7 @@ record NodeMetrics(String text) {
     /** Throws if the series is missing, because a zero would look like a good result. */
     private long value(String series) {
         return text.lines()
+                .map(line -> line.replace(",}", "}")) // The format allows a comma after the last label.
                 .filter(line -> line.startsWith(series + " "))
                 .map(line -> Math.round(Double.parseDouble(line.substring(series.length()))))
                 .findFirst()
