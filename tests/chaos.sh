@@ -3,6 +3,7 @@
 # Spends 60% of the time with kafka-clients and 30% with Braid's clients; the rest allows for the second startup. Then runs the
 # machine failure plans, and checks that planted bugs are detected. Environment variables:
 #   CLIENTS        the client libraries (default: "kafka braid")
+#   STORE_CLIENTS  the client libraries whose run includes an object store (default: none)
 #   MACHINE_PLANS  the plans (default: silent-node, which takes a minute); "" for none
 #   PLANTS         the planted bugs (default: "unclean no-idempotence"); "" for none
 # On failure, leaves the history and node logs in braid-chaos-failed.
@@ -17,7 +18,7 @@ trap 'rm -rf "$work"' EXIT
 for client in ${CLIENTS:-kafka braid}; do
   part=$(awk -v m="$minutes" -v c="$client" 'BEGIN { printf "%.2f", c == "kafka" ? m * 0.6 : m * 0.3 }')
   options=(--client "$client")
-  [ "$client" = kafka ] || options+=(--no-store) # Replicas merge their own segments only without an object store.
+  [[ " ${STORE_CLIENTS:-} " == *" $client "* ]] || options+=(--no-store)
   if ! "$braid" chaos --minutes "$part" --seed "$seed" "${options[@]}" --data "$work/$client"; then
     rm -rf braid-chaos-failed
     mkdir braid-chaos-failed
