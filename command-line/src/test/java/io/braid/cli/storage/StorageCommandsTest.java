@@ -87,12 +87,11 @@ class StorageCommandsTest {
             assertThat(run(cluster.node(2), "storage upload").out()).contains("upload=complete");
             assertThat(run(node, "storage status --shards").out())
                     .contains("pendingBytes=0", "leader=")
-                    .doesNotContain("storedBytes=0");
+                    .containsPattern("storedBytes=[1-9]");
+            String sizeBefore = run(node, "storage status").out().replaceAll("(?s).*(dataBytes=\\d+ ).*", "$1");
 
             assertThat(run(node, "topics delete erased --yes").code()).isZero();
-            WAIT.until(
-                    () -> run(node, "storage status").out(),
-                    out -> out.contains("leaders rewrite") && !out.contains("deadBytes=0"));
+            WAIT.until(() -> run(node, "storage status").out(), out -> !out.contains(sizeBefore));
             WAIT.until(() -> run(node, "storage status --json").out(), out -> out.contains("\"complete\""));
 
             cluster.take(3).close();
