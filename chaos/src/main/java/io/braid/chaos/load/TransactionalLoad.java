@@ -18,6 +18,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -97,6 +98,8 @@ public final class TransactionalLoad implements AutoCloseable {
                 () -> {
                     try {
                         client.run();
+                    } catch (InterruptException e) {
+                        // The client was abandoned.
                     } catch (RuntimeException | Error e) {
                         history.note(Op.Note.Kind.STUCK, "transactions", "a client failed: " + Errors.text(e));
                     }
