@@ -261,10 +261,12 @@ class ArchivedReadsTest {
                     poll.run();
                     return downloads().errors() > errors + 1;
                 }));
-                Waits.await("all records arrive").until(() -> {
-                    poll.run();
-                    return found.size() >= RECORDS;
-                });
+                Waits.await("all records arrive")
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() -> {
+                            poll.run();
+                            return found.size() >= RECORDS;
+                        });
             }
             assertThat(found).containsExactlyInAnyOrderElementsOf(numbers(0, RECORDS));
         }
