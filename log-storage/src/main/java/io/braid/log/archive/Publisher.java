@@ -59,6 +59,11 @@ final class Publisher extends ArchiveJob {
         return Optional.ofNullable(catalog);
     }
 
+    /** Proposes the applied catalog again. */
+    void repeat() {
+        proposed = replica.catalog();
+    }
+
     void onStoreFailed() {
         verified = false;
     }

@@ -5,6 +5,7 @@ import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.log.table.ArchiveMarks.CatalogMark;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,11 +23,25 @@ import java.util.stream.Collectors;
  *
  * <p>This is safe even for a deposed leader. It condemns only objects of its own and earlier epochs, and only when every
  * replica has its catalog, so no later leader can name them, however it is elected. Objects older than the archive belong
- * to a log that was lost, and are left for an operator. Used by one thread at a time, for one leader epoch.
+ * to a log that was lost, and are left for an operator.
+ *
+ * <p>A follower can lose an acknowledged catalog entry in a power cut, and an isolated leader does not see its ISR shrink.
+ * Before a deletion, all replicas must therefore acknowledge another entry, at a time when the first one has reached their
+ * disks. Used by one thread at a time, for one leader epoch.
  */
 public final class Sweeper {
     /** Finds the uploads that took effect after they had timed out. */
     private static final long IDLE_INTERVAL_MS = 6 * 3600_000L;
+    /** A bound on the time for which an entry is only in a replica's page cache. */
+    private static final long WRITEBACK_MS = 60_000;
+
+    /** The leader's next action. */
+    public enum Step {
+        WAIT,
+        /** Append the name of the current catalog again. */
+        CONFIRM,
+        SWEEP
+    }
 
     private final ShardKeys keys;
     private final int epoch;
@@ -38,6 +53,12 @@ public final class Sweeper {
     private Set<String> condemned = Set.of();
     private ObjectName sweptCatalog;
     private long sweptMs;
+    private long outOfSyncMs;
+    /** Whether objects have been condemned since the last confirmation. */
+    private boolean unconfirmed;
+    /** The LSN of the last catalog entry at the time when the confirmation became due, or -1. */
+    private long confirmAfterLsn = -1;
+
     private volatile Set<ObjectName> storedSegments = Set.of();
 
     public Sweeper(ShardKeys keys, int epoch, long graceMs, LongSupplier monotonicMs) {
@@ -45,20 +66,46 @@ public final class Sweeper {
         this.epoch = epoch;
         this.graceMs = graceMs;
         this.monotonicMs = monotonicMs;
+        this.outOfSyncMs = monotonicMs.getAsLong();
     }
 
-    public boolean isDue(Catalog catalog) {
+    /**
+     * Returns the next step.
+     *
+     * @param last the last catalog entry in the leader's log
+     * @param allInSync whether every assigned replica is in the ISR
+     */
+    public Step next(CatalogMark last, long committedLsn, boolean allInSync) {
+        if (!allInSync) {
+            outOfSyncMs = monotonicMs.getAsLong();
+            confirmAfterLsn = -1;
+            return Step.WAIT;
+        }
+        if (last.lsn() >= committedLsn || !isDue(last.name())) {
+            return Step.WAIT;
+        }
+        if (!unconfirmed) {
+            return Step.SWEEP;
+        }
+        if (monotonicMs.getAsLong() - outOfSyncMs < Math.min(graceMs, WRITEBACK_MS)) {
+            return Step.WAIT;
+        }
+        confirmAfterLsn = confirmAfterLsn < 0 ? last.lsn() : confirmAfterLsn;
+        return last.lsn() > confirmAfterLsn ? Step.SWEEP : Step.CONFIRM;
+    }
+
+    private boolean isDue(ObjectName catalog) {
         long idleMs = monotonicMs.getAsLong() - sweptMs;
         return condemned.isEmpty()
-                ? !catalog.name().equals(sweptCatalog) || idleMs >= IDLE_INTERVAL_MS
+                ? !catalog.equals(sweptCatalog) || idleMs >= IDLE_INTERVAL_MS
                 : idleMs >= graceMs;
     }
 
     /**
-     * Sweeps once. Blocks.
+     * Sweeps once, after {@link #next} has returned {@link Step#SWEEP}. Blocks.
      *
-     * @param catalog the last one that the leader's log names. All assigned replicas must have that entry, and the leader
-     *     must have no objects that it still intends to publish
+     * @param catalog the last one that the leader's log names. The leader must have no objects that it still intends
+     *     to publish
      */
     public void sweep(ObjectStore store, Catalog catalog) throws StoreException {
         long startMs = monotonicMs.getAsLong();
@@ -74,7 +121,7 @@ public final class Sweeper {
         pinned.keySet().retainAll(pins);
         pins.remove(catalog.name());
         List<String> garbage = new ArrayList<>();
-        for (String key : startMs - sweptMs >= graceMs ? condemned : Set.<String>of()) {
+        for (String key : condemned) {
             if (stored.containsKey(key)
                     && !needed.contains(stored.get(key))
                     && !isPinned(store, stored.get(key), pins)) {
@@ -89,6 +136,8 @@ public final class Sweeper {
                 .filter(name -> stored.containsKey(keys.segment(name)))
                 .collect(Collectors.toSet());
         stored.values().removeIf(needed::contains);
+        unconfirmed = !condemned.containsAll(stored.keySet());
+        confirmAfterLsn = -1;
         condemned = stored.keySet();
         sweptCatalog = catalog.name();
         sweptMs = startMs;

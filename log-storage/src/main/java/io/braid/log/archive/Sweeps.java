@@ -45,11 +45,19 @@ final class Sweeps extends ArchiveJob {
 
     @Override
     boolean isDue(long nowMs) {
-        return publisher.canPublish() && sweeper.isDue(publisher.replica.catalog()) && leader.allInSync();
+        return nextStep() != Sweeper.Step.WAIT && publisher.canPublish();
+    }
+
+    private Sweeper.Step nextStep() {
+        ArchivableLog log = publisher.replica.log;
+        return log.marks().catalog().map(last -> sweeper.next(last, log.committedLsn(), leader.allInSync())).orElse(Sweeper.Step.WAIT);
     }
 
     @Override
     Task start(long nowMs) {
+        if (nextStep() == Sweeper.Step.CONFIRM) {
+            return () -> publisher::repeat;
+        }
         return () -> {
             sweeper.sweep(publisher.replica.remote().store(), publisher.replica.catalog());
             return unlisted::clear;
