@@ -27,6 +27,15 @@ public enum Bug {
     QUEUE_IGNORES_DELAYS("a queue delivers delayed records immediately"),
     QUEUE_IGNORES_ISOLATION("a read_committed queue delivers open and aborted transactions"),
     DEAD_LETTERS_WITH_NEW_PRODUCER("a queue resends dead letters with a new producer id"),
+    SWEEP_WITHOUT_ALL_REPLICAS("a leader deletes objects while a replica is out of sync"),
+    SWEEP_WITH_STALE_ISR("a leader deletes objects without confirming that all replicas still have its catalog"),
+    FAILED_UPLOAD_PUBLISHED("a catalog names a segment whose upload has failed"),
+    PARTLY_DELETED_BATCH_DROPPED("the archive drops a batch that contains the log start offset"),
+    REWRITE_KEEPS_INPUTS("a catalog names a rewritten segment together with its inputs"),
+    APPLIED_CATALOG_TRUNCATED("a follower truncates the entry of a catalog that it has applied"),
+    LATE_PIN_ACCEPTED("a restore point completes although its pin took longer than the grace period"),
+    PIN_OF_DEPOSED_LEADER("a restore point uses a catalog without confirming the leadership"),
+    FAILED_PIN_KEPT("the pin of a failed restore point is never removed"),
     /** Only a scripted scenario corrupts disks, so random runs cannot detect this bug. */
     LEAD_WITHOUT_LOST_ENTRIES("a replica becomes leader although its disk lost fsynced entries");
 

@@ -22,6 +22,7 @@ public enum Feature {
     TOKENS(TokenWorkload::new),
     MIRRORING(MirrorWorkload::new),
     QUEUES(QueueWorkload::new),
+    ARCHIVE(ArchiveWorkload::new),
     CLOCK_JUMPS(ClockJumps::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

@@ -4,6 +4,7 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryType;
 import io.braid.log.entry.PackedLogStarts;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.log.remote.ObjectName;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,11 @@ record LogEntry(
 
     boolean isBatch() {
         return type == EntryType.BATCH;
+    }
+
+    /** Returns the name in a catalog entry. */
+    ObjectName catalog() {
+        return new ObjectName(partition, idLsb);
     }
 
     boolean isBatchOf(Partition of) {

@@ -114,7 +114,8 @@ final class Oracle {
                     && !old.isr().contains(shard.leader())
                     && !tookOver(old, shard);
             if (outside && shard(shard.id()).lossAccepted()) {
-                shard(shard.id()).onUncleanLeader(shard.leader());
+                shard(shard.id()).onUncleanLeader(shard.leader(), !old.isr().isEmpty());
+                cluster.workloads().forEach(workload -> workload.onUncleanElection(shard));
             } else if (outside) {
                 throw violation("elections are clean", "%s after %s", shard, old);
             }

@@ -1,6 +1,7 @@
 package io.braid.simulation;
 
 import io.braid.log.entry.EntryType;
+import io.braid.log.catalog.ArchiveState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,6 +31,18 @@ final class ShardDisk {
 
     private boolean corrupted;
     private CompactedBatches compacted = new CompactedBatches();
+    private ArchiveState archive = ArchiveState.NONE;
+
+    /** Returns the catalog that the replica has applied. */
+    ArchiveState archive() {
+        return archive;
+    }
+
+    /** Fsyncs the log, then stores the applied catalog. */
+    void archive(ArchiveState applied) {
+        force(size());
+        archive = applied;
+    }
 
     CompactedBatches compacted() {
         return compacted;
@@ -64,6 +77,10 @@ final class ShardDisk {
     /** Fsyncs the first {@code upTo} written entries. */
     void force(int upTo) {
         forced = Math.max(forced, Math.min(upTo, written.size()));
+    }
+
+    boolean isForced(int upTo) {
+        return forced >= upTo;
     }
 
     long startLsn() {
@@ -138,6 +155,7 @@ final class ShardDisk {
         forced = written.size();
         startLsn = other.startLsn;
         compacted = other.compacted;
+        archive = other.archive;
         corrupted = false;
     }
 }

@@ -55,12 +55,14 @@ final class ShardOracle {
     /**
      * Called when an out-of-sync replica is elected. If its log lacks committed entries, the checks of the shard's
      * contents stop.
+     *
+     * @param contested whether the old ISR has members, which may still commit entries
      */
-    void onUncleanLeader(int brokerId) {
+    void onUncleanLeader(int brokerId, boolean contested) {
         List<LogEntry> log = cluster.machine(brokerId).disk(shardId).live();
         int last = committed.size() - 1;
         boolean complete = last < 0 || (log.size() > last && log.get(last).sameAs(committed.get(last)));
-        lost = lost || !complete;
+        lost = lost || contested || !complete;
         cluster.tally.count(complete ? "unclean elections without loss" : "unclean elections with loss");
     }
 

@@ -251,11 +251,13 @@ final class SimBroker extends SimProcess {
         SimShard shard = shards.get(shardId);
         if (shard != null && shard.replica().leads()) {
             List<LogEntry> entries = shard.store().entries();
-            int committed = Lsns.index(entries, shard.replica().commitLsn());
+            long catalogEnd = shard.store().tables().all.archive.catalog().map(mark -> mark.lsn() + 1).orElse(0L);
+            int count = Lsns.index(entries, Math.max(shard.replica().commitLsn(), catalogEnd));
+            int lastEpoch = count == 0 ? -1 : entries.get(count - 1).leaderEpoch();
             response.accept(new SimSnapshotCopy.Manifest(
-                    id() + "/" + shardId + "/" + committed,
-                    List.copyOf(entries.subList(0, committed)),
-                    shard.store().startLsn()));
+                    id() + "/" + shardId + "/" + count + "@" + lastEpoch,
+                    List.copyOf(entries.subList(0, count)),
+                    shard.store().startLsn(), shard.store().disk().archive()));
         }
     }
 

@@ -26,6 +26,7 @@ import io.braid.simulation.ClientMessages.Fetched;
 import io.braid.simulation.ClientMessages.Produce;
 import io.braid.simulation.ClientMessages.Produced;
 import io.braid.simulation.ClientMessages.Route;
+import io.braid.log.entry.EntryBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ final class SimShard implements TransactionParticipant.Host {
     private final TransactionParticipant participation;
     private final SimulatedDeletions deletions;
     private final CopiedPartitions copies;
+    private final Optional<SimArchive> archive;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Poll> polls = new ArrayList<>();
     /** The last commit LSN sent to each follower. */
@@ -95,6 +97,7 @@ final class SimShard implements TransactionParticipant.Host {
                         cluster.workload(RetentionWorkload.class).orElseThrow().scan(List.copyOf(store.entries())),
                 broker::inBackground);
         this.copies = new CopiedPartitions(this, store, replica);
+        this.archive = cluster.workload(ArchiveWorkload.class).map(workload -> new SimArchive(cluster, workload, broker, this));
         this.seenCommit = replica.commitLsn();
     }
 
@@ -123,6 +126,16 @@ final class SimShard implements TransactionParticipant.Host {
 
     SimulatedDeletions deletions() {
         return deletions;
+    }
+
+    SimArchive archive() {
+        return archive.orElseThrow();
+    }
+
+    /** Appends an entry that concerns no partition. */
+    void appendAlone(Consumer<EntryBatch> entry) {
+        storage(() -> replica.appendAlone(entry, broker.clock.wallMs()));
+        onControlEntry();
     }
 
     CopiedPartitions copies() {
@@ -490,6 +503,7 @@ final class SimShard implements TransactionParticipant.Host {
             force();
         }
         completePolls(false);
+        archive.ifPresent(SimArchive::onLogChanged);
     }
 
     private void force() {

@@ -1,5 +1,6 @@
 package io.braid.simulation;
 
+import io.braid.log.catalog.ArchiveState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,12 +15,12 @@ final class SimSnapshotCopy {
     private static final long BACKOFF_MS = 150;
 
     /**
-     * The leader's snapshot: its committed entries, split into files.
+     * The leader's snapshot: its entries up to the commit LSN or the last catalog entry, split into files.
      *
      * @param id identifies the state of the log
      * @param startLsn the start LSN of the leader's log
      */
-    record Manifest(String id, List<LogEntry> entries, long startLsn) {
+    record Manifest(String id, List<LogEntry> entries, long startLsn, ArchiveState archive) {
         int files() {
             return entries.size() / ENTRIES_PER_FILE + 1;
         }
@@ -126,6 +127,7 @@ final class SimSnapshotCopy {
             }
         }
         disk.rewriteBelow(manifest.startLsn());
+        disk.archive(manifest.archive());
         disk.checkpoint(new ShardDisk.Checkpoint(Lsns.end(disk.live()), disk.size(), tables));
         cluster.machine(broker.id()).partialCopy(shardId, null);
         cluster.tally.count("snapshots installed");

@@ -103,6 +103,16 @@ final class SimStore implements ShardStore {
     }
 
     @Override
+    public boolean hasSmallSnapshot() {
+        return disk.archive().exists();
+    }
+
+    @Override
+    public long archiveAppliedLsn() {
+        return bugs.is(Bug.APPLIED_CATALOG_TRUNCATED) ? 0 : disk.archive().catalogLsn() + 1;
+    }
+
+    @Override
     public long nextLsn() {
         return Lsns.end(entries());
     }

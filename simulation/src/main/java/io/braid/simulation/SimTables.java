@@ -39,6 +39,10 @@ final class SimTables {
             all.onBatch(row(entry), entry.payload(), 0, entry.lsn());
         } else if (entry.type() == EntryType.TOPIC_DELETED) {
             all.onTopicDeleted(entry.idMsb(), entry.idLsb());
+        } else if (entry.type() == EntryType.ARCHIVE_CUT) {
+            all.archive.onCut(entry.lsn());
+        } else if (entry.type() == EntryType.ARCHIVE_CATALOG) {
+            all.archive.onCatalog(entry.lsn(), entry.catalog(), 0);
         }
         for (LogEntry start : entry.logStarts()) {
             all.onLogStart(start.idMsb(), start.idLsb(), start.partition(), start.offset(), start.lsn());
@@ -90,6 +94,7 @@ final class SimTables {
     /** Returns a deep copy, as stored in a checkpoint. */
     SimTables copy() {
         SimTables copy = new SimTables();
+        all.archive.catalog().ifPresent(mark -> copy.all.archive.onCatalog(mark.lsn(), mark.name(), 0));
         for (int i = 0; i < epochs.size(); i++) {
             copy.epochs.start(epochs.epoch(i), epochs.startLsn(i));
         }

@@ -4,6 +4,7 @@ import io.braid.controller.Command;
 import io.braid.controller.NewTopic;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
+import io.braid.image.ShardImage;
 import java.util.List;
 
 /**
@@ -32,6 +33,9 @@ interface Workload {
 
     /** Reports a committed metadata record and the command that caused it. */
     default void onMetadata(Command command, MetadataRecord record) {}
+
+    /** Reports that a shard's new leader was not in the ISR. */
+    default void onUncleanElection(ShardImage shard) {}
 
     /** Reports a committed log entry, once and in log order. */
     default void onCommitted(int shardId, LogEntry entry) {}

@@ -35,6 +35,11 @@ class PlantedBugTest {
             Bug.DEAD_LETTERS_WITH_NEW_PRODUCER,
             QueueOracle.DEAD_LETTERED_ONCE);
 
+    private static final Map<Bug, String> ABOUT_ARCHIVES = Map.of(
+Bug.SWEEP_WITHOUT_ALL_REPLICAS, ArchiveOracle.REPLICAS, Bug.SWEEP_WITH_STALE_ISR, ArchiveOracle.REPLICAS, Bug.FAILED_UPLOAD_PUBLISHED, ArchiveOracle.REPLICAS,
+Bug.PARTLY_DELETED_BATCH_DROPPED, ArchiveOracle.COMPLETE, Bug.REWRITE_KEEPS_INPUTS, ArchiveOracle.COMPLETE, Bug.APPLIED_CATALOG_TRUNCATED, ArchiveOracle.APPLIED,
+Bug.LATE_PIN_ACCEPTED, ArchiveOracle.POINTS, Bug.PIN_OF_DEPOSED_LEADER, ArchiveOracle.POINTS, Bug.FAILED_PIN_KEPT, ArchiveOracle.ORPHAN);
+
     /**
      * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
      * have made them ineffective.
@@ -75,16 +80,24 @@ class PlantedBugTest {
 
     private static boolean detects(Simulation.Outcome outcome, Bug bug) {
         return outcome.violation() != null
-                && outcome.violation().getMessage().contains(ABOUT_QUEUES.getOrDefault(bug, ""));
+                && outcome.violation().getMessage().contains(ABOUT_QUEUES.getOrDefault(bug, ABOUT_ARCHIVES.getOrDefault(bug, "")));
     }
 
     private static Simulation.Outcome run(long seed, Bug bug) {
-        // Without the load of the other features, the same number of events holds more faults.
-        Set<Feature> features = ABOUT_TRANSACTIONS.contains(bug)
-                ? Set.of(Feature.TRANSACTIONS)
-                : ABOUT_MIRRORING.contains(bug)
-                        ? Set.of(Feature.MIRRORING)
-                        : ABOUT_QUEUES.containsKey(bug) ? Set.of(Feature.QUEUES, Feature.TRANSACTIONS) : Set.of();
-        return new Simulation(seed, STEPS, features, bug, null).run();
+        return new Simulation(seed, STEPS, features(bug), bug, null).run();
+    }
+
+    /** Without the load of the other features, the same number of events holds more faults. */
+    private static Set<Feature> features(Bug bug) {
+        if (ABOUT_TRANSACTIONS.contains(bug)) {
+            return Set.of(Feature.TRANSACTIONS);
+        }
+        if (ABOUT_MIRRORING.contains(bug)) {
+            return Set.of(Feature.MIRRORING);
+        }
+        if (ABOUT_QUEUES.containsKey(bug)) {
+            return Set.of(Feature.QUEUES, Feature.TRANSACTIONS);
+        }
+        return ABOUT_ARCHIVES.containsKey(bug) ? Set.of(Feature.ARCHIVE) : Set.of();
     }
 }
