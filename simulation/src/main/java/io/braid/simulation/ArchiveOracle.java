@@ -1,18 +1,18 @@
 package io.braid.simulation;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.Optional;
+import io.braid.image.ShardImage;
 import io.braid.log.catalog.Catalog;
+import io.braid.log.entry.EntryType;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
-import io.braid.log.entry.EntryType;
-import io.braid.image.ShardImage;
 import io.braid.simulation.SimRestorePoints.Point;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -85,7 +85,8 @@ final class ArchiveOracle {
                 shard.replicas().forEach(brokerId -> checkReplica(shard, brokerId, stored));
             }
         }
-        points.stream().filter(point -> !unchecked.contains(point.shardId()))
+        points.stream()
+                .filter(point -> !unchecked.contains(point.shardId()))
                 .forEach(point -> checkStored(POINTS, point.pin(), point.catalog(), stored));
     }
 
@@ -93,7 +94,8 @@ final class ArchiveOracle {
         ShardDisk disk = disk(shard, brokerId);
         ObjectName applied = disk.archive().catalog().name();
         int at = Lsns.index(disk.live(), disk.archive().catalogLsn());
-        if (disk.archive().exists() && (at == disk.live().size() || !disk.live().get(at).catalog().equals(applied))) {
+        if (disk.archive().exists()
+                && (at == disk.live().size() || !disk.live().get(at).catalog().equals(applied))) {
             throw Oracle.violation(APPLIED, "shard %d: broker %d has no entry for %s", shard.id(), brokerId, applied);
         }
         boolean inSync = shard.isr().contains(brokerId) && cluster.oracle.intact(brokerId);
@@ -121,7 +123,8 @@ final class ArchiveOracle {
         if (!checkedCatalogs.add(catalog.name())) {
             return;
         }
-        List<LogEntry> log = disk.live().subList(0, Lsns.index(disk.live(), disk.archive().catalogLsn()));
+        List<LogEntry> log =
+                disk.live().subList(0, Lsns.index(disk.live(), disk.archive().catalogLsn()));
         List<LogEntry> archived = batches(catalog);
         long previousLsn = -1;
         for (LogEntry batch : archived) {
@@ -138,7 +141,9 @@ final class ArchiveOracle {
     }
 
     private List<LogEntry> batches(Catalog catalog) {
-        return catalog.entries().stream().flatMap(entry -> store.batches(entry).stream()).toList();
+        return catalog.entries().stream()
+                .flatMap(entry -> store.batches(entry).stream())
+                .toList();
     }
 
     private static boolean contains(List<LogEntry> entries, LogEntry entry) {
@@ -157,7 +162,9 @@ final class ArchiveOracle {
             entry.logStarts().forEach(start -> starts.merge(start.topicPartition(), start.offset(), Math::max));
             if (entry.type() == EntryType.TOPIC_DELETED) {
                 deleted.add(partition.topicId());
-            } else if (entry.isBatch() && !deleted.contains(partition.topicId()) && entry.lastOffset() >= starts.getOrDefault(partition, 0L)) {
+            } else if (entry.isBatch()
+                    && !deleted.contains(partition.topicId())
+                    && entry.lastOffset() >= starts.getOrDefault(partition, 0L)) {
                 live.add(entry);
             }
         }
@@ -182,7 +189,8 @@ final class ArchiveOracle {
         if (disk.live().isEmpty()) {
             return Optional.empty();
         }
-        if (!shard.replicas().stream().allMatch(id -> cluster.broker(id).shard(shard.id()).archive().isCurrent())) {
+        if (!shard.replicas().stream()
+                .allMatch(id -> cluster.broker(id).shard(shard.id()).archive().isCurrent())) {
             return Optional.of("all replicas of shard " + shard.id() + " to apply its catalog");
         }
         Catalog catalog = disk.archive().catalog();
@@ -193,8 +201,11 @@ final class ArchiveOracle {
         }
         ShardKeys keys = SimObjectStore.keys(shard.id());
         return store.objects.keys().stream()
-                .filter(key -> !pinned.contains(key) && !store.keysOf(catalog.name()).contains(key))
-                .filter(key -> keys.objectOf(key).filter(name -> name.epoch() >= catalog.firstEpoch()).isPresent())
+                .filter(key ->
+                        !pinned.contains(key) && !store.keysOf(catalog.name()).contains(key))
+                .filter(key -> keys.objectOf(key)
+                        .filter(name -> name.epoch() >= catalog.firstEpoch())
+                        .isPresent())
                 .findFirst()
                 .map(key -> ORPHAN + " " + key);
     }

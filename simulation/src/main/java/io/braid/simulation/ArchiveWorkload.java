@@ -1,10 +1,10 @@
 package io.braid.simulation;
 
-import java.util.List;
-import io.braid.log.remote.RemoteSettings;
-import io.braid.image.ShardImage;
-import io.braid.image.MetadataRecord;
 import io.braid.controller.Command;
+import io.braid.image.MetadataRecord;
+import io.braid.image.ShardImage;
+import io.braid.log.remote.RemoteSettings;
+import java.util.List;
 
 /**
  * Archives every shard and takes restore points. Some runs also have a blackout: a leader that has just swept is cut off
@@ -28,7 +28,13 @@ final class ArchiveWorkload implements Workload {
     ArchiveWorkload(SimCluster cluster) {
         SeededRandom chance = cluster.chance;
         this.cluster = cluster;
-        this.settings = new RemoteSettings(false, OBJECT_BATCHES, chance.between(150, 900), 0, chance.between(200, 900), chance.between(200, 2_000));
+        this.settings = new RemoteSettings(
+                false,
+                OBJECT_BATCHES,
+                chance.between(150, 900),
+                0,
+                chance.between(200, 900),
+                chance.between(200, 2_000));
         this.store = new SimObjectStore(cluster);
         this.oracle = new ArchiveOracle(cluster, store);
         this.points = new SimRestorePoints(cluster, this);
@@ -66,7 +72,10 @@ final class ArchiveWorkload implements Workload {
     public void tick(SimBroker broker) {
         for (SimShard shard : broker.shards()) {
             shard.archive().poll();
-            if (!cluster.healed() && shard.replica().settled() && shard.archive().isCurrent() && cluster.chance.oneIn(15)) {
+            if (!cluster.healed()
+                    && shard.replica().settled()
+                    && shard.archive().isCurrent()
+                    && cluster.chance.oneIn(15)) {
                 points.take(broker, shard);
             }
         }

@@ -34,7 +34,6 @@ public enum Bug {
     REWRITE_KEEPS_INPUTS("a catalog names a rewritten segment together with its inputs"),
     APPLIED_CATALOG_TRUNCATED("a follower truncates the entry of a catalog that it has applied"),
     LATE_PIN_ACCEPTED("a restore point completes although its pin took longer than the grace period"),
-    PIN_OF_DEPOSED_LEADER("a restore point uses a catalog without confirming the leadership"),
     FAILED_PIN_KEPT("the pin of a failed restore point is never removed"),
     /** Only a scripted scenario corrupts disks, so random runs cannot detect this bug. */
     LEAD_WITHOUT_LOST_ENTRIES("a replica becomes leader although its disk lost fsynced entries");

@@ -1,7 +1,7 @@
 package io.braid.simulation;
 
-import io.braid.log.entry.EntryType;
 import io.braid.log.catalog.ArchiveState;
+import io.braid.log.entry.EntryType;
 import java.util.ArrayList;
 import java.util.List;
 

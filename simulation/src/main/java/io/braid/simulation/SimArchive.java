@@ -1,11 +1,11 @@
 package io.braid.simulation;
 
-import java.util.Optional;
+import io.braid.controller.MetadataVersion;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.store.StoreException;
 import io.braid.log.table.ArchiveMarks;
 import io.braid.log.table.ArchiveMarks.CatalogMark;
-import io.braid.controller.MetadataVersion;
+import java.util.Optional;
 
 /** Models {@code LogArchive} for one replica: runs one job at a time, and applies committed catalogs. */
 final class SimArchive {
@@ -47,7 +47,9 @@ final class SimArchive {
 
     /** Returns whether the log names a catalog, and the replica has applied the last one. */
     boolean isCurrent() {
-        return marks().catalog().filter(mark -> mark.name().equals(catalog().name())).isPresent();
+        return marks().catalog()
+                .filter(mark -> mark.name().equals(catalog().name()))
+                .isPresent();
     }
 
     /** Schedules the kernel's writeback of a new catalog entry, which takes less than the grace period. */
@@ -55,7 +57,8 @@ final class SimArchive {
         if (!seen.equals(marks().catalog())) {
             seen = marks().catalog();
             int written = disk.size();
-            cluster.timeline.afterUnless(workload.settings.deleteGraceMs() * 900, () -> disk.isForced(written), () -> disk.force(written));
+            cluster.timeline.afterUnless(
+                    workload.settings.deleteGraceMs() * 900, () -> disk.isForced(written), () -> disk.force(written));
         }
     }
 
@@ -70,7 +73,10 @@ final class SimArchive {
             leader.cut();
         }
         if (!working) {
-            Optional.ofNullable(leader).flatMap(SimArchiveLeader::nextJob).or(this::follow).ifPresent(this::start);
+            Optional.ofNullable(leader)
+                    .flatMap(SimArchiveLeader::nextJob)
+                    .or(this::follow)
+                    .ifPresent(this::start);
         }
     }
 
@@ -78,7 +84,8 @@ final class SimArchive {
         return marks().catalog()
                 .filter(mark -> !isCurrent() && mark.lsn() < shard.replica().commitLsn())
                 .map(mark -> () -> {
-                    Catalog loaded = Catalog.load(workload.store.objects, SimObjectStore.keys(shard.shardId()), mark.name());
+                    Catalog loaded =
+                            Catalog.load(workload.store.objects, SimObjectStore.keys(shard.shardId()), mark.name());
                     return () -> apply(loaded, mark.lsn());
                 });
     }
@@ -92,17 +99,18 @@ final class SimArchive {
     /** Runs a job after a delay, even if the replica has lost its role by then. The next tick retries after a failure. */
     private void start(Job job) {
         working = true;
-        broker.after(cluster.chance.between(1, !cluster.healed() && cluster.chance.oneIn(10) ? SLOW_JOB_MS : 10), () -> {
-            working = false;
-            try {
-                Runnable result = job.run();
-                if (!shard.offline()) {
-                    result.run();
-                    poll();
-                }
-            } catch (StoreException e) {
-                cluster.tally.count("archive jobs failed");
-            }
-        });
+        broker.after(
+                cluster.chance.between(1, !cluster.healed() && cluster.chance.oneIn(10) ? SLOW_JOB_MS : 10), () -> {
+                    working = false;
+                    try {
+                        Runnable result = job.run();
+                        if (!shard.offline()) {
+                            result.run();
+                            poll();
+                        }
+                    } catch (StoreException e) {
+                        cluster.tally.count("archive jobs failed");
+                    }
+                });
     }
 }

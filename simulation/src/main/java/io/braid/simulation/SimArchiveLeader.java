@@ -1,22 +1,22 @@
 package io.braid.simulation;
 
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Optional;
-import java.util.stream.Stream;
-import io.braid.log.catalog.Catalog;
-import io.braid.log.catalog.CatalogEntry;
-import io.braid.log.archive.Sweeper;
 import io.braid.log.archive.ArchivePlanner;
 import io.braid.log.archive.ObjectUsage;
+import io.braid.log.archive.Sweeper;
+import io.braid.log.archive.Sweeper.Step;
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.index.SegmentInfo;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.remote.StoredObject;
 import io.braid.log.store.StoreException;
 import io.braid.log.table.PartitionTable;
-import io.braid.log.index.SegmentInfo;
-import io.braid.log.archive.Sweeper.Step;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Models the archive's jobs in one leader epoch. The production {@link ArchivePlanner} and {@link Sweeper} decide which
@@ -64,10 +64,13 @@ final class SimArchiveLeader {
 
     Optional<SimArchive.Job> nextJob() {
         if (archive.marks().catalog().isEmpty()) {
-            return shard.store().nextLsn() == 0 ? Optional.empty() : Optional.of(() -> publish(Catalog.empty(newName())));
+            return shard.store().nextLsn() == 0
+                    ? Optional.empty()
+                    : Optional.of(() -> publish(Catalog.empty(newName())));
         }
         boolean allInSync = shard.replica().allInSync() || cluster.bugs.is(Bug.SWEEP_WITHOUT_ALL_REPLICAS);
-        Step step = sweeper.next(archive.marks().catalog().orElseThrow(), shard.replica().commitLsn(), allInSync);
+        Step step = sweeper.next(
+                archive.marks().catalog().orElseThrow(), shard.replica().commitLsn(), allInSync);
         if (!archive.isCurrent()) {
             return Optional.empty();
         }
@@ -78,12 +81,14 @@ final class SimArchiveLeader {
                 return () -> workload.onSwept(broker, shard);
             });
         }
-        return rewrite(catalog).or(() -> upload(catalog))
+        return rewrite(catalog)
+                .or(() -> upload(catalog))
                 .or(() -> step == Step.CONFIRM ? Optional.of(() -> () -> append(catalog.name())) : Optional.empty());
     }
 
     private Optional<SimArchive.Job> upload(Catalog catalog) {
-        Long cut = archive.marks().cutsFrom(catalog.endLsn()).lower(shard.replica().commitLsn());
+        Long cut =
+                archive.marks().cutsFrom(catalog.endLsn()).lower(shard.replica().commitLsn());
         if (cut == null || cut == catalog.endLsn()) {
             return Optional.empty();
         }
@@ -105,9 +110,12 @@ final class SimArchiveLeader {
             usage.put(entry.name(), new ObjectUsage(live, store.batches(entry).size() - live));
         }
         ArchivePlanner planner = new ArchivePlanner(catalog, usage, workload.settings);
-        List<CatalogEntry> changed = Stream.concat(planner.dead().stream(), planner.dying().stream()).toList();
+        List<CatalogEntry> changed =
+                Stream.concat(planner.dead().stream(), planner.dying().stream()).toList();
         if (!changed.isEmpty()) {
-            List<CatalogEntry> marked = planner.dying().stream().map(entry -> entry.deadSince(nowMs)).toList();
+            List<CatalogEntry> marked = planner.dying().stream()
+                    .map(entry -> entry.deadSince(nowMs))
+                    .toList();
             return Optional.of(() -> publish(catalog.next(newName(), catalog.endLsn(), changed, marked)));
         }
         List<CatalogEntry> inputs = planner.rewrite(nowMs).map(List::of).orElseGet(planner::merge);
@@ -115,10 +123,12 @@ final class SimArchiveLeader {
     }
 
     private SimArchive.Job replace(Catalog catalog, List<CatalogEntry> inputs) {
-        List<LogEntry> batches = live(inputs.stream().flatMap(input -> store.batches(input).stream()).toList());
+        List<LogEntry> batches = live(
+                inputs.stream().flatMap(input -> store.batches(input).stream()).toList());
         SegmentInfo first = inputs.get(0).info();
         SegmentInfo last = inputs.get(inputs.size() - 1).info();
-        SegmentInfo info = new SegmentInfo(first.firstSegment(), last.lastSegment(), first.firstLsn(), last.endLsn(), 0, 0);
+        SegmentInfo info =
+                new SegmentInfo(first.firstSegment(), last.lastSegment(), first.firstLsn(), last.endLsn(), 0, 0);
         List<CatalogEntry> removed = cluster.bugs.is(Bug.REWRITE_KEEPS_INPUTS) ? List.of() : inputs;
         return () -> {
             for (CatalogEntry input : inputs) {
@@ -130,7 +140,9 @@ final class SimArchiveLeader {
     }
 
     private List<LogEntry> live(List<LogEntry> entries) {
-        return entries.stream().filter(entry -> entry.isBatch() && isLive(entry)).toList();
+        return entries.stream()
+                .filter(entry -> entry.isBatch() && isLive(entry))
+                .toList();
     }
 
     private boolean isLive(LogEntry batch) {

@@ -251,13 +251,20 @@ final class SimBroker extends SimProcess {
         SimShard shard = shards.get(shardId);
         if (shard != null && shard.replica().leads()) {
             List<LogEntry> entries = shard.store().entries();
-            long catalogEnd = shard.store().tables().all.archive.catalog().map(mark -> mark.lsn() + 1).orElse(0L);
+            long catalogEnd = shard.store()
+                    .tables()
+                    .all
+                    .archive
+                    .catalog()
+                    .map(mark -> mark.lsn() + 1)
+                    .orElse(0L);
             int count = Lsns.index(entries, Math.max(shard.replica().commitLsn(), catalogEnd));
             int lastEpoch = count == 0 ? -1 : entries.get(count - 1).leaderEpoch();
             response.accept(new SimSnapshotCopy.Manifest(
                     id() + "/" + shardId + "/" + count + "@" + lastEpoch,
                     List.copyOf(entries.subList(0, count)),
-                    shard.store().startLsn(), shard.store().disk().archive()));
+                    shard.store().startLsn(),
+                    shard.store().disk().archive()));
         }
     }
 

@@ -1,18 +1,18 @@
 package io.braid.simulation;
 
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.stream.Stream;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.MemoryStore;
+import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
-import io.braid.log.store.MemoryStore.Fault;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The cluster's object store. Requests fail, lose their responses and take effect late. Every broker can reach it, even one
@@ -82,7 +82,9 @@ final class SimObjectStore {
 
     void putCatalog(ShardKeys keys, Catalog catalog) throws StoreException {
         Stream<String> segments = catalog.entries().stream().map(entry -> keys.segment(entry.name()));
-        keysOfCatalog.put(catalog.name(), Stream.concat(segments, Stream.of(keys.catalog(catalog.name()))).toList());
+        keysOfCatalog.put(
+                catalog.name(),
+                Stream.concat(segments, Stream.of(keys.catalog(catalog.name()))).toList());
         catalog.save(objects, keys);
     }
 

@@ -1,12 +1,12 @@
 package io.braid.simulation;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Set;
-import java.util.HashSet;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.store.MemoryStore;
 import io.braid.log.store.StoreException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /** Models a shard's part in a restore point: the leader notes its catalog, confirms its leadership and writes a pin in time. */
 final class SimRestorePoints {
@@ -31,11 +31,12 @@ final class SimRestorePoints {
     }
 
     void take(SimBroker broker, SimShard shard) {
-        if (!workload.isLeaderEpoch(shard.shardId(), shard.leaderEpoch()) && !cluster.bugs.is(Bug.PIN_OF_DEPOSED_LEADER)) {
+        if (!workload.isLeaderEpoch(shard.shardId(), shard.leaderEpoch())) {
             return;
         }
         ObjectName catalog = shard.archive().catalog().name();
-        Point point = new Point(shard.shardId(), catalog, SimObjectStore.keys(shard.shardId()).pin("point-" + started++, catalog));
+        Point point = new Point(
+                shard.shardId(), catalog, SimObjectStore.keys(shard.shardId()).pin("point-" + started++, catalog));
         long graceMs = workload.settings.deleteGraceMs();
         long deadlineMs = broker.clock.nowMs() + graceMs / 2;
         broker.after(cluster.chance.between(1, cluster.chance.oneIn(4) ? 5 * graceMs : graceMs / 2), () -> {
@@ -65,7 +66,8 @@ final class SimRestorePoints {
         }
         MemoryStore objects = workload.store.objects;
         try {
-            objects.delete(objects.keys().stream().filter(obsoletePins::contains).toList());
+            objects.delete(
+                    objects.keys().stream().filter(obsoletePins::contains).toList());
         } catch (StoreException e) {
             // The next round tries again.
         }

@@ -18,6 +18,7 @@ import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.config.FlushMode;
+import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryRun;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.simulation.ClientMessages.Aborted;
@@ -26,7 +27,6 @@ import io.braid.simulation.ClientMessages.Fetched;
 import io.braid.simulation.ClientMessages.Produce;
 import io.braid.simulation.ClientMessages.Produced;
 import io.braid.simulation.ClientMessages.Route;
-import io.braid.log.entry.EntryBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -97,7 +97,8 @@ final class SimShard implements TransactionParticipant.Host {
                         cluster.workload(RetentionWorkload.class).orElseThrow().scan(List.copyOf(store.entries())),
                 broker::inBackground);
         this.copies = new CopiedPartitions(this, store, replica);
-        this.archive = cluster.workload(ArchiveWorkload.class).map(workload -> new SimArchive(cluster, workload, broker, this));
+        this.archive = cluster.workload(ArchiveWorkload.class)
+                .map(workload -> new SimArchive(cluster, workload, broker, this));
         this.seenCommit = replica.commitLsn();
     }
 

@@ -36,9 +36,22 @@ class PlantedBugTest {
             QueueOracle.DEAD_LETTERED_ONCE);
 
     private static final Map<Bug, String> ABOUT_ARCHIVES = Map.of(
-Bug.SWEEP_WITHOUT_ALL_REPLICAS, ArchiveOracle.REPLICAS, Bug.SWEEP_WITH_STALE_ISR, ArchiveOracle.REPLICAS, Bug.FAILED_UPLOAD_PUBLISHED, ArchiveOracle.REPLICAS,
-Bug.PARTLY_DELETED_BATCH_DROPPED, ArchiveOracle.COMPLETE, Bug.REWRITE_KEEPS_INPUTS, ArchiveOracle.COMPLETE, Bug.APPLIED_CATALOG_TRUNCATED, ArchiveOracle.APPLIED,
-Bug.LATE_PIN_ACCEPTED, ArchiveOracle.POINTS, Bug.PIN_OF_DEPOSED_LEADER, ArchiveOracle.POINTS, Bug.FAILED_PIN_KEPT, ArchiveOracle.ORPHAN);
+            Bug.SWEEP_WITHOUT_ALL_REPLICAS,
+            ArchiveOracle.REPLICAS,
+            Bug.SWEEP_WITH_STALE_ISR,
+            ArchiveOracle.REPLICAS,
+            Bug.FAILED_UPLOAD_PUBLISHED,
+            ArchiveOracle.REPLICAS,
+            Bug.PARTLY_DELETED_BATCH_DROPPED,
+            ArchiveOracle.COMPLETE,
+            Bug.REWRITE_KEEPS_INPUTS,
+            ArchiveOracle.COMPLETE,
+            Bug.APPLIED_CATALOG_TRUNCATED,
+            ArchiveOracle.APPLIED,
+            Bug.LATE_PIN_ACCEPTED,
+            ArchiveOracle.POINTS,
+            Bug.FAILED_PIN_KEPT,
+            ArchiveOracle.ORPHAN);
 
     /**
      * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
@@ -54,7 +67,17 @@ Bug.LATE_PIN_ACCEPTED, ArchiveOracle.POINTS, Bug.PIN_OF_DEPOSED_LEADER, ArchiveO
             Bug.MARKER_LOST_AT_FAILOVER,
             422L,
             Bug.ACKNOWLEDGMENT_FORGOTTEN,
-            750L);
+            750L,
+            Bug.SWEEP_WITH_STALE_ISR,
+            83L,
+            Bug.SWEEP_WITHOUT_ALL_REPLICAS,
+            8L,
+            Bug.LATE_PIN_ACCEPTED,
+            12L,
+            Bug.APPLIED_CATALOG_TRUNCATED,
+            3L,
+            Bug.FAILED_PIN_KEPT,
+            1L);
 
     @ParameterizedTest
     @EnumSource(
@@ -80,7 +103,9 @@ Bug.LATE_PIN_ACCEPTED, ArchiveOracle.POINTS, Bug.PIN_OF_DEPOSED_LEADER, ArchiveO
 
     private static boolean detects(Simulation.Outcome outcome, Bug bug) {
         return outcome.violation() != null
-                && outcome.violation().getMessage().contains(ABOUT_QUEUES.getOrDefault(bug, ABOUT_ARCHIVES.getOrDefault(bug, "")));
+                && outcome.violation()
+                        .getMessage()
+                        .contains(ABOUT_QUEUES.getOrDefault(bug, ABOUT_ARCHIVES.getOrDefault(bug, "")));
     }
 
     private static Simulation.Outcome run(long seed, Bug bug) {

@@ -32,7 +32,14 @@ class SimulationTest {
             assertThat(reached)
                     .contains(
                             "batches through gateways",
-                            "catalogs of deposed leaders", "objects deleted during faults", "objects rewritten", "restore points", "store requests delayed", "store responses lost", "unclean elections with an archive", "clock jumps",
+                            "catalogs of deposed leaders",
+                            "objects deleted during faults",
+                            "objects rewritten",
+                            "restore points",
+                            "store requests delayed",
+                            "store responses lost",
+                            "unclean elections with an archive",
+                            "clock jumps",
                             "batches compacted away",
                             "conditions met",
                             "conditions rejected",

@@ -96,9 +96,7 @@ public final class Sweeper {
 
     private boolean isDue(ObjectName catalog) {
         long idleMs = monotonicMs.getAsLong() - sweptMs;
-        return condemned.isEmpty()
-                ? !catalog.equals(sweptCatalog) || idleMs >= IDLE_INTERVAL_MS
-                : idleMs >= graceMs;
+        return condemned.isEmpty() ? !catalog.equals(sweptCatalog) || idleMs >= IDLE_INTERVAL_MS : idleMs >= graceMs;
     }
 
     /**

@@ -50,7 +50,10 @@ final class Sweeps extends ArchiveJob {
 
     private Sweeper.Step nextStep() {
         ArchivableLog log = publisher.replica.log;
-        return log.marks().catalog().map(last -> sweeper.next(last, log.committedLsn(), leader.allInSync())).orElse(Sweeper.Step.WAIT);
+        return log.marks()
+                .catalog()
+                .map(last -> sweeper.next(last, log.committedLsn(), leader.allInSync()))
+                .orElse(Sweeper.Step.WAIT);
     }
 
     @Override

@@ -1,17 +1,18 @@
 package io.braid.log.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.stream.Stream;
+
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
-import io.braid.log.remote.ObjectName;
-import io.braid.log.remote.StoredObject;
-import io.braid.log.remote.RemoteSettings;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.remote.RemoteSettings;
+import io.braid.log.remote.StoredObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +28,8 @@ class ArchivePlannerTest {
     private CatalogEntry add(long liveBytes, long deadBytes, long deadSinceMs) {
         int i = entries.size();
         StoredObject object = new StoredObject(new ObjectName(0, i), 1, 1, 0, 0);
-        entries.add(new CatalogEntry(object, new SegmentInfo(i, i, i, i + 1L, 1, 0), 0, deadSinceMs, CatalogEntry.NEVER));
+        entries.add(
+                new CatalogEntry(object, new SegmentInfo(i, i, i, i + 1L, 1, 0), 0, deadSinceMs, CatalogEntry.NEVER));
         if (liveBytes >= 0) {
             usage.put(object.name(), new ObjectUsage(liveBytes, deadBytes));
         }
@@ -35,7 +37,8 @@ class ArchivePlannerTest {
     }
 
     private ArchivePlanner planner() {
-        return new ArchivePlanner(new Catalog(new ObjectName(0, -1), 0, entries.size(), 0, 0, entries), usage, SETTINGS);
+        return new ArchivePlanner(
+                new Catalog(new ObjectName(0, -1), 0, entries.size(), 0, 0, entries), usage, SETTINGS);
     }
 
     @Test

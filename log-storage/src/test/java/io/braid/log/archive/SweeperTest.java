@@ -2,23 +2,24 @@ package io.braid.log.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.List;
+
+import io.braid.log.archive.Sweeper.Step;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.index.SegmentInfo;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.remote.StoredObject;
 import io.braid.log.store.MemoryStore;
+import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
-import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.table.ArchiveMarks.CatalogMark;
-import io.braid.log.index.SegmentInfo;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import io.braid.log.archive.Sweeper.Step;
 
 class SweeperTest {
     private static final ShardKeys KEYS = new ShardKeys("cluster", 1);
@@ -46,7 +47,9 @@ class SweeperTest {
 
     private List<String> put(Catalog catalog) throws StoreException {
         catalog.save(store, KEYS);
-        return List.of(KEYS.catalog(catalog.name()), put(KEYS.segment(catalog.entries().get(0).name())));
+        return List.of(
+                KEYS.catalog(catalog.name()),
+                put(KEYS.segment(catalog.entries().get(0).name())));
     }
 
     private Step next(boolean committed, boolean allInSync) {
@@ -78,7 +81,8 @@ class SweeperTest {
 
     @ParameterizedTest
     @CsvSource({"true, true, SWEEP", "false, true, WAIT", "true, false, WAIT"})
-    void deletionRequiresANewEntryOnAllReplicas(boolean committed, boolean allInSync, Step expected) throws StoreException {
+    void deletionRequiresANewEntryOnAllReplicas(boolean committed, boolean allInSync, Step expected)
+            throws StoreException {
         put(old);
         runAfter(0);
         catalogLsn++;
