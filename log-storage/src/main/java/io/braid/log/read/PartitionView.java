@@ -175,7 +175,9 @@ public final class PartitionView implements ReadableRecords {
             if (runs.get(0).baseOffset() > offset && mayHaveLostItsStart()) {
                 throw new SegmentDeletedException("retention deleted offset " + offset + " after the view was taken");
             }
-            runs = new ArchivedPartition(view.segments, view.index).available(runs, logStartOffset);
+            if (view.segments.mayReadArchive()) {
+                runs = new ArchivedPartition(view.segments, view.index).available(runs, logStartOffset);
+            }
             return runs.size() == 1 ? view.read(runs.get(0), alloc) : view.read(runs, alloc);
         });
     }

@@ -57,6 +57,11 @@ public final class SegmentList implements SegmentIndexes {
         return inLogOrder;
     }
 
+    /** Returns false if no segment is archived. Compacted segments may be. */
+    public boolean mayReadArchive() {
+        return !archived.segments().isEmpty() || !compacted.isEmpty();
+    }
+
     /** Returns whether a segment has lost batches. */
     public boolean hasLost(int ordinal) {
         return !lost.isEmpty() && lost.stream().anyMatch(range -> range.covers(ordinal));
