@@ -353,6 +353,18 @@ public sealed interface Command {
         }
     }
 
+    /** Changes the locations of partitions. Each step succeeds or fails separately. */
+    record MovePartitions(List<MoveStep> steps) implements Command {
+        public MovePartitions {
+            steps = List.copyOf(steps);
+        }
+
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.PARTITION_MOVES;
+        }
+    }
+
     /** Changes a mirror link or its topics. */
     record Mirror(Uuid linkId, MirrorChange change) implements Command {
         public Mirror {

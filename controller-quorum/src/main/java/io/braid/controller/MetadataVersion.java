@@ -63,8 +63,10 @@ public final class MetadataVersion {
     /** From this level on, logs record their archives in an object store, and topics can be tiered. */
     public static final short ARCHIVE = 13;
 
+    /** From this level on, partitions can move between shards. */
+    public static final short PARTITION_MOVES = 14;
     /** The latest level that this release supports. */
-    public static final short LATEST = ARCHIVE;
+    public static final short LATEST = PARTITION_MOVES;
 
     private MetadataVersion() {}
 

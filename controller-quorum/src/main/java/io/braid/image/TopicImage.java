@@ -26,6 +26,8 @@ public final class TopicImage {
     /** Null unless a link created the topic. */
     private final TopicMirror mirror;
 
+    private final Relocations relocations;
+
     public TopicImage(
             Uuid id, String name, int partitionCount, boolean internal, Placements placements, Configs configs) {
         this(
@@ -36,7 +38,8 @@ public final class TopicImage {
                 internal,
                 placements,
                 configs,
-                null);
+                null,
+                Relocations.NONE);
     }
 
     private TopicImage(
@@ -47,7 +50,8 @@ public final class TopicImage {
             boolean internal,
             Placements placements,
             Configs configs,
-            TopicMirror mirror) {
+            TopicMirror mirror,
+            Relocations relocations) {
         if (partitionCount < 1) {
             throw new IllegalArgumentException("partitions=" + partitionCount);
         }
@@ -59,6 +63,7 @@ public final class TopicImage {
         this.placements = Objects.requireNonNull(placements);
         this.configs = Objects.requireNonNull(configs);
         this.mirror = mirror;
+        this.relocations = relocations;
     }
 
     /** Returns the id, allocating a new object on each call. On hot paths, use {@link #idMsb} and {@link #idLsb}. */
@@ -117,7 +122,8 @@ public final class TopicImage {
     }
 
     public TopicImage withMirror(TopicMirror newMirror) {
-        return new TopicImage(idMsb, idLsb, name, partitionCount, internal, placements, configs, newMirror);
+        return new TopicImage(
+                idMsb, idLsb, name, partitionCount, internal, placements, configs, newMirror, relocations);
     }
 
     /** Returns whether this is a view, which stores nothing but exposes the topics with the prefix {@link #viewOf}. */
@@ -146,15 +152,52 @@ public final class TopicImage {
      * @throws IndexOutOfBoundsException if the topic has no such partition
      */
     public int shardOf(int partition) {
-        return placements.shardOf(Objects.checkIndex(partition, partitionCount));
+        Relocation exception = relocations.get(Objects.checkIndex(partition, partitionCount));
+        return exception == null
+                ? placements.shardOf(partition)
+                : exception.home().shardId();
     }
 
-    /** Returns the sorted ids of the shards that hold the partitions, in time independent of the partition count. */
+    /** Returns the number under which its shard stores a partition. See {@link Location}. */
+    public int storedAs(int partition) {
+        Relocation exception = relocations.get(partition);
+        return exception == null ? partition : exception.home().storedAs();
+    }
+
+    /** Returns the partition whose home has a stored number, or -1 if clients do not use that copy. */
+    public int partitionAt(int storedAs) {
+        int partition = relocations.partitionOf(storedAs);
+        return partition >= 0 && storedAs(partition) == storedAs ? partition : -1;
+    }
+
+    /** Returns the difference between a partition's leader epoch and that of its shard. */
+    public int epochOffset(int partition) {
+        Relocation exception = relocations.get(partition);
+        return exception == null ? 0 : exception.epochOffset();
+    }
+
+    public Relocations relocations() {
+        return relocations;
+    }
+
+    /** Returns a partition's exception, or the equivalent of its placement if it has none. */
+    public Relocation relocation(int partition) {
+        Relocation exception = relocations.get(partition);
+        return exception == null ? Relocation.at(partition, shardOf(partition)) : exception;
+    }
+
+    public TopicImage withRelocations(Relocations newRelocations) {
+        return new TopicImage(
+                idMsb, idLsb, name, partitionCount, internal, placements, configs, mirror, newRelocations);
+    }
+
+    /** Returns the sorted ids of the shards that may hold its records, in time independent of the partition count. */
     public List<Integer> shardIds() {
-        if (partitionCount == 1) {
+        if (partitionCount == 1 && relocations.isEmpty()) {
             return List.of(placements.shardOf(0));
         }
         Set<Integer> ids = new TreeSet<>();
+        relocations.forEachShard(ids::add);
         for (int i = 0; i < placements.size(); i++) {
             Placement placement = placements.get(i);
             int end = i + 1 < placements.size() ? placements.get(i + 1).fromPartition() : partitionCount;
@@ -167,15 +210,17 @@ public final class TopicImage {
     }
 
     TopicImage withIdentity(long newIdMsb, long newIdLsb, String newName) {
-        return new TopicImage(newIdMsb, newIdLsb, newName, partitionCount, internal, placements, configs, mirror);
+        return new TopicImage(
+                newIdMsb, newIdLsb, newName, partitionCount, internal, placements, configs, mirror, relocations);
     }
 
     TopicImage withConfigs(Configs newConfigs) {
-        return new TopicImage(idMsb, idLsb, name, partitionCount, internal, placements, newConfigs, mirror);
+        return new TopicImage(
+                idMsb, idLsb, name, partitionCount, internal, placements, newConfigs, mirror, relocations);
     }
 
     TopicImage withPartitions(int newCount, Placements newPlacements) {
-        return new TopicImage(idMsb, idLsb, name, newCount, internal, newPlacements, configs, mirror);
+        return new TopicImage(idMsb, idLsb, name, newCount, internal, newPlacements, configs, mirror, relocations);
     }
 
     /** Returns whether the topics are equal apart from their ids and names. */
@@ -184,7 +229,8 @@ public final class TopicImage {
                 && internal == other.internal
                 && placements.equals(other.placements)
                 && configs.equals(other.configs)
-                && Objects.equals(mirror, other.mirror);
+                && Objects.equals(mirror, other.mirror)
+                && relocations.equals(other.relocations);
     }
 
     @Override

@@ -41,10 +41,14 @@ final class TopicShapes {
         return uses.done();
     }
 
+    private static boolean isSeparate(TopicImage topic) {
+        return topic.partitionCount() >= MANY_PARTITIONS || !topic.relocations().isEmpty();
+    }
+
     private static final class ShapeKeys implements HashTrie.Keys<TopicImage, Use> {
         @Override
         public int hash(TopicImage topic) {
-            if (topic.partitionCount() >= MANY_PARTITIONS) {
+            if (isSeparate(topic)) {
                 return TopicHashes.ofId(topic.idMsb(), topic.idLsb());
             }
             Placement last = topic.placements().last();
@@ -63,8 +67,7 @@ final class TopicShapes {
         public boolean matches(Use use, TopicImage topic) {
             TopicImage shape = use.shape();
             return shape.hasShapeOf(topic)
-                    && (topic.partitionCount() < MANY_PARTITIONS
-                            || (shape.idMsb() == topic.idMsb() && shape.idLsb() == topic.idLsb()));
+                    && (!isSeparate(topic) || (shape.idMsb() == topic.idMsb() && shape.idLsb() == topic.idLsb()));
         }
 
         @Override
