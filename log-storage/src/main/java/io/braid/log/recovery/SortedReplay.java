@@ -4,6 +4,7 @@ import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryType;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.SegmentFile;
@@ -114,7 +115,9 @@ public final class SortedReplay {
 
         @Override
         public void onBatch(long lsn, ByteBuffer batch, long position) {
-            epochs.merge(BatchHeader.leaderEpoch(batch, 0), lsn, Math::min);
+            if (tables.partitions.partition(row) < PartitionKey.FIRST_MOVED) { // A moved partition has its own epochs.
+                epochs.merge(BatchHeader.leaderEpoch(batch, 0), lsn, Math::min);
+            }
             if (isCopy(batch)) {
                 tables.onSortedCopy(row, batch, 0, sourceEpoch(batch));
             } else {

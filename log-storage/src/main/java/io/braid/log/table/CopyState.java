@@ -19,6 +19,13 @@ public record CopyState(long endOffset, int sourceEpoch, int lastCrc, long lastT
     /** The state of a partition that has no copies. */
     public static final CopyState NONE = new CopyState(0, -1, 0, -1, 0, (byte) 0);
 
+    /** The fault of a copy that clients no longer use, because its partition has moved or the move was abandoned. */
+    public static final byte MOVED_AWAY = 127;
+
+    public boolean movedAway() {
+        return fault == MOVED_AWAY;
+    }
+
     public boolean isNone() {
         return endOffset == 0 && syncedMs == 0 && fault == 0;
     }
@@ -57,6 +64,6 @@ public record CopyState(long endOffset, int sourceEpoch, int lastCrc, long lastT
                 lastCrc,
                 lastTimestampMs,
                 Math.max(syncedMs, CopyNote.syncedMs(note)),
-                fault != 0 ? fault : CopyNote.fault(note));
+                fault != 0 && CopyNote.fault(note) != MOVED_AWAY ? fault : CopyNote.fault(note));
     }
 }
