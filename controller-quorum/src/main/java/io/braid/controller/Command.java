@@ -270,6 +270,24 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Elects the leader of a shard with an empty ISR, after a comparison of all its replicas' logs. The command is
+     * rejected if the shard has changed or a replica has restarted since the comparison.
+     *
+     * @param version the version of the shard at which the logs were compared
+     * @param brokerEpochs the incarnations that described the logs, in the order of the shard's replicas
+     */
+    record RecoverShard(int shardId, int version, int leader, List<Long> brokerEpochs) implements Command {
+        public RecoverShard {
+            brokerEpochs = List.copyOf(brokerEpochs);
+        }
+
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.LOG_COMPARISON;
+        }
+    }
+
     /** The election type. The ids match Kafka's protocol and are persisted. */
     enum Election {
         /** Elects the first replica if it is in sync. */

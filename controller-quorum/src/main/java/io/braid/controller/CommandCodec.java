@@ -286,7 +286,18 @@ public final class CommandCodec {
                         out.writeUuid(c.linkId());
                         MirrorCodecs.CHANGES.write(out, c.change());
                     },
-                    in -> new Command.Mirror(in.readUuid(), MirrorCodecs.CHANGES.read(in)));
+                    in -> new Command.Mirror(in.readUuid(), MirrorCodecs.CHANGES.read(in)))
+            .add(
+                    25,
+                    Command.RecoverShard.class,
+                    (out, c) -> {
+                        out.writeVarint(c.shardId());
+                        out.writeVarint(c.version());
+                        out.writeVarint(c.leader());
+                        out.writeList(c.brokerEpochs(), ByteWriter::writeVarlong);
+                    },
+                    in -> new Command.RecoverShard(
+                            in.readVarint(), in.readVarint(), in.readVarint(), in.readList(ByteReader::readVarlong)));
 
     private CommandCodec() {}
 

@@ -75,6 +75,9 @@ final class Decisions {
         if (command instanceof Command.ElectLeaders elect) {
             return Elections.decide(elect, image);
         }
+        if (command instanceof Command.RecoverShard recover) {
+            return ShardDecisions.recover(recover, image);
+        }
         if (command instanceof Command.AlterPool alter) {
             return PoolDecisions.alter(alter, image);
         }

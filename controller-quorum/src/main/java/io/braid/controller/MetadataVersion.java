@@ -65,6 +65,10 @@ public final class MetadataVersion {
 
     /** From this level on, partitions can move between shards. */
     public static final short PARTITION_MOVES = 14;
+
+    /** From this level on, the replicas of a shard with an empty ISR compare their logs to elect a leader. */
+    public static final short LOG_COMPARISON = 14;
+
     /** The latest level that this release supports. */
     public static final short LATEST = PARTITION_MOVES;
 

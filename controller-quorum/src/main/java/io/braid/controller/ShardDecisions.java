@@ -133,6 +133,34 @@ final class ShardDecisions {
         return new Decision(records, CommandResult.of(items));
     }
 
+    /** Makes the winner of a log comparison the leader and only ISR member, unless the comparison is outdated. */
+    static Decision recover(Command.RecoverShard command, ClusterImage image) {
+        Optional<ShardImage> found = image.shard(command.shardId());
+        if (found.isEmpty()) {
+            return rejected(Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + command.shardId() + " does not exist");
+        }
+        ShardImage shard = found.get();
+        if (!shard.isr().isEmpty()) {
+            return rejected(Errors.ELECTION_NOT_NEEDED, "shard " + shard.id() + " has in-sync replicas");
+        }
+        if (command.version() != shard.version()) {
+            return rejected(Errors.INVALID_UPDATE_VERSION, "shard " + shard.id() + " is at version " + shard.version());
+        }
+        List<Long> epochs = shard.replicas().stream()
+                .map(id -> image.broker(id).map(BrokerImage::epoch).orElse(-1L))
+                .toList();
+        if (!epochs.equals(command.brokerEpochs())) {
+            return rejected(
+                    Errors.STALE_BROKER_EPOCH, "the replicas of shard " + shard.id() + " have broker epochs " + epochs);
+        }
+        Elections.Elected next = Elections.of(image).electCleanly(shard, List.of(command.leader()));
+        return next.found()
+                ? new Decision(List.of(new ShardChanged(shard.with(next.isr(), next.leader()))), CommandResult.done(0))
+                : rejected(
+                        Errors.INELIGIBLE_REPLICA,
+                        "broker " + command.leader() + " is not a running replica of shard " + shard.id());
+    }
+
     private static List<Integer> members(Command.AlterShard command) {
         return command.inSync().stream().map(Command.InSyncReplica::brokerId).toList();
     }
@@ -145,8 +173,8 @@ final class ShardDecisions {
 
     /**
      * Removes an unreliable member from the ISR. If it was the leader, another member takes over immediately, or as
-     * soon as one is running. If it was the last member, the shard has no leader until an unclean election is
-     * requested, unless the pool allows unclean elections.
+     * soon as one is running. If it was the last member, the shard has no leader until {@link #recover} or an
+     * unclean election.
      */
     private static ShardImage withdrawn(ShardImage shard, int brokerId, ClusterImage image) {
         List<Integer> isr = without(shard.isr(), brokerId);

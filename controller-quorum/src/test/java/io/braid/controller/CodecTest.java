@@ -235,6 +235,8 @@ class CodecTest {
                 Arguments.of(
                         new Command.DeleteDelegationTokens(List.of("i"), 2),
                         "1700" + "010169" + "0000000000000002" + "00"),
+                Arguments.of(
+                        new Command.RecoverShard(2, 3, 1, List.of(300L, 4L)), "1900" + "020301" + "02ac0204" + "00"),
                 Arguments.of(new Command.CordonBroker(300, true), "1100ac020100"),
                 Arguments.of(
                         new Command.AlterShards(

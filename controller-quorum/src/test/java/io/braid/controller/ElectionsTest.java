@@ -64,6 +64,36 @@ class ElectionsTest {
     }
 
     @Test
+    void recoveryRequiresAnEmptyIsrAndACurrentComparison() {
+        brokers.inSync(0, 1);
+        brokers.fence(1);
+        Command early = recovery(3);
+        assertThat(controller.apply(early).error()).isEqualTo(Errors.ELECTION_NOT_NEEDED);
+        brokers.register(1, "another boot");
+        assertThat(controller.apply(early).error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
+        assertThat(controller.apply(recovery(1)).error()).as("fenced").isEqualTo(Errors.INELIGIBLE_REPLICA);
+        assertThat(controller.apply(recovery(4)).error()).isEqualTo(Errors.INELIGIBLE_REPLICA);
+        Command beforeRestart = recovery(3);
+        brokers.join(2);
+        assertThat(controller.apply(beforeRestart).error()).isEqualTo(Errors.STALE_BROKER_EPOCH);
+
+        int epoch = brokers.shard(0).leaderEpoch();
+        assertThat(controller.apply(recovery(3)).error()).isEqualTo(Errors.NONE);
+        assertThat(brokers.shard(0).leader()).isEqualTo(3);
+        assertThat(brokers.shard(0).isr()).containsExactly(3);
+        assertThat(brokers.shard(0).leaderEpoch()).isEqualTo(epoch + 1);
+    }
+
+    private Command recovery(int leader) {
+        ShardImage shard = brokers.shard(0);
+        return new Command.RecoverShard(
+                0,
+                shard.version(),
+                leader,
+                shard.replicas().stream().map(brokers::epoch).toList());
+    }
+
+    @Test
     void electionFailsWithoutRunningReplica() {
         for (int id = 1; id <= 3; id++) {
             brokers.fence(id);

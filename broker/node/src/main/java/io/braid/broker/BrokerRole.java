@@ -19,6 +19,7 @@ import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.HighWatermarks;
 import io.braid.broker.replication.PeerConnections;
+import io.braid.broker.replication.ShardRecovery;
 import io.braid.broker.shard.InSyncChangeBatches;
 import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.Shards;
@@ -96,6 +97,7 @@ final class BrokerRole implements AutoCloseable {
     private final TopicSettingsCache topicSettings;
     private final PeerConnections peers;
     private final EmptyTopics emptyTopics;
+    private final ShardRecovery shardRecovery;
     private final NodeHandlers handlers;
     private final List<ReservedPort> ports;
     private final EventLoopGroup group;
@@ -166,8 +168,10 @@ final class BrokerRole implements AutoCloseable {
                 shards,
                 peers,
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        this.shardRecovery = new ShardRecovery(config.node().nodeId(), metadata, shards.replication(), peers);
         PeerHandlers peerHandlers = new PeerHandlers();
         listeners.addTo(peerHandlers);
+        shardRecovery.addTo(peerHandlers);
         emptyTopics.addTo(peerHandlers);
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);
@@ -370,6 +374,7 @@ final class BrokerRole implements AutoCloseable {
         new RetentionSchedule(shards::retain, session::image, topicSettings)
                 .start(timers, config.log().retentionCheckIntervalMs());
         cleaner.start();
+        shardRecovery.schedule(timers);
         handlers.stored().schedule(timers);
         handlers.backups().schedule(timers);
         new ExpiredTokens(config.node().nodeId(), metadata).schedule(timers, config.values());

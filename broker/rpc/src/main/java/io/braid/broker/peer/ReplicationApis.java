@@ -29,6 +29,7 @@ public final class ReplicationApis {
     public static final short COPY_OFFSETS = 10_039;
     public static final short DEAD_LETTERS = 10_095;
     public static final short LED_QUEUES = 10_090;
+    public static final short REPLICA_LOG = 10_122;
     public static final short BACKUP_STEP = 10_103;
 
     /** The APIs of an inter-broker listener. */
@@ -98,6 +99,7 @@ public final class ReplicationApis {
                 .vendorInAnyOrder(LED_QUEUES, v0, v0, LedQueuesRequest::new, LedQueuesResponse::new, "LedQueues")
                 .vendorInAnyOrder(DEAD_LETTERS, v0, v0, DeadLetterRequest::new, DeadLetterResponse::new, "DeadLetters")
                 .vendorInAnyOrder(BACKUP_STEP, v0, v0, BackupStepRequest::new, BackupStepResponse::new, "BackupStep")
+                .vendorInAnyOrder(REPLICA_LOG, v0, v0, ReplicaLogRequest::new, ReplicaLogResponse::new, "ReplicaLog")
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
                 .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")

@@ -14,8 +14,8 @@ import java.util.Optional;
  * outside the ISR.
  *
  * <p>A replica that lost entries does not lead until it has been outside the ISR. It can then return only through a
- * leader that saw it catch up, or through an unclean election that an operator requested. If it is the last member, its
- * withdrawal makes the ISR empty, so that no replica leads without such a request. Does no I/O; owned by the shard
+ * leader that saw it catch up, a comparison of all logs, or an unclean election. If it is the last member, its
+ * withdrawal makes the ISR empty, which starts that comparison. Does no I/O; owned by the shard
  * thread.
  */
 public final class InSyncWithdrawal {

@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.controller.ReplicaLog;
 import io.braid.log.SharedLog;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.CorruptRunException;
@@ -10,6 +11,7 @@ import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.RunRows;
 import io.braid.log.table.RowPrefetch;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -54,10 +56,18 @@ final class ReplicaFollowing {
         }
         FollowerPosition position = replica.position();
         // Fetching later entries cannot fill a hole in the middle of the log.
-        boolean hole = log.lostEntries()
+        return hasGap() && position.error() == Errors.NONE ? position.failed(Errors.OFFSET_OUT_OF_RANGE) : position;
+    }
+
+    /** See {@link ShardReplication#describeLog}. */
+    Optional<ReplicaLog> describeLog() {
+        return host.offline() ? Optional.empty() : replica.describeLog(hasGap());
+    }
+
+    private boolean hasGap() {
+        return log.lostEntries()
                 .filter(lost -> lost.toLsn() > lost.fromLsn() && lost.fromLsn() < replica.nextLsn())
                 .isPresent();
-        return hole && position.error() == Errors.NONE ? position.failed(Errors.OFFSET_OUT_OF_RANGE) : position;
     }
 
     /**

@@ -4,12 +4,14 @@ import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.controller.ReplicaLog;
 import io.braid.image.ShardImage;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.entry.EntryRun;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -69,6 +71,16 @@ public final class ShardReplication {
     /** Cancels the waiting fetch with this interest. A response already in progress is still delivered. Any thread. */
     public void forget(int shardId, ReplicaInterest interest) {
         shards.submit(shardId, (host, nowMs) -> host.forget(interest));
+    }
+
+    /** Describes the shard's log if it is usable and the ISR is empty. Any thread. */
+    public CompletableFuture<Optional<ReplicaLog>> describeLog(int shardId) {
+        CompletableFuture<Optional<ReplicaLog>> log = new CompletableFuture<>();
+        if (!shards.submit(
+                shardId, (host, nowMs) -> log.complete(host.following().describeLog()))) {
+            log.complete(Optional.empty());
+        }
+        return log;
     }
 
     /** Reports this broker's fetch position for the shard. Any thread; the callback runs once, on the shard thread. */

@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.controller.Command;
+import io.braid.controller.ReplicaLog;
 import io.braid.image.ShardImage;
 import io.braid.log.config.FlushMode;
 import io.braid.log.disk.LogFullException;
@@ -8,6 +9,7 @@ import io.braid.log.entry.AppliedEntries;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.EpochEndLsn;
+import io.braid.log.table.EpochTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -598,6 +601,22 @@ public final class ShardReplica {
         if (leader != null && command.leaderEpoch() == leader.leaderEpoch()) {
             leader.onProposalResult(command, error, nowMs);
         }
+    }
+
+    /** Describes the log for a {@link LogComparison}. Returns empty unless the ISR is empty. */
+    public Optional<ReplicaLog> describeLog(boolean hasGap) {
+        if (assignment == null || !assignment.inSync().isEmpty()) {
+            return Optional.empty();
+        }
+        EpochTable table = store.epochs();
+        List<ReplicaLog.Epoch> epochs = IntStream.iterate(table.size() - 1, i -> i >= 0, i -> i - 1)
+                .limit(ReplicaLog.MAX_EPOCHS)
+                .map(table::epoch)
+                .mapToObj(epoch -> new ReplicaLog.Epoch(epoch, table.endLsn(epoch, store.nextLsn())))
+                .toList();
+        return assignment
+                .replica(config.brokerId())
+                .map(self -> new ReplicaLog(self.brokerId(), self.brokerEpoch(), assignment.version(), epochs, hasGap));
     }
 
     /**

@@ -1,0 +1,126 @@
+package io.braid.broker.replication;
+
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicaLogRequest;
+import io.braid.broker.peer.ReplicaLogResponse;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.shard.ShardReplication;
+import io.braid.broker.shard.replica.LogComparison;
+import io.braid.controller.ReplicaLog;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers shards whose ISR is empty: queries their replicas, and submits the result of the {@link LogComparison} to
+ * the controllers. Each shard has at most one attempt in flight, which is repeated until it has a leader. Thread-safe.
+ */
+public final class ShardRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardRecovery.class);
+    private static final long INTERVAL_MS = 1000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final int self;
+    private final MetadataSource metadata;
+    private final ShardReplication shards;
+    private final PeerCalls peers;
+    private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, LogComparison.Outcome> logged = new ConcurrentHashMap<>();
+
+    public ShardRecovery(int self, MetadataSource metadata, ShardReplication shards, PeerCalls peers) {
+        this.self = self;
+        this.metadata = metadata;
+        this.shards = shards;
+        this.peers = peers;
+    }
+
+    public void addTo(PeerHandlers handlers) {
+        handlers.register(
+                context -> {
+                    ReplicaLogRequest request = (ReplicaLogRequest) context.body();
+                    if (request.clusterId().equals(metadata.image().clusterId())) {
+                        var unused = localLog(request.shardId())
+                                .thenApply(ReplicaLogResponse::new)
+                                .thenAccept(context::reply);
+                    } else {
+                        context.reply(new ReplicaLogResponse());
+                    }
+                },
+                ReplicationApis.REPLICA_LOG);
+    }
+
+    /** Starts the periodic check. Call once the broker is serving. */
+    public void schedule(Scheduler scheduler) {
+        scheduler.every(INTERVAL_MS, this::poll);
+    }
+
+    private void poll() {
+        ClusterImage image = metadata.image();
+        logged.keySet()
+                .removeIf(id ->
+                        image.shard(id).filter(shard -> shard.isr().isEmpty()).isEmpty());
+        for (ShardImage shard : image.shards()) {
+            if (LogComparison.isDue(image, shard, self) && inFlight.add(shard.id())) {
+                var unused = queryAll(image, shard)
+                        .thenCompose(logs -> elect(shard, logs))
+                        .whenComplete((done, failure) -> inFlight.remove(shard.id()));
+            }
+        }
+    }
+
+    private CompletableFuture<List<ReplicaLog>> queryAll(ClusterImage image, ShardImage shard) {
+        List<CompletableFuture<Optional<ReplicaLog>>> queries = shard.replicas().stream()
+                .filter(id -> LogComparison.isRunning(image, id))
+                .map(id -> id == self
+                        ? localLog(shard.id())
+                        : remoteLog(id, new ReplicaLogRequest(image.clusterId(), shard.id())))
+                .toList();
+        return CompletableFuture.allOf(queries.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done ->
+                        queries.stream().flatMap(query -> query.join().stream()).toList());
+    }
+
+    private CompletableFuture<Optional<ReplicaLog>> localLog(int shardId) {
+        return shards.describeLog(shardId)
+                .completeOnTimeout(Optional.empty(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<Optional<ReplicaLog>> remoteLog(int brokerId, ReplicaLogRequest request) {
+        return peers.send(brokerId, ReplicationApis.REPLICA_LOG, request, TIMEOUT)
+                .thenApply(response -> ((ReplicaLogResponse) response).log())
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    /** Logs the election before submitting it, because a command can be applied although its response is lost. */
+    private CompletableFuture<?> elect(ShardImage shard, List<ReplicaLog> logs) {
+        LogComparison.Outcome outcome = LogComparison.decide(shard, logs);
+        if (!outcome.equals(logged.put(shard.id(), outcome))) {
+            if (outcome.election().isPresent()) {
+                LOG.warn(
+                        "event=recovery_election shard={} last_leader={} logs=\"{}\" reason=\"{}\"",
+                        shard.id(),
+                        shard.lastKnownLeader(),
+                        logs,
+                        outcome.reason());
+            } else {
+                LOG.warn(
+                        "event=recovery_waiting shard={} logs=\"{}\" reason=\"{}\"",
+                        shard.id(),
+                        logs,
+                        outcome.reason());
+            }
+        }
+        return outcome.election().map(metadata::submit).orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+}

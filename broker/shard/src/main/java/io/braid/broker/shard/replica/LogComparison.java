@@ -1,0 +1,86 @@
+package io.braid.broker.shard.replica;
+
+import io.braid.controller.Command.RecoverShard;
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.ReplicaLog;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the leader of a shard whose ISR is empty. The chosen log has every committed entry that any replica still
+ * has. A single replica can commit entries, so the comparison needs all logs. Pure.
+ */
+public final class LogComparison {
+    private static final Comparator<ReplicaLog> BY_END = Comparator.comparing(
+            ReplicaLog::end,
+            Comparator.comparingInt(ReplicaLog.Epoch::leaderEpoch).thenComparingLong(ReplicaLog.Epoch::endLsn));
+
+    private LogComparison() {}
+
+    /**
+     * The result of a comparison.
+     *
+     * @param election empty if the shard must wait
+     * @param reason an explanation for operators
+     */
+    public record Outcome(Optional<RecoverShard> election, String reason) {}
+
+    /** Returns whether the broker must compare the shard's logs, which is the task of the first running replica. */
+    public static boolean isDue(ClusterImage image, ShardImage shard, int brokerId) {
+        return shard.isr().isEmpty()
+                && image.metadataVersion() >= MetadataVersion.LOG_COMPARISON
+                && shard.replicas().stream()
+                        .filter(id -> isRunning(image, id))
+                        .findFirst()
+                        .equals(Optional.of(brokerId));
+    }
+
+    /** Returns whether a broker is registered and not fenced. */
+    public static boolean isRunning(ClusterImage image, int brokerId) {
+        return image.broker(brokerId).filter(broker -> !broker.fenced()).isPresent();
+    }
+
+    /** Compares the logs that were reported for this version of the shard. */
+    public static Outcome decide(ShardImage shard, Collection<ReplicaLog> reported) {
+        List<ReplicaLog> logs = new ArrayList<>();
+        List<Integer> missing = new ArrayList<>();
+        for (int replica : shard.replicas()) {
+            reported.stream()
+                    .filter(log -> log.brokerId() == replica && log.shardVersion() == shard.version())
+                    .findFirst()
+                    .ifPresentOrElse(logs::add, () -> missing.add(replica));
+        }
+        if (!missing.isEmpty()) {
+            return waiting("the logs of brokers " + missing + " are unavailable");
+        }
+        // Among equal logs, avoid the last ISR member, whose failure made the ISR empty.
+        ReplicaLog best = logs.stream()
+                .max(BY_END.thenComparing(log -> !log.hasGap())
+                        .thenComparing(log -> !shard.adding().contains(log.brokerId()))
+                        .thenComparing(log -> log.brokerId() != shard.lastKnownLeader()))
+                .orElseThrow();
+        if (best.hasGap()) {
+            return waiting("the newest log, on broker " + best.brokerId() + ", has a gap");
+        }
+        // A leader has all entries committed before its epoch, so only a later leader can have committed a divergent
+        // tail. That leader's own epoch may have been lost from every log. The current epoch has no leader.
+        boolean endsInLastEpoch = best.end().leaderEpoch() == shard.leaderEpoch() - 1;
+        if (!endsInLastEpoch && !logs.stream().allMatch(best::contains)) {
+            return waiting("the logs diverge, and none has entries from the last leader");
+        }
+        List<Long> brokerEpochs = logs.stream().map(ReplicaLog::brokerEpoch).toList();
+        return new Outcome(
+                Optional.of(new RecoverShard(shard.id(), shard.version(), best.brokerId(), brokerEpochs)),
+                "electing broker " + best.brokerId()
+                        + ", which has the newest log; records that every replica lost cannot be detected");
+    }
+
+    private static Outcome waiting(String reason) {
+        return new Outcome(Optional.empty(), reason);
+    }
+}
