@@ -13,7 +13,7 @@ final class Convergence {
         this.cluster = cluster;
     }
 
-    /** Whether the ISR is empty, so that only an operator's unclean election can restore the shard. */
+    /** Whether the ISR is empty, so that only a log comparison or an unclean election can restore the shard. */
     static boolean offline(ShardImage shard) {
         return shard.isr().isEmpty();
     }

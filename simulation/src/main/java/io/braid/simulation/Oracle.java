@@ -66,7 +66,11 @@ final class Oracle {
             ClusterImage before = newestImage();
             for (MetadataRecord record : applied.records()) {
                 if (record instanceof MetadataRecord.ShardChanged changed) {
-                    checkShard(changed.shard(), before, image);
+                    checkShard(
+                            changed.shard(),
+                            before,
+                            image,
+                            cluster.quorum.entry(index).command());
                 }
             }
             images.add(image);
@@ -91,7 +95,7 @@ final class Oracle {
         }
     }
 
-    private void checkShard(ShardImage shard, ClusterImage before, ClusterImage after) {
+    private void checkShard(ShardImage shard, ClusterImage before, ClusterImage after, Command cause) {
         if (!shard.replicas().containsAll(shard.isr())
                 || new HashSet<>(shard.isr()).size() < shard.isr().size()) {
             throw violation("ISRs are valid", "the ISR has duplicates or members that are not replicas: %s", shard);
@@ -113,7 +117,11 @@ final class Oracle {
                     && shard.leader() != old.leader()
                     && !old.isr().contains(shard.leader())
                     && !tookOver(old, shard);
-            if (outside && shard(shard.id()).lossAccepted()) {
+            boolean recovered = cause instanceof Command.RecoverShard;
+            if (recovered) {
+                shard(shard.id()).checkRecovery(shard);
+            }
+            if (outside && (recovered || shard(shard.id()).lossAccepted())) {
                 shard(shard.id()).onUncleanLeader(shard.leader(), !old.isr().isEmpty());
                 cluster.workloads().forEach(workload -> workload.onUncleanElection(shard));
             } else if (outside) {

@@ -66,6 +66,38 @@ final class ShardOracle {
         cluster.tally.count(complete ? "unclean elections without loss" : "unclean elections with loss");
     }
 
+    /** Checks that no replica has more committed entries than the winner of a log comparison. */
+    void checkRecovery(ShardImage shard) {
+        cluster.tally.count("recovery elections");
+        int leader = shard.leader();
+        // A winner that lost data after the comparison never leads.
+        if (lost
+                || !cluster.oracle.intact(leader)
+                || cluster.machine(leader).disk(shardId).corrupted()) {
+            return;
+        }
+        for (int replica : shard.replicas()) {
+            if (committedAt(replica) > committedAt(leader)) {
+                throw Oracle.violation(
+                        "recovery keeps all surviving entries",
+                        "broker %d has %d committed entries, but the leader has %d: %s",
+                        replica,
+                        committedAt(replica),
+                        committedAt(leader),
+                        shard);
+            }
+        }
+    }
+
+    private int committedAt(int brokerId) {
+        List<LogEntry> log = cluster.machine(brokerId).disk(shardId).live();
+        int count = 0;
+        while (count < Math.min(log.size(), committed.size()) && log.get(count).sameAs(committed.get(count))) {
+            count++;
+        }
+        return count;
+    }
+
     /** Whether an unclean election lost acknowledged entries. */
     boolean lost() {
         return lost;

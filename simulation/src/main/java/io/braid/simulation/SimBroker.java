@@ -41,6 +41,7 @@ final class SimBroker extends SimProcess {
     private final SimSession session;
     private final Map<Integer, SimShard> shards = new TreeMap<>();
     private final Map<Integer, ReplicaLoop> loops = new TreeMap<>();
+    private final SimRecovery recovery;
     private final SimTransactions transactions;
     /**
      * Tasks for the shard threads, which are modeled as one thread. A task runs in a later event than the one that
@@ -70,6 +71,7 @@ final class SimBroker extends SimProcess {
                         Optional.empty(),
                         MetadataVersion.supported(),
                         host.takeCleanMark()));
+        this.recovery = new SimRecovery(cluster, this);
         this.transactions = new SimTransactions(cluster, this);
     }
 
@@ -296,6 +298,7 @@ final class SimBroker extends SimProcess {
     private void tick() {
         after(TICK_MS, this::tick);
         shards.values().forEach(SimShard::tick);
+        recovery.tick();
         transactions.tick();
         cluster.workloads().forEach(workload -> workload.tick(this));
     }

@@ -124,6 +124,42 @@ class ScenarioTest {
     }
 
     @Test
+    void clusterRecoversByItselfAfterAllBrokersLosePower() {
+        Scenario scenario = Scenario.apart(FlushMode.GROUP, Bug.NONE);
+        for (int broker : scenario.cluster.brokerIds()) {
+            scenario.cluster.losePower(broker, null);
+        }
+        scenario.converge();
+        assertThat(scenario.counted("recovery elections")).isPositive();
+        assertThat(scenario.cluster.oracle.shard(SHARD).lost()).isFalse();
+    }
+
+    @Test
+    void recoveryWaitsForTheOnlyReplicaThatKeptItsLog() {
+        Scenario scenario = Scenario.apart(FlushMode.REPLICATED, Bug.NONE);
+        for (int broker : scenario.cluster.brokerIds()) {
+            scenario.cluster.killBroker(broker);
+        }
+        scenario.until(
+                "the shard is offline",
+                () -> scenario.leader(SHARD) < 0 && scenario.shard(SHARD).isr().size() == 1);
+        int survivor = scenario.shard(SHARD).replicas().stream()
+                .filter(id -> !scenario.shard(SHARD).isr().contains(id))
+                .findFirst()
+                .orElseThrow();
+        for (int broker : scenario.cluster.brokerIds()) {
+            if (broker != survivor) {
+                scenario.cluster.wipe(broker);
+                scenario.cluster.startBroker(broker);
+            }
+        }
+        scenario.run(10_000);
+        assertThat(scenario.shard(SHARD).isr()).isEmpty();
+        scenario.converge();
+        assertThat(scenario.cluster.oracle.shard(SHARD).lost()).isFalse();
+    }
+
+    @Test
     void truncationBelowACheckpointMakesThatCheckpointUnusable() {
         Scenario scenario = Scenario.apart(FlushMode.REPLICATED, Bug.NONE);
         truncateBelowCheckpoint(scenario);

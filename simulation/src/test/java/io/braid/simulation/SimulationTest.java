@@ -35,6 +35,7 @@ class SimulationTest {
                             "catalogs of deposed leaders",
                             "objects deleted during faults",
                             "objects rewritten",
+                            "recovery elections",
                             "restore points",
                             "store requests delayed",
                             "store responses lost",
