@@ -74,8 +74,22 @@ final class ImageFollower implements AutoCloseable {
                 shards.apply(after);
             }
             deleteTopics(changes.topicsDeleted());
+            changes.topicsChanged().forEach(topic -> onMoves(before, topic));
             listener.applied(after, Optional.of(changes));
         });
+    }
+
+    /** Notifies the shards of the partitions that have a new home. */
+    private void onMoves(ClusterImage before, TopicImage topic) {
+        if (topic.relocations().isEmpty()) {
+            return;
+        }
+        before.topic(topic.id()).ifPresent(old -> topic.relocations().difference(old.relocations(), (was, now) -> {
+            int partition = (now == null ? was : now).partition();
+            if (partition < old.partitionCount() && old.storedAs(partition) != topic.storedAs(partition)) {
+                shards.onMovedAway(topic.id(), old.relocation(partition).home());
+            }
+        }));
     }
 
     /** Passes each topic to the shards that hold its partitions. */

@@ -184,8 +184,9 @@ final class NodeHandlers implements AutoCloseable {
                 peers,
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         produce = new ProduceHandler(
+                config.node().nodeId(),
                 shards,
-                metadata::image,
+                metadata,
                 new ConfiguredTopicRules(topicSettings, stored::writeBlock),
                 authorizer,
                 checkers,

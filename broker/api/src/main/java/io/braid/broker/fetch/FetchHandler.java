@@ -356,7 +356,7 @@ public final class FetchHandler implements ApiHandler {
             data.setAbortedTransactions(p.aborted());
         }
         if (ctx.apiVersion() >= 16 && PartitionLeaderHints.isStale(p.error())) {
-            PartitionLeaderHints.of(service.image(), p.shardId(), ctx.listener())
+            PartitionLeaderHints.of(service.image(), p.topicId(), p.key().partition(), ctx)
                     .ifPresent(hint -> {
                         data.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
                         if (response.nodeEndpoints().find(hint.leaderId()) == null) {

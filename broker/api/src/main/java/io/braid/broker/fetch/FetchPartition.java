@@ -2,6 +2,8 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.replica.FetchInterest;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import io.braid.log.read.EpochEnd;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
@@ -49,10 +51,13 @@ final class FetchPartition implements FetchInterest {
     // The registration with a shard. The shard thread reads interestShard, to skip a registration that was canceled.
     private volatile int interestShard = NO_SHARD;
     private Uuid interestTopic;
+    private int interestStoredAs;
 
     // The result of the current round.
     private Uuid topicId = Uuid.ZERO_UUID;
     private int shardId = NO_SHARD;
+    private int storedAs;
+    private int epochOffset;
     private Errors error = Errors.NONE;
     private PartitionSnapshot snapshot;
     private int preferredReplica = ReplicaSelector.LEADER;
@@ -127,10 +132,20 @@ final class FetchPartition implements FetchInterest {
 
     /** Records that the current pass registers this partition with its shard. */
     void onRegistering() {
+        interestStoredAs = storedAs;
         if (interestShard != shardId || !topicId.equals(interestTopic)) {
             interestTopic = topicId;
             interestShard = shardId;
         }
+    }
+
+    int interestStoredAs() {
+        return interestStoredAs;
+    }
+
+    /** Returns whether the partition is still registered at a location that it has left. */
+    boolean isRegisteredElsewhere() {
+        return interestShard != NO_SHARD && (interestShard != shardId || interestStoredAs != storedAs);
     }
 
     void onUnregistering() {
@@ -148,6 +163,29 @@ final class FetchPartition implements FetchInterest {
         preferredReplica = ReplicaSelector.LEADER;
         divergence = Optional.empty();
         aborted = List.of();
+    }
+
+    /** Starts a pass with the partition's current home. */
+    void locate(TopicImage topic) {
+        locate(topic.id(), topic.shardOf(key.partition()), Errors.NONE);
+        storedAs = topic.storedAs(key.partition());
+        epochOffset = topic.epochOffset(key.partition());
+    }
+
+    /** Returns whether the partition has moved since it was located. */
+    boolean hasMoved(ClusterImage image) {
+        return shardId != NO_SHARD
+                && image.topic(topicId)
+                        .filter(topic -> topic.storedAs(key.partition()) != storedAs)
+                        .isPresent();
+    }
+
+    int storedAs() {
+        return storedAs;
+    }
+
+    int epochOffset() {
+        return epochOffset;
     }
 
     FetchSource source() {

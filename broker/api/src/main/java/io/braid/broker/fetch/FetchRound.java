@@ -7,6 +7,7 @@ import io.braid.broker.shard.PartitionReads;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
@@ -185,7 +186,13 @@ final class FetchRound {
     }
 
     private static boolean isAhead(FetchPartition p, ClusterImage image) {
-        return p.error() == Errors.NONE && LeaderEpochs.isAhead(p.currentLeaderEpoch(), image, p.shardId());
+        // The first comparison avoids a lookup of the topic for clients that are up to date.
+        return p.error() == Errors.NONE
+                && p.currentLeaderEpoch() >= 0
+                && p.currentLeaderEpoch() - p.epochOffset()
+                        > image.shard(p.shardId()).map(ShardImage::leaderEpoch).orElse(-1)
+                && LeaderEpochs.isAhead(
+                        p.currentLeaderEpoch(), image, p.topicId(), p.key().partition());
     }
 
     private List<FetchPartition> all() {
@@ -212,7 +219,10 @@ final class FetchRound {
             p.locate(topic.get().id(), -1, Errors.INVALID_TOPIC_EXCEPTION);
         } else {
             p.source(FetchSource.of(topic.get(), params.committed(), p.source(), service));
-            p.locate(topic.get().id(), topic.get().shardOf(key.partition()), Errors.NONE);
+            p.locate(topic.get());
+            if (p.isRegisteredElsewhere()) {
+                removeInterests(service, List.of(p));
+            }
         }
     }
 
@@ -221,6 +231,7 @@ final class FetchRound {
             reads.discardCold();
             return;
         }
+        signalMissedMoves(service.image());
         List<FetchPartition> reading = candidates;
         if (!reads.hasCold()) {
             failMissing(reading);
@@ -235,6 +246,13 @@ final class FetchRound {
             FetchReader.ReadResult found = read(reading);
             eventLoop.execute(() -> conclude(found));
         });
+    }
+
+    /** Signals the partitions that moved during this pass, possibly before they were registered with their shards. */
+    private void signalMissedMoves(ClusterImage image) {
+        if (image.version() != seenVersion) {
+            candidates.stream().filter(p -> p.hasMoved(image)).forEach(FetchPartition::onChange);
+        }
     }
 
     /** Fails the partitions whose shard took no snapshot. */
@@ -406,13 +424,15 @@ final class FetchRound {
         }
     }
 
-    /** Unregisters the partitions from their shards when a session or a sessionless fetch ends. */
+    private record Registration(Uuid topicId, int storedAs, FetchInterest interest) {}
+
+    /** Unregisters the partitions from their shards when they move, or a session or a sessionless fetch ends. */
     static void removeInterests(FetchService service, Iterable<FetchPartition> partitions) {
-        Map<Integer, List<FetchPartition>> byShard = new LinkedHashMap<>();
+        Map<Integer, List<Registration>> byShard = new LinkedHashMap<>();
         for (FetchPartition p : partitions) {
             if (p.interestShard() != FetchPartition.NO_SHARD) {
                 byShard.computeIfAbsent(p.interestShard(), id -> new ArrayList<>())
-                        .add(p);
+                        .add(new Registration(p.interestTopic(), p.interestStoredAs(), p));
                 p.onUnregistering();
             }
         }
@@ -420,8 +440,8 @@ final class FetchRound {
                 .readInSlices(
                         shard,
                         removed,
-                        slice -> (snapshots, removal) -> slice.forEach(
-                                p -> removal.remove(p.interestTopic(), p.key().partition(), p)),
+                        slice -> (snapshots, removal) ->
+                                slice.forEach(old -> removal.remove(old.topicId(), old.storedAs(), old.interest())),
                         () -> {}));
     }
 

@@ -31,7 +31,15 @@ enum PartitionSource implements FetchSource {
             FetchInterest interest,
             ColdPartitions cold,
             Consumer<PartitionSnapshot> receiver) {
-        shard.take(p.topicId(), p.key().partition(), p.currentLeaderEpoch(), followerRead, interest, cold, receiver);
+        shard.take(
+                p.topicId(),
+                p.storedAs(),
+                p.epochOffset(),
+                p.currentLeaderEpoch(),
+                followerRead,
+                interest,
+                cold,
+                receiver);
     }
 
     @Override

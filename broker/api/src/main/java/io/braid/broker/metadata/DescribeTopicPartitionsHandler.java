@@ -137,7 +137,7 @@ public final class DescribeTopicPartitionsHandler
             partitions.add(new DescribeTopicPartitionsResponsePartition()
                     .setPartitionIndex(partition)
                     .setLeaderId(shard.leader())
-                    .setLeaderEpoch(shard.leaderEpoch())
+                    .setLeaderEpoch(shard.leaderEpoch() + topic.epochOffset(partition))
                     .setReplicaNodes(shard.replicas())
                     .setIsrNodes(shard.isr())
                     .setOfflineReplicas(shard.offline())

@@ -70,7 +70,7 @@ public final class DeleteRecordsHandler
                 .moveLogStart(
                         partition.shardId,
                         partition.topicId,
-                        partition.partition,
+                        partition.storedAs,
                         partition.request,
                         (error, logStart) -> outcome.complete(new Outcome(error, logStart)));
         return outcome;

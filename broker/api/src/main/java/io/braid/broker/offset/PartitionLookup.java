@@ -59,6 +59,7 @@ public final class PartitionLookup {
         Errors error = Errors.NONE;
         Uuid topicId = Uuid.ZERO_UUID;
         int shardId = -1;
+        int storedAs;
         long archivedLsn = -1;
         /** Null unless {@link #error} is NONE. */
         TopicImage found;
@@ -73,8 +74,8 @@ public final class PartitionLookup {
         }
     }
 
-    /** Sets each partition's shard or error. Callable from any thread. */
-    <T> void locate(List<RequestedPartition<T>> requested, Caller caller, AclOperation operation) {
+    /** Sets each partition's shard or error, and returns the image that it used. Callable from any thread. */
+    <T> ClusterImage locate(List<RequestedPartition<T>> requested, Caller caller, AclOperation operation) {
         ClusterImage now = metadata.image();
         for (RequestedPartition<T> a : requested) {
             Optional<TopicImage> topic = now.topic(a.topic);
@@ -88,8 +89,10 @@ public final class PartitionLookup {
                 a.topicId = topic.get().id();
                 a.found = topic.get();
                 a.shardId = topic.get().shardOf(a.partition);
+                a.storedAs = topic.get().storedAs(a.partition);
             }
         }
+        return now;
     }
 
     /**
@@ -105,7 +108,15 @@ public final class PartitionLookup {
             a.snapshot = ViewReader.snapshot(shards, metadata::image, snapshots, a.found, a.currentLeaderEpoch);
         } else {
             a.archivedLsn = snapshots.archivedLsn();
-            snapshots.take(a.topicId, a.partition, a.currentLeaderEpoch, false, null, cold, now -> a.snapshot = now);
+            snapshots.take(
+                    a.topicId,
+                    a.storedAs,
+                    a.found.epochOffset(a.partition),
+                    a.currentLeaderEpoch,
+                    false,
+                    null,
+                    cold,
+                    now -> a.snapshot = now);
         }
     }
 
@@ -116,10 +127,13 @@ public final class PartitionLookup {
             AclOperation operation,
             PartitionReads.Capture<RequestedPartition<T>> taking,
             Runnable then) {
-        locate(requested, caller, operation);
-        if (isAhead(requested, metadata.image())) {
+        ClusterImage located = locate(requested, caller, operation);
+        if (isAhead(requested, located)) {
             var unused = metadata.awaitImage(image -> !isAhead(requested, image), LeaderEpochs.MAX_WAIT_MS)
-                    .thenRun(() -> takeSnapshots(requested, taking, then));
+                    .thenRun(() -> {
+                        locate(requested, caller, operation); // the newer epoch may be due to a move
+                        takeSnapshots(requested, taking, then);
+                    });
         } else {
             takeSnapshots(requested, taking, then);
         }
@@ -127,7 +141,8 @@ public final class PartitionLookup {
 
     private static boolean isAhead(List<? extends RequestedPartition<?>> requested, ClusterImage image) {
         return requested.stream()
-                .anyMatch(a -> a.error == Errors.NONE && LeaderEpochs.isAhead(a.currentLeaderEpoch, image, a.shardId));
+                .anyMatch(a -> a.error == Errors.NONE
+                        && LeaderEpochs.isAhead(a.currentLeaderEpoch, image, a.topicId, a.partition));
     }
 
     private <T> void takeSnapshots(
@@ -172,7 +187,7 @@ public final class PartitionLookup {
     private static int compare(RequestedPartition<?> one, RequestedPartition<?> other) {
         int order = Integer.compare(one.shardId, other.shardId);
         order = order != 0 ? order : one.topicId.compareTo(other.topicId);
-        return order != 0 ? order : Integer.compare(one.partition, other.partition);
+        return order != 0 ? order : Integer.compare(one.storedAs, other.storedAs);
     }
 
     private static void settle(RequestedPartition<?> a) {

@@ -76,7 +76,7 @@ public final class WriteTxnMarkersHandler
         CompletableFuture<Errors> response = new CompletableFuture<>();
         shards.endIn(
                 topic.get().shardOf(named.partition()),
-                List.of(new OpenPartition(topic.get().id(), named.partition())),
+                List.of(new OpenPartition(topic.get().id(), topic.get().storedAs(named.partition()))),
                 new TransactionEnd(
                         marker.producerId(),
                         marker.producerEpoch(),

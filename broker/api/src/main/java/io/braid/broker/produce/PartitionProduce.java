@@ -27,6 +27,8 @@ final class PartitionProduce {
     private final boolean forwarded;
     private Uuid topicId = Uuid.ZERO_UUID;
     private int shardId = -1;
+    private int storedAs;
+    private boolean arriving;
     private TopicRules.Settings settings;
     private Errors error = Errors.NONE;
     private String message;
@@ -52,7 +54,8 @@ final class PartitionProduce {
         return sizeBytes;
     }
 
-    void routeTo(Uuid topic, int shard, TopicRules.Settings rules) {
+    void routeTo(Uuid topic, int shard, int number, TopicRules.Settings rules) {
+        storedAs = number;
         topicId = topic;
         shardId = shard;
         settings = rules;
@@ -60,6 +63,15 @@ final class PartitionProduce {
 
     int shardId() {
         return shardId;
+    }
+
+    /** Marks a partition that is moving to this broker; see {@link SwitchWait}. */
+    void arriving(boolean is) {
+        arriving = is;
+    }
+
+    boolean arriving() {
+        return arriving;
     }
 
     void reject(Errors reason, String text) {
@@ -118,7 +130,7 @@ final class PartitionProduce {
         }
         append = new PartitionAppend(
                 topicId,
-                partition,
+                storedAs,
                 checked.batch(),
                 allAcks ? settings.minInSyncReplicas() : 0,
                 checked.logAppendTimeMs());

@@ -3,6 +3,7 @@ package io.braid.broker.produce;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.ResponseMemory;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -58,7 +60,9 @@ public final class ProduceHandler implements ApiHandler {
     /** The estimated heap usage of a rejected record's entry in the response, including its message. */
     private static final long BAD_RECORD_BYTES = 256;
 
+    private final int brokerId;
     private final Shards shards;
+    private final MetadataSource metadata;
     private final Supplier<ClusterImage> image;
     private final TopicRules rules;
     private final Authorizer authorizer;
@@ -69,13 +73,13 @@ public final class ProduceHandler implements ApiHandler {
     private final AtomicInteger waiting = new AtomicInteger();
 
     /**
-     * @param image supplies the latest metadata image
      * @param checkers a bounded pool for validation that must decompress batches
      * @param clockMs wall-clock milliseconds
      */
     public ProduceHandler(
+            int brokerId,
             Shards shards,
-            Supplier<ClusterImage> image,
+            MetadataSource metadata,
             TopicRules rules,
             Authorizer authorizer,
             Executor checkers,
@@ -84,7 +88,9 @@ public final class ProduceHandler implements ApiHandler {
             ResponseBudget responses) {
         this.responses = responses;
         this.shards = shards;
-        this.image = image;
+        this.brokerId = brokerId;
+        this.metadata = metadata;
+        this.image = metadata::image;
         this.rules = rules;
         this.authorizer = authorizer;
         this.checkers = checkers;
@@ -94,7 +100,8 @@ public final class ProduceHandler implements ApiHandler {
 
     /** Returns a handler for the broker's own writes, to which ACLs do not apply. */
     public ProduceHandler withoutAuthorization() {
-        return new ProduceHandler(shards, image, rules, Authorizer.ALLOW_ALL, checkers, clockMs, traffic, responses);
+        return new ProduceHandler(
+                brokerId, shards, metadata, rules, Authorizer.ALLOW_ALL, checkers, clockMs, traffic, responses);
     }
 
     /** Returns the number of requests that wait for a shard. Callable from any thread. */
@@ -104,6 +111,15 @@ public final class ProduceHandler implements ApiHandler {
 
     @Override
     public void handle(RequestContext ctx) {
+        SwitchWait wait = ctx.connection().get(SwitchWait.class).orElse(null);
+        if (wait != null && wait.isWaiting()) {
+            wait.delay(ctx.confined(() -> produce(ctx, true)));
+        } else {
+            produce(ctx, true);
+        }
+    }
+
+    private void produce(RequestContext ctx, boolean mayWait) {
         ProduceRequestData request = (ProduceRequestData) ctx.body();
         List<TopicProduce> topics = new ArrayList<>(request.topicData().size());
         boolean mustUnpack = false;
@@ -113,6 +129,10 @@ public final class ProduceHandler implements ApiHandler {
             TopicProduce topic = route(ctx, now, sent, requestError);
             topics.add(topic);
             for (PartitionProduce p : topic.partitions()) {
+                if (mayWait && p.arriving()) {
+                    awaitSwitch(ctx, topic.id(), p.partition());
+                    return;
+                }
                 mustUnpack |= p.mustDecompress();
             }
         }
@@ -133,6 +153,13 @@ public final class ProduceHandler implements ApiHandler {
             topics.forEach(t -> t.partitions().forEach(p -> p.reject(Errors.UNKNOWN_SERVER_ERROR, null)));
             respond(ctx, topics);
         });
+    }
+
+    private void awaitSwitch(RequestContext ctx, Uuid topicId, int partition) {
+        Predicate<ClusterImage> arrived = newer -> newer.topic(topicId)
+                .filter(topic -> SwitchWait.isArriving(newer, topic, partition, brokerId))
+                .isEmpty();
+        SwitchWait.start(ctx.connection(), metadata, arrived, ctx.confined(() -> produce(ctx, false)));
     }
 
     private record TopicProduce(Uuid id, String name, List<PartitionProduce> partitions) {}
@@ -188,7 +215,8 @@ public final class ProduceHandler implements ApiHandler {
             } else if (data.index() < 0 || data.index() >= topic.get().partitionCount()) {
                 p.reject(Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
             } else {
-                p.routeTo(id, topic.get().shardOf(data.index()), settings);
+                p.routeTo(id, topic.get().shardOf(data.index()), topic.get().storedAs(data.index()), settings);
+                p.arriving(SwitchWait.isArriving(now, topic.get(), data.index(), brokerId));
             }
             partitions.add(p);
         }
@@ -290,7 +318,7 @@ public final class ProduceHandler implements ApiHandler {
                 responded.setName(topic.name());
             }
             for (PartitionProduce p : topic.partitions()) {
-                responded.partitionResponses().add(partition(ctx, response, p));
+                responded.partitionResponses().add(partition(ctx, response, topic.id(), p));
             }
             response.responses().add(responded);
         }
@@ -326,7 +354,7 @@ public final class ProduceHandler implements ApiHandler {
     }
 
     private ProduceResponseData.PartitionProduceResponse partition(
-            RequestContext ctx, ProduceResponseData response, PartitionProduce p) {
+            RequestContext ctx, ProduceResponseData response, Uuid topicId, PartitionProduce p) {
         ProduceResponseData.PartitionProduceResponse reply = new ProduceResponseData.PartitionProduceResponse()
                 .setIndex(p.partition())
                 .setErrorCode(p.error().code())
@@ -349,7 +377,7 @@ public final class ProduceHandler implements ApiHandler {
             }
         }
         if (ctx.apiVersion() >= FIRST_VERSION_WITH_HINTS && PartitionLeaderHints.isStale(p.error())) {
-            PartitionLeaderHints.of(image.get(), p.shardId(), ctx.listener()).ifPresent(hint -> {
+            PartitionLeaderHints.of(image.get(), topicId, p.partition(), ctx).ifPresent(hint -> {
                 reply.currentLeader().setLeaderId(hint.leaderId()).setLeaderEpoch(hint.leaderEpoch());
                 if (response.nodeEndpoints().find(hint.leaderId()) == null) {
                     response.nodeEndpoints()

@@ -1,7 +1,8 @@
 package io.braid.broker.handler;
 
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Detects leader epochs that a client knows but this broker does not know yet. Such a request waits a bounded time for
@@ -18,9 +19,16 @@ public final class LeaderEpochs {
      *
      * @param clientEpoch the epoch in the request, or -1 if absent
      */
-    public static boolean isAhead(int clientEpoch, ClusterImage image, int shardId) {
+    public static boolean isAhead(int clientEpoch, ClusterImage image, Uuid topicId, int partition) {
         return clientEpoch >= 0
                 && clientEpoch
-                        > image.shard(shardId).map(ShardImage::leaderEpoch).orElse(-1);
+                        > image.topic(topicId)
+                                .map(topic -> of(image, topic, partition))
+                                .orElse(clientEpoch);
+    }
+
+    /** Returns the leader epoch of a partition as clients see it. */
+    public static int of(ClusterImage image, TopicImage topic, int partition) {
+        return image.shardOf(topic, partition).leaderEpoch() + topic.epochOffset(partition);
     }
 }

@@ -47,6 +47,9 @@ public final class ColdPartitions {
             if (state == null) {
                 return PartitionSnapshot.empty(leaderEpoch, settled, leads);
             }
+            if (state.copy().movedAway()) {
+                return PartitionSnapshot.MOVED_AWAY;
+            }
             long highWatermark = highWatermarksKnown ? state.nextOffset() : state.logStartOffset();
             return new PartitionSnapshot(
                     Errors.NONE,

@@ -65,6 +65,11 @@ final class FetchNotifier implements CommitListener {
         });
     }
 
+    /** Wakes the fetchers of a partition that is now stored elsewhere. */
+    void onMovedAway(Uuid topicId, int storedAs) {
+        interests.changed(topicId, storedAs);
+    }
+
     /** Wakes all fetchers because the leader has changed or the log is offline. */
     void onRoleChanged() {
         changed();

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The state of one partition that a read needs, captured on the shard thread. Immutable.
  *
  * @param error the reason why the partition cannot be read on this broker, or NONE
- * @param leaderEpoch the shard's leader epoch as this broker knows it, or -1 if unknown
+ * @param leaderEpoch the partition's leader epoch as this broker knows it, or -1 if unknown
  * @param logStartOffset the first existing offset
  * @param highWatermark the first offset that consumers may not see
  * @param lastStableOffset the first offset that read_committed consumers may not see; at most the high watermark
@@ -31,6 +31,9 @@ public record PartitionSnapshot(
         boolean settled,
         boolean leads,
         Optional<ReadableRecords> view) {
+    /** The snapshot of a copy that clients no longer use. */
+    static final PartitionSnapshot MOVED_AWAY = failed(Errors.NOT_LEADER_OR_FOLLOWER, -1);
+
     static PartitionSnapshot failed(Errors error, int leaderEpoch) {
         return new PartitionSnapshot(
                 error, leaderEpoch, -1, -1, -1, AbortedRanges.NONE, false, false, Optional.empty());
@@ -40,6 +43,22 @@ public record PartitionSnapshot(
     static PartitionSnapshot empty(int leaderEpoch, boolean settled, boolean leads) {
         return new PartitionSnapshot(
                 Errors.NONE, leaderEpoch, 0, 0, 0, AbortedRanges.NONE, settled, leads, Optional.empty());
+    }
+
+    /**
+     * Returns the snapshot with the leader epoch of a moved partition, or with an error if the client has another epoch.
+     * The shard's own epoch is valid too, because Braid's clients know only that one.
+     */
+    PartitionSnapshot withEpochOffset(int epochOffset, int clientEpoch) {
+        if (error != Errors.NONE) {
+            return this;
+        }
+        int epoch = leaderEpoch + epochOffset;
+        if (clientEpoch >= 0 && clientEpoch != epoch && clientEpoch != leaderEpoch) {
+            return failed(clientEpoch < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH, epoch);
+        }
+        return new PartitionSnapshot(
+                error, epoch, logStartOffset, highWatermark, lastStableOffset, aborted, settled, leads, view);
     }
 
     /**

@@ -174,7 +174,14 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
         }
     }
 
+    void onMovedAway(Uuid topicId, int storedAs) {
+        notifier.onMovedAway(topicId, storedAs);
+    }
+
     private PartitionSnapshot snapshot(int row) {
+        if (log.partitions().copy(row).movedAway()) {
+            return PartitionSnapshot.MOVED_AWAY;
+        }
         return new PartitionSnapshot(
                 Errors.NONE,
                 replica.leaderEpoch(),

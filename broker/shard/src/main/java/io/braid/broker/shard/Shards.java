@@ -9,6 +9,7 @@ import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
 import io.braid.broker.transaction.TransactionJoins;
 import io.braid.image.ClusterImage;
+import io.braid.image.Location;
 import io.braid.log.SharedLog;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
@@ -161,6 +162,14 @@ public final class Shards implements ShardAccess, AutoCloseable {
     /** Removes the data of deleted topics from a shard, if it is on this broker, and wakes the fetches that wait for them. */
     public void deleteTopics(int shardId, Set<Uuid> topicIds) {
         open.submit(shardId, (host, nowMs) -> host.onTopicsDeleted(topicIds, nowMs));
+    }
+
+    /** Wakes the fetches that wait at the former home of a partition. */
+    public void onMovedAway(Uuid topicId, Location home) {
+        ShardHost host = open.find(home.shardId());
+        if (host != null) {
+            host.thread().submitBlocking(nowMs -> host.reads().onMovedAway(topicId, home.storedAs()));
+        }
     }
 
     /** Stops the threads and closes every log cleanly. */
@@ -541,6 +550,30 @@ public final class Shards implements ShardAccess, AutoCloseable {
                 FetchInterest interest,
                 ColdPartitions cold,
                 Consumer<PartitionSnapshot> receiver);
+
+        /** Like the other overload, for a partition whose leader epoch exceeds that of the shard by an offset. */
+        default void take(
+                Uuid topicId,
+                int storedAs,
+                int epochOffset,
+                int clientLeaderEpoch,
+                boolean fromFollower,
+                FetchInterest interest,
+                ColdPartitions cold,
+                Consumer<PartitionSnapshot> receiver) {
+            if (epochOffset == 0) {
+                take(topicId, storedAs, clientLeaderEpoch, fromFollower, interest, cold, receiver);
+            } else {
+                take(
+                        topicId,
+                        storedAs,
+                        -1,
+                        fromFollower,
+                        interest,
+                        cold,
+                        now -> receiver.accept(now.withEpochOffset(epochOffset, clientLeaderEpoch)));
+            }
+        }
 
         /**
          * Returns the leader's state of the shard's entire log. A non-null {@code interest} stays registered for all

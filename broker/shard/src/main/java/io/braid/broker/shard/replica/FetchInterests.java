@@ -122,6 +122,14 @@ public final class FetchInterests {
         }
     }
 
+    /** Wakes the fetchers of one partition. */
+    public void changed(Uuid topicId, int partition) {
+        OfTopic topic = byTopic.get(topicId);
+        if (topic != null) {
+            OfTopic.notifyChange(topic.get(partition));
+        }
+    }
+
     /** Wakes all fetchers. */
     public void changed() {
         byTopic.values().forEach(OfTopic::notifyChange);
