@@ -21,6 +21,11 @@ public final class LogOrderReader {
     public interface Topics {
         boolean contains(long idMsb, long idLsb);
 
+        /** Returns the offset below which a partition of a selected topic is skipped. It is not inside a batch. */
+        default long firstOffset(long idMsb, long idLsb, int partition) {
+            return 0;
+        }
+
         /**
          * Announces the upcoming batches, so that their topics can be looked up together. The reader may stop before it
          * calls {@link #contains} for all of them.

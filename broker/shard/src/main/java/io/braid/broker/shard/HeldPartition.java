@@ -7,4 +7,4 @@ import io.braid.log.read.PartitionView;
  *
  * @param fromOffset the offset at which those consumers must stop
  */
-public record HeldPartition(long topicIdMsb, long topicIdLsb, PartitionView records, long fromOffset) {}
+public record HeldPartition(long topicIdMsb, long topicIdLsb, int storedAs, PartitionView records, long fromOffset) {}

@@ -121,7 +121,11 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
             long from = replica.lastStableOffset(row);
             if (from < replica.highWatermark(row)) {
                 held.add(new HeldPartition(
-                        log.partitions().topicIdMsb(row), log.partitions().topicIdLsb(row), log.view(row), from));
+                        log.partitions().topicIdMsb(row),
+                        log.partitions().topicIdLsb(row),
+                        log.partitions().partition(row),
+                        log.view(row),
+                        from));
             }
         });
         return held;

@@ -1,9 +1,12 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.LogStarts;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.read.LogOffsets;
+import io.braid.log.read.OrderedBatch;
 import io.braid.log.read.OrderedLog;
 import io.braid.log.table.EpochTable;
+import io.braid.protocol.records.BatchHeader;
 
 /**
  * A snapshot of a shard's entire log, across all topics. Immutable and usable from any thread.
@@ -27,6 +30,13 @@ public record SharedLogSnapshot(
     /** Returns the offset after the last entry. */
     public long endOffset() {
         return offsets().of(entries.nextLsn());
+    }
+
+    /** Returns the shard's leader epoch of a batch. The header of a moved partition's batch has an unrelated epoch. */
+    public int epochOf(OrderedBatch batch) {
+        return batch.partition() < PartitionKey.FIRST_MOVED
+                ? BatchHeader.leaderEpoch(batch.bytes(), batch.at())
+                : epochAt(batch.offset());
     }
 
     /** Returns the leader epoch of the record at an offset, or that of the first record for an earlier offset. */

@@ -216,11 +216,11 @@ final class BatchPacker {
     }
 
     /**
-     * Adds a stored batch, changing only its base offset. Returns false if it does not fit.
+     * Adds a stored batch, changing only its base offset and leader epoch. Returns false if it does not fit.
      *
      * @param stored contains the batch at index {@code at}
      */
-    boolean addBatch(long offset, ByteBuffer stored, int at, int length) {
+    boolean addBatch(long offset, int epoch, ByteBuffer stored, int at, int length) {
         int size = size();
         if (size > 0 && size + length > maxBytes) {
             return false;
@@ -232,7 +232,9 @@ final class BatchPacker {
         } else {
             response.writeBytes(stored.slice(at, length));
         }
-        BatchHeader.setBaseOffset(response.nioBuffer(start, Long.BYTES), 0, offset);
+        ByteBuffer header = response.nioBuffer(start, BatchHeader.SIZE);
+        BatchHeader.setBaseOffset(header, 0, offset);
+        BatchHeader.setLeaderEpoch(header, 0, epoch);
         return true;
     }
 

@@ -1,29 +1,39 @@
 package io.braid.broker.view;
 
+import io.braid.image.Relocations;
+import io.braid.image.TopicImage;
 import io.braid.log.read.ExpectedBatches;
 import java.nio.charset.StandardCharsets;
 
-/** The ASCII topic names of a group of batches. Reused for each group; owned by one reader. */
+/** The ASCII topic names and the relocations of a group of batches. Reused for each group; owned by one reader. */
 final class FoundNames {
     private final byte[][] bytes = new byte[ExpectedBatches.CAPACITY][];
     private final int[] froms = new int[ExpectedBatches.CAPACITY];
     private final int[] lengths = new int[ExpectedBatches.CAPACITY];
+    private final Relocations[] relocations = new Relocations[ExpectedBatches.CAPACITY];
 
     void set(int i, NameTable table, int entry) {
         bytes[i] = table.bytes();
         froms[i] = table.nameAt(entry);
         lengths[i] = table.nameLength(entry);
+        relocations[i] = null;
     }
 
     /**
-     * Sets a name.
+     * Sets a topic from the metadata image.
      *
-     * @param name the name, or an empty string if the topic does not exist
+     * @param topic null if the topic does not exist
      */
-    void set(int i, String name) {
+    void set(int i, TopicImage topic) {
+        String name = topic == null ? "" : topic.name();
+        relocations[i] = topic == null ? null : topic.relocations();
         bytes[i] = name.getBytes(StandardCharsets.US_ASCII);
         froms[i] = 0;
         lengths[i] = name.length();
+    }
+
+    Relocations relocations(int i) {
+        return relocations[i] == null ? Relocations.NONE : relocations[i];
     }
 
     String name(int i) {

@@ -44,8 +44,7 @@ record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int h
             }
             ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
             long timestamp = record.timestamp();
-            int epoch = BatchHeader.leaderEpoch(bytes, stored.at());
-            BatchHeader.write(header, 0, BatchHeader.SIZE, 0, epoch, 0, timestamp, timestamp, 1);
+            BatchHeader.write(header, 0, BatchHeader.SIZE, 0, -1, 0, timestamp, timestamp, 1);
             CompressionType codec = CompressionType.forId(BatchHeader.compression(bytes, stored.at()));
             try (BatchWriter out = new BatchWriter(header, codec, stored.sizeBytes(), EntryBatch.MAX_BATCH_BYTES)) {
                 copy(record, source, out);

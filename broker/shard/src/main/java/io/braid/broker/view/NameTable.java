@@ -12,7 +12,7 @@ import java.util.Arrays;
  *
  * <pre>
  *  0 id      16 bytes
- * 16 length  uint8     0 once the topic is deleted
+ * 16 length  uint8     0 once the topic is deleted, 255 once it is excluded
  * 17 name    ASCII
  * </pre>
  *
@@ -29,6 +29,8 @@ final class NameTable {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final int LENGTH = 16;
     private static final int NAME = 17;
+    /** Exceeds the length of every name. */
+    private static final int EXCLUDED = 255;
 
     /** Entries start at multiples of four, which frees some bits of a slot for the hash. */
     private static final int ALIGNMENT_BITS = 2;
@@ -97,6 +99,18 @@ final class NameTable {
             bytes[entry + LENGTH] = 0;
             deleted++;
         }
+    }
+
+    /** Marks the topic as one whose name is not enough for a reader, if it is in the table. */
+    void exclude(long idMsb, long idLsb) {
+        int entry = find(idMsb, idLsb);
+        if (entry != NONE) {
+            bytes[entry + LENGTH] = (byte) EXCLUDED;
+        }
+    }
+
+    boolean isExcluded(int entry) {
+        return nameLength(entry) == EXCLUDED;
     }
 
     /** Returns the array that holds all names added so far. */

@@ -62,7 +62,13 @@ final class TimestampSearch {
             long offset = fromOffset;
             while (offset < endOffset && (wantedMs == MAX_TIMESTAMP || found.isEmpty())) {
                 offset = whole.entries()
-                        .read(reader.log(), offset, endOffset, PIECE_BYTES, topics, batch -> take(batch, starts));
+                        .read(
+                                reader.log(),
+                                offset,
+                                endOffset,
+                                PIECE_BYTES,
+                                topics,
+                                batch -> take(whole, batch, starts));
             }
         }
     }
@@ -71,7 +77,7 @@ final class TimestampSearch {
         return found;
     }
 
-    private boolean take(OrderedBatch next, LogStarts.Reader starts) throws IOException {
+    private boolean take(SharedLogSnapshot whole, OrderedBatch next, LogStarts.Reader starts) throws IOException {
         long youngest = BatchHeader.maxTimestamp(next.bytes(), next.at());
         if (BatchHeader.isControl(next.bytes(), next.at()) || youngest < minimumMs) {
             return true;
@@ -81,9 +87,7 @@ final class TimestampSearch {
             while (record.next()) {
                 if (record.timestamp() >= minimumMs && record.offset() >= logStart) {
                     found = Optional.of(new OffsetAndTimestamp(
-                            next.offset() + record.offsetDelta(),
-                            record.timestamp(),
-                            BatchHeader.leaderEpoch(next.bytes(), next.at())));
+                            next.offset() + record.offsetDelta(), record.timestamp(), whole.epochOf(next)));
                     if (wantedMs != MAX_TIMESTAMP) {
                         return false;
                     }

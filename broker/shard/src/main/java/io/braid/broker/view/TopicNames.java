@@ -1,6 +1,7 @@
 package io.braid.broker.view;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
 import io.braid.log.read.ExpectedBatches;
 import java.lang.ref.SoftReference;
@@ -11,7 +12,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Caches, per shard, the topic names that view readers have encountered. Finding one name among a million in the
  * metadata image takes seven cache misses, which is more than all other work for a small record. The names of one shard
- * fit in the CPU caches.
+ * fit in the CPU caches. Topics with moved partitions are not cached, because readers also need their relocations.
  *
  * <p>The cache uses up to a sixteenth of the heap, and is released when it has been idle for a long time or memory is
  * low. Thread-safe; must not be used on event loops.
@@ -53,7 +54,7 @@ public final class TopicNames {
         }
 
         /**
-         * Applies the topic deletions of a newer image. Publishes the image first, so that a name that was looked up in
+         * Applies the deletions and moves of a newer image. Publishes the image first, so that a name that was looked up in
          * the previous image cannot be inserted after its deletion.
          */
         void follow(ClusterImage newer) {
@@ -62,7 +63,13 @@ public final class TopicNames {
                 return;
             }
             image = newer;
-            for (TopicImage topic : newer.changesSince(before).topicsDeleted()) {
+            ImageChanges changes = newer.changesSince(before);
+            for (TopicImage topic : changes.topicsChanged()) {
+                if (!topic.relocations().isEmpty()) {
+                    shards.values().forEach(shard -> shard.exclude(topic));
+                }
+            }
+            for (TopicImage topic : changes.topicsDeleted()) {
                 for (int shardId : topic.shardIds()) {
                     OfShard shard = shards.get(shardId);
                     if (shard != null) {
@@ -101,7 +108,7 @@ public final class TopicNames {
             int count = 0;
             for (int i = 0; i < batches.count(); i++) {
                 int entry = table.find(batches.topicIdMsb(i), batches.topicIdLsb(i));
-                if (entry == NameTable.NONE) {
+                if (entry == NameTable.NONE || table.isExcluded(entry)) {
                     ids[count] = new Uuid(batches.topicIdMsb(i), batches.topicIdLsb(i));
                     missing[count++] = i;
                 } else {
@@ -118,14 +125,22 @@ public final class TopicNames {
             boolean hasRoom = table.heapBytes() < all.shareBytes();
             for (int i = 0; i < count; i++) {
                 TopicImage topic = topics[i];
-                if (topic == null || !hasRoom) {
-                    found.set(missing[i], topic == null ? "" : topic.name());
+                if (topic == null || !hasRoom || !topic.relocations().isEmpty()) {
+                    found.set(missing[i], topic);
                     continue;
                 }
                 int entry = table.find(topic.idMsb(), topic.idLsb()); // The topic may occur twice among the batches.
                 entry = entry == NameTable.NONE ? table.add(topic.idMsb(), topic.idLsb(), topic.name()) : entry;
-                found.set(missing[i], table, entry);
+                if (table.isExcluded(entry)) {
+                    found.set(missing[i], topic);
+                } else {
+                    found.set(missing[i], table, entry);
+                }
             }
+        }
+
+        private synchronized void exclude(TopicImage topic) {
+            table.exclude(topic.idMsb(), topic.idLsb());
         }
 
         private synchronized void delete(TopicImage topic) {

@@ -81,6 +81,11 @@ public final class ViewBatches {
         }
     }
 
+    /** Returns the partition of the batch being visited, whose own number is the one that the shard stores it under. */
+    public int partitionOf(OrderedBatch batch) {
+        return topics.partitionOf(batch.partition());
+    }
+
     /** Returns the selected records below a committed offset as a consumer of the view sees them. The first record may exceed {@code maxBytes}. */
     public FetchedRecords select(OffsetSelection selection, long endOffset, int maxBytes, ByteBufAllocator alloc)
             throws IOException {
@@ -88,7 +93,8 @@ public final class ViewBatches {
         boolean done = false;
         try (LogStarts.Reader starts = sharedLog.starts().reader()) {
             long offset = selection.ceiling(0);
-            ViewPass pass = new ViewPass(packer, topics, starts, offset, null, reader.isAsStored(), selection);
+            ViewPass pass =
+                    new ViewPass(sharedLog, packer, topics, starts, offset, null, reader.isAsStored(), selection);
             while (offset < endOffset && !pass.isStopped()) {
                 offset = selection.ceiling(read(offset, endOffset, FIRST_READ_BYTES, next -> {
                     long distance = selection.ceiling(next.offset())

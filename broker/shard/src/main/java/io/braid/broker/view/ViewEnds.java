@@ -88,6 +88,11 @@ final class ViewEnds {
             }
 
             @Override
+            public long firstOffset(long idMsb, long idLsb, int partition) {
+                return shown.firstOffset(idMsb, idLsb, partition);
+            }
+
+            @Override
             public void expect(ExpectedBatches next) {
                 shown.expect(next);
             }

@@ -1,5 +1,6 @@
 package io.braid.broker.view;
 
+import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
@@ -17,6 +18,7 @@ final class ViewPass implements LogOrderReader.Sink {
     /** A queue sends a larger record in a separate batch, so that a worker that cannot decode it still gets those of other tenants. */
     private static final int SEPARATE_BYTES = 16 << 10;
 
+    private final SharedLogSnapshot sharedLog;
     private final BatchPacker packer;
     private final ViewTopics topics;
     private final LogStarts.Reader starts;
@@ -51,6 +53,7 @@ final class ViewPass implements LogOrderReader.Sink {
      * @param transactions null if all transactions in the log are committed, or if their outcome does not matter
      */
     ViewPass(
+            SharedLogSnapshot sharedLog,
             BatchPacker packer,
             ViewTopics topics,
             LogStarts.Reader starts,
@@ -58,6 +61,7 @@ final class ViewPass implements LogOrderReader.Sink {
             ViewTransactions transactions,
             boolean asStored,
             OffsetSelection selection) {
+        this.sharedLog = sharedLog;
         this.packer = packer;
         this.topics = topics;
         this.starts = starts;
@@ -108,9 +112,11 @@ final class ViewPass implements LogOrderReader.Sink {
                 }
             }
         }
+        leaderEpoch = sharedLog.epochOf(next);
         long behind = next.offset() + BatchHeader.lastOffsetDelta(stored, at) + 1;
         boolean whole = asStored && selection == OffsetSelection.ALL && BatchHeader.baseOffset(stored, at) >= logStart;
-        boolean taken = whole ? packer.addBatch(next.offset(), stored, at, next.sizeBytes()) : takeRecords(next);
+        boolean taken =
+                whole ? packer.addBatch(next.offset(), leaderEpoch, stored, at, next.sizeBytes()) : takeRecords(next);
         if (!taken) {
             return stop(Math.max(nextOffset, next.offset()));
         }
@@ -131,7 +137,6 @@ final class ViewPass implements LogOrderReader.Sink {
         if (!asStored) {
             topics.setSource(headers, next.partition());
         }
-        leaderEpoch = BatchHeader.leaderEpoch(stored, at);
         baseOffset = BatchHeader.baseOffset(stored, at);
         baseTimestamp = BatchHeader.baseTimestamp(stored, at);
         appendTime = BatchHeader.isLogAppendTime(stored, at) ? BatchHeader.maxTimestamp(stored, at) : -1;
@@ -183,7 +188,7 @@ final class ViewPass implements LogOrderReader.Sink {
         }
         ByteBuffer batch = large.toBatch(next, headers, buffers);
         long offset = firstOffset + large.offsetDelta();
-        packer.addBatch(offset, batch, 0, batch.limit());
+        packer.addBatch(offset, leaderEpoch, batch, 0, batch.limit());
         selection.onFound(offset, offset);
         nextOffset = offset + 1;
         return false; // a large record ends the response

@@ -169,7 +169,14 @@ public final class ViewReader {
         boolean done = false;
         try (LogStarts.Reader starts = sharedLog.starts().reader()) {
             ViewPass pass = new ViewPass(
-                    packer, topics, starts, scannedTo, transactions(sharedLog), isAsStored(), OffsetSelection.ALL);
+                    sharedLog,
+                    packer,
+                    topics,
+                    starts,
+                    scannedTo,
+                    transactions(sharedLog),
+                    isAsStored(),
+                    OffsetSelection.ALL);
             long next = readLog(sharedLog, endOffset, topics, pass);
             long behind = pass.isStopped() ? pass.nextOffset() : next;
             if (pass.isHeld()) {

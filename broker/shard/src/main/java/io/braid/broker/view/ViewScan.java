@@ -151,8 +151,9 @@ final class ViewScan {
     private SegmentSpan.PartitionVisitor ofView(SegmentSpan.PartitionVisitor visitor) {
         return (msb, lsb, partition, first, end) -> {
             budgetBytes -= INDEX_ENTRY_BYTES;
-            if (topics.contains(msb, lsb)) {
-                visitor.visit(msb, lsb, partition, first, end);
+            long from = topics.contains(msb, lsb) ? Math.max(first, topics.firstOffset(msb, lsb, partition)) : end;
+            if (from < end) {
+                visitor.visit(msb, lsb, partition, from, end);
             }
         };
     }
@@ -169,7 +170,7 @@ final class ViewScan {
 
     /**
      * Returns the end of the last batch in a window, or -1. It downloads nothing, and so takes an archived transaction
-     * marker for a record.
+     * marker, or a batch that a move has copied, for a record.
      */
     long lastEnd(long from, long to) throws IOException {
         long[] end = {-1};
@@ -177,6 +178,11 @@ final class ViewScan {
             @Override
             public boolean contains(long idMsb, long idLsb) {
                 return topics.contains(idMsb, idLsb);
+            }
+
+            @Override
+            public long firstOffset(long idMsb, long idLsb, int partition) {
+                return topics.firstOffset(idMsb, idLsb, partition);
             }
 
             @Override

@@ -2,13 +2,19 @@ package io.braid.broker.view;
 
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.image.ClusterImage;
+import io.braid.image.Relocation;
+import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOrderReader;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.Uuid;
 
-/** Selects the topics of a shard that belong to a view, for one response. Owned by one reader. */
+/**
+ * Selects the batches of a shard that belong to a view, for one response. A view shows a record of a moved partition
+ * only in the copy to which it was first written. Create this after the snapshot of the log, so that the image knows
+ * every copy in it. Owned by one reader.
+ */
 final class ViewTopics implements LogOrderReader.Topics {
     /** The only internal topic in the shards that views cover. */
     private static final byte[] QUEUE_STATE = QueueStateTopic.NAME.getBytes(StandardCharsets.US_ASCII);
@@ -64,6 +70,25 @@ final class ViewTopics implements LogOrderReader.Topics {
         return lastShown;
     }
 
+    @Override
+    public long firstOffset(long idMsb, long idLsb, int storedAs) {
+        if (!contains(idMsb, idLsb)) {
+            return 0; // ViewEnds also selects deleted topics.
+        }
+        Relocations relocations = lastIn.relocations(lastAt);
+        int partition = relocations.partitionOf(storedAs);
+        if (partition < 0) {
+            return Relocation.Leftover.UNUSED;
+        }
+        Relocation relocation = relocations.get(partition);
+        return relocation == null ? 0 : relocation.viewFrom(storedAs);
+    }
+
+    /** Returns the partition of a visible copy of the topic from the last {@link #contains} call. */
+    int partitionOf(int storedAs) {
+        return lastIn.relocations(lastAt).partitionOf(storedAs);
+    }
+
     /** Whether the topic of the last {@link #contains} call no longer exists. */
     boolean isDeleted() {
         return !lastIn.exists(lastAt);
@@ -75,8 +100,8 @@ final class ViewTopics implements LogOrderReader.Topics {
     }
 
     /** Sets the source headers to a partition of the topic from the last {@link #contains} call. */
-    void setSource(SourceHeaders headers, int partition) {
-        lastIn.setSource(lastAt, headers, partition);
+    void setSource(SourceHeaders headers, int storedAs) {
+        lastIn.setSource(lastAt, headers, partitionOf(storedAs));
     }
 
     private void lookUp(long idMsb, long idLsb) {
@@ -88,7 +113,7 @@ final class ViewTopics implements LogOrderReader.Topics {
                 return;
             }
         }
-        single.set(0, image.topic(new Uuid(idMsb, idLsb)).map(TopicImage::name).orElse(""));
+        single.set(0, image.topic(new Uuid(idMsb, idLsb)).orElse(null));
         lastIn = single;
         lastAt = 0;
     }

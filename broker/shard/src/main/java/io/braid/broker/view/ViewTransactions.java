@@ -127,7 +127,10 @@ final class ViewTransactions {
         long first = otherwise;
         for (HeldPartition held : query(Shards.Snapshots::held, () -> {})) {
             if (topics.contains(held.topicIdMsb(), held.topicIdLsb())) {
-                OptionalLong lsn = held.records().lsnOf(held.fromOffset());
+                long from = Math.max(
+                        held.fromOffset(), topics.firstOffset(held.topicIdMsb(), held.topicIdLsb(), held.storedAs()));
+                OptionalLong lsn =
+                        from < held.records().nextOffset() ? held.records().lsnOf(from) : OptionalLong.empty();
                 first = lsn.isEmpty() ? first : Math.min(first, offsets.of(lsn.getAsLong()));
             }
         }

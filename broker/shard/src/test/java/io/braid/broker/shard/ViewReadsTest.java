@@ -10,9 +10,14 @@ import io.braid.broker.view.ViewReader;
 import io.braid.controller.Command;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.Relocation;
+import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
@@ -79,6 +84,39 @@ class ViewReadsTest {
         abort();
 
         assertThat(countRecords(snapshot)).isEqualTo(2);
+    }
+
+    @Test
+    void copiedOpenTransactionHoldsBackOnlyTheRecordsAfterTheMove() throws Exception {
+        int copy = PartitionKey.FIRST_MOVED;
+        Relocation arriving = Relocation.at(0, brokers.shard + 1)
+                .movingTo(brokers.shard, false)
+                .begun(copy, 0);
+        write(TestBatches.transactional(copy, 0, 0, 3, 2));
+        write(TestBatches.plain(1, 2, 2));
+        long afterPlain = snapshot().highWatermark();
+        assertStable(arriving, afterPlain, 2);
+        assertStable(arriving.switched(0, 3), afterPlain, 2);
+
+        write(TestBatches.transactional(copy, 0, 3, 1, 2));
+        write(TestBatches.plain(1, 2, 2));
+        assertStable(arriving.switched(0, 3), afterPlain, 2);
+        abort();
+        assertThat(countRecords(snapshot())).isEqualTo(4);
+    }
+
+    private void assertStable(Relocation relocation, long offset, int records) throws Exception {
+        ClusterImage real = brokers.controller.image();
+        TopicImage topic = real.topic(TestBatches.TOPIC)
+                .orElseThrow()
+                .withRelocations(Relocations.NONE.with(List.of(relocation), PartitionKey.FIRST_MOVED + 1));
+        ClusterImage image = ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.TopicCreated(topic)));
+        reader = new ViewReader(
+                brokers.leader, () -> image, new TopicNames(), real.topic(VIEW).orElseThrow(), true);
+        PartitionSnapshot snapshot = snapshot();
+        assertThat(snapshot.view().orElseThrow().stableOffset(snapshot.highWatermark()))
+                .isEqualTo(offset);
+        assertThat(countRecords(snapshot)).isEqualTo(records);
     }
 
     @Test

@@ -175,8 +175,8 @@ class BatchPackerTest {
     void copiedBatchKeepsItsBytes() {
         ByteBuffer stored = batch(CompressionType.ZSTD, 9);
         BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 10, 10);
-        assertThat(packer.addBatch(77, stored, 0, stored.limit())).isTrue();
-        assertThat(packer.addBatch(99, stored, 0, stored.limit())).isFalse();
+        assertThat(packer.addBatch(77, 5, stored, 0, stored.limit())).isTrue();
+        assertThat(packer.addBatch(99, 5, stored, 0, stored.limit())).isFalse();
         List<MutableRecordBatch> taken = batches(packer.finish());
         assertThat(taken).hasSize(1);
         assertThat(taken.get(0).baseOffset()).isEqualTo(77);
