@@ -297,7 +297,12 @@ public final class CommandCodec {
                         out.writeList(c.brokerEpochs(), ByteWriter::writeVarlong);
                     },
                     in -> new Command.RecoverShard(
-                            in.readVarint(), in.readVarint(), in.readVarint(), in.readList(ByteReader::readVarlong)));
+                            in.readVarint(), in.readVarint(), in.readVarint(), in.readList(ByteReader::readVarlong)))
+            .add(
+                    26,
+                    Command.MovePartitions.class,
+                    (out, c) -> out.writeList(c.steps(), MoveCodecs::writeStep),
+                    in -> new Command.MovePartitions(in.readList(MoveCodecs::readStep)));
 
     private CommandCodec() {}
 

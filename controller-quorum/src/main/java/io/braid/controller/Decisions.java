@@ -84,6 +84,9 @@ final class Decisions {
         if (command instanceof Command.MoveShards move) {
             return MoveDecisions.move(move, image);
         }
+        if (command instanceof Command.MovePartitions move) {
+            return PartitionMoves.decide(move, image);
+        }
         if (command instanceof Command.CordonBroker cordon) {
             return BrokerDecisions.cordon(cordon, image);
         }

@@ -6,6 +6,10 @@ public final class Limits {
     public static final int MAX_COMMAND_BYTES = 8 << 20;
     /** The maximum number of partitions of a topic. */
     public static final int MAX_PARTITIONS = 10_000_000;
+    /** The maximum number of individually placed partitions of a topic. As many leftovers block further moves. */
+    public static final int MAX_RELOCATIONS = 100_000;
+    /** The number of a partition's leftovers that blocks further moves. */
+    public static final int MAX_LEFTOVERS = 256;
     /** The maximum number of config keys on one resource. */
     public static final int MAX_CONFIG_KEYS = 1_000;
     /** The maximum length of a config value, in characters. */

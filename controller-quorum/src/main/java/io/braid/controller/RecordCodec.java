@@ -94,18 +94,19 @@ public final class RecordCodec {
             .add(
                     9,
                     TopicCreated.class,
-                    r -> r.topic().mirror().isEmpty(),
+                    r -> r.topic().mirror().isEmpty() && r.topic().relocations().isEmpty(),
                     RecordCodec::writeTopic,
                     RecordCodec::readTopic)
             .add(
                     9,
                     TopicCreated.class,
-                    r -> true,
+                    r -> r.topic().relocations().isEmpty(),
                     (out, r) -> {
                         writeTopic(out, r);
                         MirrorCodecs.writeMirror(out, r.topic().mirror().orElseThrow());
                     },
                     in -> new TopicCreated(readTopic(in).topic().withMirror(MirrorCodecs.readMirror(in))))
+            .add(9, TopicCreated.class, RecordCodec::writeRelocatedTopic, RecordCodec::readRelocatedTopic)
             .add(10, TopicDeleted.class, (out, r) -> out.writeUuid(r.topicId()), in -> new TopicDeleted(in.readUuid()))
             .add(
                     11,
@@ -204,7 +205,17 @@ public final class RecordCodec {
                         out.writeUuid(r.topicId());
                         MirrorCodecs.writeMirror(out, r.mirror());
                     },
-                    in -> new TopicMirrorChanged(in.readUuid(), MirrorCodecs.readMirror(in)));
+                    in -> new TopicMirrorChanged(in.readUuid(), MirrorCodecs.readMirror(in)))
+            .add(
+                    24,
+                    MetadataRecord.RelocationsChanged.class,
+                    (out, r) -> {
+                        out.writeUuid(r.topicId());
+                        out.writeList(r.changed(), MoveCodecs::writeRelocation);
+                        out.writeVarint(r.nextStoredAs());
+                    },
+                    in -> new MetadataRecord.RelocationsChanged(
+                            in.readUuid(), in.readList(MoveCodecs::readRelocation), in.readVarint()));
 
     private RecordCodec() {}
 
@@ -240,6 +251,20 @@ public final class RecordCodec {
         out.writeBoolean(topic.internal());
         FieldCodecs.writePlacements(out, topic.placements());
         FieldCodecs.writeConfigs(out, topic.configs());
+    }
+
+    private static void writeRelocatedTopic(ByteWriter out, TopicCreated record) {
+        writeTopic(out, record);
+        out.writeBoolean(record.topic().mirror().isPresent());
+        record.topic().mirror().ifPresent(mirror -> MirrorCodecs.writeMirror(out, mirror));
+        MoveCodecs.writeRelocations(out, record.topic().relocations());
+    }
+
+    private static TopicCreated readRelocatedTopic(ByteReader in) {
+        return new TopicCreated(readTopic(in)
+                .topic()
+                .withMirror(in.readBoolean() ? MirrorCodecs.readMirror(in) : null)
+                .withRelocations(MoveCodecs.readRelocations(in)));
     }
 
     private static TopicCreated readTopic(ByteReader in) {

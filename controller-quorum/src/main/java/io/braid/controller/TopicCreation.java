@@ -228,7 +228,7 @@ final class TopicCreation {
                                         prefix,
                                         topic -> !topic.isView()
                                                 && !topic.internal()
-                                                && ViewShards.poolOf(topic) == pool.id())
+                                                && ViewShards.poolsOf(topic).contains(pool.id()))
                                 .isPresent())
                 .toList();
         return pools.isEmpty() ? findPool(PoolClass.ORDINARY, view).stream().toList() : pools;

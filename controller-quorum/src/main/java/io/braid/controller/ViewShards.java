@@ -6,14 +6,18 @@ import io.braid.image.MetadataRecord.PartitionsAdded;
 import io.braid.image.MetadataRecord.ShardChanged;
 import io.braid.image.MetadataRecord.TopicCreated;
 import io.braid.image.Placement;
+import io.braid.image.Placements;
 import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
+import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Decides the partitions of views: one for each shard of each pool that a view covers. A view covers a pool from the moment the pool has a topic under its
@@ -68,10 +72,10 @@ final class ViewShards {
         return image.metadataVersion() >= MetadataVersion.SELECTIVE_VIEWS;
     }
 
-    /** Extends a decision with the partitions that views need for the shards and topics that it creates. */
+    /** Extends a decision with the partitions that views need for the shards that it creates and the partitions that it places. */
     static Decision follow(Decision decision, ClusterImage image) {
         List<TopicImage> views = new ArrayList<>(image.views());
-        Map<Integer, List<TopicImage>> createdByPool = new HashMap<>();
+        Map<Integer, List<TopicImage>> placedByPool = new HashMap<>();
         boolean addsShards = false;
         for (MetadataRecord record : decision.records()) {
             addsShards |= addsShard(record, image);
@@ -80,13 +84,24 @@ final class ViewShards {
                 if (topic.isView()) {
                     views.add(topic);
                 } else if (areSelective(image) && !topic.internal()) {
-                    createdByPool
-                            .computeIfAbsent(poolOf(topic), id -> new ArrayList<>())
-                            .add(topic);
+                    poolsOf(topic).forEach(pool -> add(placedByPool, pool, topic));
                 }
+            } else if (record instanceof MetadataRecord.RelocationsChanged moved) {
+                TopicImage topic = image.topic(moved.topicId()).orElseThrow();
+                moved.changed().stream()
+                        .map(each -> ShardImage.poolId(each.destination()))
+                        .distinct()
+                        .forEach(pool -> add(placedByPool, pool, topic));
+            } else if (record instanceof PartitionsAdded added && areSelective(image)) {
+                image.topic(added.topicId())
+                        .filter(topic -> !topic.internal())
+                        .ifPresent(topic -> add(
+                                placedByPool,
+                                Placements.of(added.placements()).last().poolId(),
+                                topic));
             }
         }
-        if (!addsShards && views.stream().noneMatch(view -> lacksPool(view, createdByPool))) {
+        if (!addsShards && views.stream().noneMatch(view -> lacksPool(view, placedByPool))) {
             return decision;
         }
         ClusterImage then = image.apply(image.version(), decision.records());
@@ -97,7 +112,7 @@ final class ViewShards {
                             .filter(ViewShards::mayHold)
                             .filter(pool -> !areSelective(image)
                                     || covers(view, pool.id())
-                                    || showsAny(view, createdByPool.getOrDefault(pool.id(), List.of())))
+                                    || showsAny(view, placedByPool.getOrDefault(pool.id(), List.of())))
                             .toList());
             if (all.partitionCount() > view.partitionCount()) {
                 records.add(new PartitionsAdded(view.id(), all.partitionCount(), all.placements()));
@@ -106,13 +121,20 @@ final class ViewShards {
         return new Decision(records, decision.result());
     }
 
-    /** Returns the pool of a topic that is neither a view nor the queue state topic; all of its partitions are in that pool. */
-    static int poolOf(TopicImage topic) {
-        return topic.placements().last().poolId();
+    /** Returns the pools that may hold a topic's records. */
+    static Set<Integer> poolsOf(TopicImage topic) {
+        Set<Integer> pools = new HashSet<>();
+        topic.placements().forEach(placement -> pools.add(placement.poolId()));
+        topic.relocations().forEachShard(shard -> pools.add(ShardImage.poolId(shard)));
+        return pools;
     }
 
-    private static boolean lacksPool(TopicImage view, Map<Integer, List<TopicImage>> createdByPool) {
-        return createdByPool.entrySet().stream()
+    private static void add(Map<Integer, List<TopicImage>> placedByPool, int pool, TopicImage topic) {
+        placedByPool.computeIfAbsent(pool, id -> new ArrayList<>()).add(topic);
+    }
+
+    private static boolean lacksPool(TopicImage view, Map<Integer, List<TopicImage>> placedByPool) {
+        return placedByPool.entrySet().stream()
                 .anyMatch(pool -> !covers(view, pool.getKey()) && showsAny(view, pool.getValue()));
     }
 

@@ -2,6 +2,7 @@ package io.braid.image;
 
 import io.braid.protocol.trie.HashTrie;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -34,6 +35,7 @@ public final class ClusterImage {
             TopicLimits.NONE,
             PrefixRules.NONE,
             List.of(),
+            HashTrie.empty(new TopicIdKeys()),
             0,
             0,
             0,
@@ -77,6 +79,8 @@ public final class ClusterImage {
     private final PrefixRules prefixRules;
     /** The sorted names of the topics that are views. */
     final List<String> views;
+    /** The topics that have exceptions to their placement. */
+    final HashTrie<Uuid, TopicImage> relocated;
 
     private final List<ControllerImage> controllers;
     private final long version;
@@ -102,6 +106,7 @@ public final class ClusterImage {
             TopicLimits topicLimits,
             PrefixRules prefixRules,
             List<String> views,
+            HashTrie<Uuid, TopicImage> relocated,
             long partitionCount,
             long otherBytes,
             long nextProducerId,
@@ -121,6 +126,7 @@ public final class ClusterImage {
         this.topicLimits = topicLimits;
         this.prefixRules = prefixRules;
         this.views = views;
+        this.relocated = relocated;
         this.partitionCount = partitionCount;
         this.otherBytes = otherBytes;
         this.nextProducerId = nextProducerId;
@@ -378,6 +384,20 @@ public final class ClusterImage {
     /** Returns the views in name order. */
     public List<TopicImage> views() {
         return views.stream().map(topics::get).toList();
+    }
+
+    /** Returns the topics that have exceptions to their placement, at a cost independent of the other topics. */
+    public List<TopicImage> relocatedTopics() {
+        List<TopicImage> all = new ArrayList<>(relocated.size());
+        relocated.forEach(all::add);
+        return all;
+    }
+
+    /** Returns whether an operator has chosen a shard's replicas, so balancing must leave it and its partitions alone. */
+    public boolean isPinned(int shardId) {
+        return pool(ShardImage.poolId(shardId))
+                .filter(pool -> pool.poolClass() == PoolClass.PINNED)
+                .isPresent();
     }
 
     /** Returns the first unallocated producer id. */

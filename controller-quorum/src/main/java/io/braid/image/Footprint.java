@@ -17,6 +17,13 @@ public final class Footprint {
 
     private static final int LINK = 400;
     private static final int FAULT = 100;
+    /** The indexes of a topic that has exceptions. */
+    private static final int RELOCATED_TOPIC = 400;
+
+    private static final int RELOCATION = 150;
+
+    /** A leftover, or a move in progress. */
+    private static final int LEFTOVER = 90;
 
     private Footprint() {}
 
@@ -47,9 +54,18 @@ public final class Footprint {
         return STRING + (text.chars().allMatch(c -> c <= 0xFF) ? 1L : 2L) * text.length();
     }
 
+    /** Estimates the size of one topic's exceptions to its placement. */
+    public static long ofRelocations(int count) {
+        return count == 0 ? 0 : RELOCATED_TOPIC + (long) RELOCATION * count;
+    }
+
     static long of(TopicImage topic) {
         return ofTopic(topic.name(), topic.configs())
                 + ofPlacements(topic.placements().size() - 1)
+                + ofRelocations(topic.relocations().size())
+                + (long) LEFTOVER
+                        * (topic.relocations().leftoverCount()
+                                + topic.relocations().activeCount())
                 + topic.mirror().map(mirror -> FAULT * mirror.faults().size()).orElse(0);
     }
 

@@ -25,6 +25,7 @@ public final class ImageBuilder {
     private final BitSet confirmed = new BitSet();
 
     private final HashTrie.Edit<ClusterImage.ConfigKey, ResourceConfig> configs;
+    private final HashTrie.Edit<Uuid, TopicImage> relocated;
     private Acls acls;
     private DelegationTokens delegationTokens;
     private List<MirrorLink> mirrorLinks;
@@ -67,6 +68,7 @@ public final class ImageBuilder {
         topicLimits = from.topicLimits();
         prefixRules = from.prefixRules();
         views = topicSource.views;
+        relocated = topicSource.relocated.edit();
         clusterId = from.clusterId();
         metadataVersion = from.metadataVersion();
         partitionCount = topicSource.partitionCount();
@@ -106,6 +108,7 @@ public final class ImageBuilder {
                 topicLimits,
                 prefixRules,
                 views,
+                relocated.done(),
                 partitionCount,
                 otherBytes,
                 nextProducerId,
@@ -216,6 +219,7 @@ public final class ImageBuilder {
             return;
         }
         topics.add(topic);
+        index(topic);
         partitionCount += topic.partitionCount();
         topicLimits = topicLimits.used(topic.name(), 1, topic.partitionCount());
         if (topic.isView()) {
@@ -252,6 +256,9 @@ public final class ImageBuilder {
 
     private void remove(TopicImage topic) {
         topics.remove(topic);
+        if (!topic.relocations().isEmpty()) {
+            relocated.remove(topic);
+        }
         partitionCount -= topic.partitionCount();
         topicLimits = topicLimits.used(topic.name(), -1, -topic.partitionCount());
         if (topic.isView()) {
@@ -262,14 +269,30 @@ public final class ImageBuilder {
     void growTopic(Uuid id, int newCount, Placements placements) {
         TopicImage topic = requireTopic(id);
         require(newCount > topic.partitionCount(), "partition increase for topic", topic.name());
-        topics.replace(topic, topic.withPartitions(newCount, placements));
+        replace(topic, topic.withPartitions(newCount, placements));
         partitionCount += newCount - topic.partitionCount();
         topicLimits = topicLimits.used(topic.name(), 0, newCount - topic.partitionCount());
     }
 
+    void relocate(Uuid id, List<Relocation> changes, int nextStoredAs) {
+        TopicImage topic = requireTopic(id);
+        replace(topic, topic.withRelocations(topic.relocations().with(changes, nextStoredAs)));
+    }
+
+    private void replace(TopicImage old, TopicImage now) {
+        topics.replace(old, now);
+        index(now);
+    }
+
+    private void index(TopicImage topic) {
+        if (!topic.relocations().isEmpty()) {
+            relocated.put(topic);
+        }
+    }
+
     void configureTopic(Uuid id, Configs now) {
         TopicImage topic = requireTopic(id);
-        topics.replace(topic, topic.withConfigs(now));
+        replace(topic, topic.withConfigs(now));
     }
 
     void putConfig(ResourceConfig config) {
@@ -333,7 +356,7 @@ public final class ImageBuilder {
 
     void setTopicMirror(Uuid id, TopicMirror now) {
         TopicImage topic = requireTopic(id);
-        topics.replace(topic, topic.withMirror(now));
+        replace(topic, topic.withMirror(now));
     }
 
     private TopicImage requireTopic(Uuid id) {

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  *
  * @param topicsCreated the new topics
  * @param topicsDeleted the deleted topics, in their old state
- * @param topicsChanged the topics with new partitions, configs or mirror state, in their new state
+ * @param topicsChanged the topics with new partitions, configs, relocations or mirror state, in their new state
  * @param shardsChanged the new and changed shards, in their new state
  * @param brokersChanged the ids of added, changed and removed brokers
  * @param configsChanged whether any non-topic config changed

@@ -151,6 +151,18 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /** Adds or replaces exceptions to a topic's placement. */
+    record RelocationsChanged(Uuid topicId, List<Relocation> changed, int nextStoredAs) implements MetadataRecord {
+        public RelocationsChanged {
+            changed = List.copyOf(changed);
+        }
+
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.relocate(topicId, changed, nextStoredAs);
+        }
+    }
+
     /** Replaces all configs of a topic. */
     record TopicConfigsChanged(Uuid topicId, Configs configs) implements MetadataRecord {
         @Override

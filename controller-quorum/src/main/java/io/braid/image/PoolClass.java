@@ -6,7 +6,9 @@ public enum PoolClass {
     /** Internal and compacted topics. If they shared shards with busy topics, every segment would need rewriting. */
     INTERNAL_AND_COMPACTED((byte) 1),
     /** A pool reserved for one topic. */
-    DEDICATED((byte) 2);
+    DEDICATED((byte) 2),
+    /** One shard whose replicas an operator has chosen. Only explicit assignments place partitions in it. */
+    PINNED((byte) 3);
 
     private final byte id;
 

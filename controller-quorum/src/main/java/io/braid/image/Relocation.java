@@ -61,6 +61,11 @@ public record Relocation(
         return move.filter(Move::hasBegun).map(Move::target);
     }
 
+    /** Returns the shard that holds the partition once any move has completed. */
+    public int destination() {
+        return move.map(Move::target).orElse(home).shardId();
+    }
+
     /** Returns all copies. */
     public List<Location> locations() {
         List<Location> all = new ArrayList<>(List.of(home));

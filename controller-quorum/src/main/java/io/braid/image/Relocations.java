@@ -2,6 +2,8 @@ package io.braid.image;
 
 import io.braid.log.index.PartitionKey;
 import io.braid.protocol.trie.HashTrie;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -12,7 +14,7 @@ import java.util.stream.Stream;
 /** A topic's exceptions to its placement. Immutable; a change shares everything else with the original. */
 public final class Relocations {
     public static final Relocations NONE = new Relocations(
-            empty(Relocation::partition), empty(Pair::key), empty(Pair::key), PartitionKey.FIRST_MOVED, 0);
+            empty(Relocation::partition), empty(Pair::key), empty(Pair::key), PartitionKey.FIRST_MOVED, 0, 0);
 
     private record Pair(int key, int value) {}
 
@@ -24,18 +26,21 @@ public final class Relocations {
 
     private final int nextStoredAs;
     private final int active;
+    private final int leftovers;
 
     private Relocations(
             HashTrie<Integer, Relocation> byPartition,
             HashTrie<Integer, Pair> copies,
             HashTrie<Integer, Pair> shards,
             int nextStoredAs,
-            int active) {
+            int active,
+            int leftovers) {
         this.byPartition = byPartition;
         this.copies = copies;
         this.shards = shards;
         this.nextStoredAs = nextStoredAs;
         this.active = active;
+        this.leftovers = leftovers;
     }
 
     public int size() {
@@ -49,6 +54,18 @@ public final class Relocations {
     /** Returns the number of partitions that have a move or a leftover. */
     public int activeCount() {
         return active;
+    }
+
+    public int leftoverCount() {
+        return leftovers;
+    }
+
+    /** Returns the exceptions in partition order. */
+    public List<Relocation> sorted() {
+        List<Relocation> all = new ArrayList<>(size());
+        forEach(all::add);
+        all.sort(Comparator.comparingInt(Relocation::partition));
+        return all;
     }
 
     /** Returns the number for the next copy. */
@@ -90,19 +107,23 @@ public final class Relocations {
         HashTrie.Edit<Integer, Pair> newCopies = copies.edit();
         HashTrie.Edit<Integer, Pair> newShards = shards.edit();
         int nowActive = active;
+        int nowLeftovers = leftovers;
         for (Relocation now : changed) {
             Relocation old = partitions.get(now.partition());
             if (old != null) {
                 forEachCopy(old, newCopies::remove);
                 countShards(old, newShards, -1);
                 nowActive -= old.isActive() ? 1 : 0;
+                nowLeftovers -= old.leftovers().size();
             }
             partitions.put(now);
             forEachCopy(now, newCopies::put);
             countShards(now, newShards, 1);
             nowActive += now.isActive() ? 1 : 0;
+            nowLeftovers += now.leftovers().size();
         }
-        return new Relocations(partitions.done(), newCopies.done(), newShards.done(), newNextStoredAs, nowActive);
+        return new Relocations(
+                partitions.done(), newCopies.done(), newShards.done(), newNextStoredAs, nowActive, nowLeftovers);
     }
 
     private static void forEachCopy(Relocation relocation, Consumer<Pair> action) {

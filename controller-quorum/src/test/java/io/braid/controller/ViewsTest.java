@@ -171,7 +171,7 @@ class ViewsTest {
 
     private List<Integer> shardsInPoolOf(String topic) {
         return image().shards().stream()
-                .filter(shard -> shard.poolId() == ViewShards.poolOf(topic(topic)))
+                .filter(shard -> ViewShards.poolsOf(topic(topic)).contains(shard.poolId()))
                 .map(ShardImage::id)
                 .toList();
     }

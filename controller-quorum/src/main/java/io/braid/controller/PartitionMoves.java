@@ -1,0 +1,215 @@
+package io.braid.controller;
+
+import io.braid.controller.CommandResult.Item;
+import io.braid.image.ClusterImage;
+import io.braid.image.Location;
+import io.braid.image.MetadataRecord;
+import io.braid.image.PoolClass;
+import io.braid.image.Relocation;
+import io.braid.image.Relocation.Move;
+import io.braid.image.Relocations;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides one MovePartitions command. Each step sees the effects of the earlier ones. */
+final class PartitionMoves {
+    private final ClusterImage image;
+    private final List<TopicImage> views;
+    private final List<MetadataRecord> records = new ArrayList<>();
+    private final Map<Uuid, TopicImage> changed = new LinkedHashMap<>();
+
+    private PartitionMoves(ClusterImage image) {
+        this.image = image;
+        this.views = image.views();
+    }
+
+    static Decision decide(Command.MovePartitions command, ClusterImage image) {
+        PartitionMoves moves = new PartitionMoves(image);
+        List<Item> items = new ArrayList<>();
+        command.steps().forEach(step -> items.add(moves.apply(step)));
+        moves.changed.values().forEach(moves::addRecord);
+        return new Decision(moves.records, CommandResult.of(items));
+    }
+
+    private void addRecord(TopicImage topic) {
+        List<Relocation> differing = new ArrayList<>();
+        topic.relocations()
+                .difference(image.topic(topic.id()).orElseThrow().relocations(), (old, now) -> differing.add(now));
+        records.add(new MetadataRecord.RelocationsChanged(
+                topic.id(), differing, topic.relocations().nextStoredAs()));
+    }
+
+    private Item apply(MoveStep step) {
+        Uuid id = step.topicId();
+        TopicImage topic =
+                changed.containsKey(id) ? changed.get(id) : image.topic(id).orElse(null);
+        if (topic == null) {
+            return Item.failed("", id, Errors.UNKNOWN_TOPIC_ID, "no topic has the id " + id);
+        }
+        try {
+            if (step.partition() < 0 || step.partition() >= topic.partitionCount()) {
+                throw Errors.UNKNOWN_TOPIC_OR_PARTITION.exception(
+                        "topic " + topic.name() + " has no partition " + step.partition());
+            }
+            apply(topic, topic.relocation(step.partition()), step.action());
+            return Item.done("", id);
+        } catch (ApiException rejection) {
+            return Item.failed("", id, Errors.forException(rejection), rejection.getMessage());
+        }
+    }
+
+    private void apply(TopicImage topic, Relocation now, MoveStep.Action action) {
+        if (action instanceof MoveStep.Begin begin) {
+            begin(topic, now, begin);
+        } else if (action instanceof MoveStep.Switch finish) {
+            finish(topic, now, finish);
+        } else if (action instanceof MoveStep.Release release) {
+            put(topic, now.without(release.leftover()));
+        } else if (action instanceof MoveStep.ForgetViews) {
+            requireNoView(topic);
+            put(topic, now.withoutViews());
+        } else if (action instanceof MoveStep.Cancel) {
+            requireMove(now);
+            put(topic, now.cancelled());
+        } else {
+            request(topic, now, action);
+        }
+    }
+
+    private void request(TopicImage topic, Relocation now, MoveStep.Action action) {
+        requireMovable(topic);
+        requireCapacity(topic, now);
+        boolean automatic = action instanceof MoveStep.ToShard to && to.automatic();
+        if (automatic) {
+            requireNoView(topic);
+            if (now.move().filter(move -> !move.automatic()).isPresent()
+                    || image.isPinned(now.home().shardId())) {
+                throw Errors.POLICY_VIOLATION.exception("an operator has assigned the partition");
+            }
+        }
+        int target = target(topic, action);
+        if (target == now.home().shardId()) {
+            put(topic, now.cancelled());
+        } else if (now.move()
+                .filter(move -> move.target().shardId() == target && move.automatic() == automatic)
+                .isEmpty()) {
+            put(topic, now.movingTo(target, automatic));
+        }
+    }
+
+    private int target(TopicImage topic, MoveStep.Action action) {
+        if (!(action instanceof MoveStep.ToShard to)) {
+            throw Errors.INVALID_REPLICA_ASSIGNMENT.exception("specify a shard");
+        }
+        ShardImage shard = image.shard(to.shardId())
+                .orElseThrow(
+                        () -> Errors.INVALID_REPLICA_ASSIGNMENT.exception("shard " + to.shardId() + " does not exist"));
+        PoolClass offered = image.pool(shard.poolId()).orElseThrow().poolClass();
+        PoolClass needed =
+                image.pool(topic.placements().last().poolId()).orElseThrow().poolClass();
+        if (offered != needed && (offered != PoolClass.PINNED || to.automatic())) {
+            throw Errors.INVALID_REPLICA_ASSIGNMENT.exception("shard " + shard.id() + " is in a pool of class "
+                    + offered + ", but topic " + topic.name() + " needs " + needed);
+        }
+        return shard.id();
+    }
+
+    private void begin(TopicImage topic, Relocation now, MoveStep.Begin begin) {
+        requireAttempt(
+                requireMove(now).target().equals(begin.replaced()) && now.home().equals(begin.source()));
+        requireLeader(now.home(), begin.sourceEpoch());
+        int storedAs = topic.relocations().nextStoredAs();
+        if (now.leftovers().size() >= 2 * Limits.MAX_LEFTOVERS
+                || topic.relocations().leftoverCount() >= 2 * Limits.MAX_RELOCATIONS
+                || storedAs == Integer.MAX_VALUE) {
+            put(topic, now.cancelled());
+            throw Errors.POLICY_VIOLATION.exception("the move was cancelled after too many attempts");
+        }
+        put(topic, now.begun(storedAs, begin.sourceEpoch()), storedAs + 1);
+    }
+
+    /** The source holds its appends until the image shows the outcome, so every rejection must be visible there. */
+    private void finish(TopicImage topic, Relocation now, MoveStep.Switch finish) {
+        Move move = requireMove(now);
+        requireAttempt(move.hasBegun() && move.target().equals(finish.target()));
+        requireLeader(now.home(), move.sourceEpoch());
+        requireLeader(move.target(), finish.targetEpoch());
+        boolean viewed = viewOf(topic).isPresent();
+        if (viewed && move.automatic()) {
+            put(topic, now.cancelled());
+            throw Errors.POLICY_VIOLATION.exception("the automatic move was cancelled because a view covers the topic");
+        }
+        Relocation switched = now.switched(finish.targetEpoch(), finish.endOffset());
+        put(topic, viewed ? switched : switched.withoutViews());
+    }
+
+    private static void requireMovable(TopicImage topic) {
+        String kind = topic.internal() ? "internal" : topic.isView() ? "a view" : topic.isMirrored() ? "mirrored" : "";
+        if (!kind.isEmpty()) {
+            throw Errors.INVALID_REPLICA_ASSIGNMENT.exception("topic " + topic.name() + " is " + kind
+                    + ", so its partitions move only with their shards; use braid shards move");
+        }
+    }
+
+    private static void requireCapacity(TopicImage topic, Relocation now) {
+        Relocations all = topic.relocations();
+        if (all.size() >= Limits.MAX_RELOCATIONS && all.get(now.partition()) == null) {
+            throw Errors.POLICY_VIOLATION.exception("topic " + topic.name() + " has reached the limit of "
+                    + Limits.MAX_RELOCATIONS + " individually placed partitions; move shards instead");
+        }
+        if (now.leftovers().size() >= Limits.MAX_LEFTOVERS || all.leftoverCount() >= Limits.MAX_RELOCATIONS) {
+            throw Errors.POLICY_VIOLATION.exception(
+                    "earlier moves have left " + now.leftovers().size() + " copies of this partition and "
+                            + all.leftoverCount() + " in topic " + topic.name() + "; retry after they are deleted");
+        }
+    }
+
+    private static Move requireMove(Relocation now) {
+        return now.move()
+                .orElseThrow(() -> Errors.NO_REASSIGNMENT_IN_PROGRESS.exception("the partition is not moving"));
+    }
+
+    private static void requireAttempt(boolean current) {
+        if (!current) {
+            throw Errors.INVALID_UPDATE_VERSION.exception("the move has changed");
+        }
+    }
+
+    private void requireLeader(Location location, int epoch) {
+        if (image.shard(location.shardId())
+                .filter(shard -> shard.leader() != ShardImage.NO_LEADER && shard.leaderEpoch() == epoch)
+                .isEmpty()) {
+            throw Errors.FENCED_LEADER_EPOCH.exception(
+                    "shard " + location.shardId() + " has no leader in epoch " + epoch);
+        }
+    }
+
+    private void requireNoView(TopicImage topic) {
+        Optional<TopicImage> view = viewOf(topic);
+        if (view.isPresent()) {
+            throw Errors.POLICY_VIOLATION.exception("view " + view.get().name() + " covers topic " + topic.name());
+        }
+    }
+
+    private Optional<TopicImage> viewOf(TopicImage topic) {
+        return views.stream().filter(view -> view.covers(topic.name())).findFirst();
+    }
+
+    private void put(TopicImage topic, Relocation next) {
+        if (!next.equals(topic.relocation(next.partition()))) {
+            put(topic, next, topic.relocations().nextStoredAs());
+        }
+    }
+
+    private void put(TopicImage topic, Relocation next, int nextStoredAs) {
+        changed.put(topic.id(), topic.withRelocations(topic.relocations().with(List.of(next), nextStoredAs)));
+    }
+}
