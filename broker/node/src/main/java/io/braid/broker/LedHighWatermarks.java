@@ -123,7 +123,7 @@ final class LedHighWatermarks implements HighWatermarks {
         if (one.topic().isView()) {
             receiver.accept(ViewReader.snapshot(shards, image, snapshots, one.topic(), -1));
         } else {
-            snapshots.take(one.topic().id(), one.partition(), -1, false, null, cold, receiver);
+            snapshots.take(one.topic().id(), one.topic().storedAs(one.partition()), -1, false, null, cold, receiver);
         }
     }
 

@@ -51,10 +51,17 @@ public final class PlacedTopic extends TopicRoute {
 
     /** Returns the id of the partition's shard: pool id * 65,536 + index in the pool. */
     public int shardOf(int partition) {
-        int at = rules.length - INTS;
-        while (rules[at] > partition) {
-            at -= INTS;
+        int low = 0;
+        int high = rules.length / INTS - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (rules[middle * INTS] <= partition) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
         }
+        int at = low * INTS;
         long step = (long) (partition - rules[at]) * rules[at + 3];
         return rules[at + 1] << 16 | (int) ((rules[at + 2] + step) % rules[at + 4]);
     }

@@ -208,7 +208,7 @@ public final class RoutingTable {
 
     /**
      * Returns the table after a leader hint in an error response (KIP-951). On Braid, the hint applies to all
-     * partitions of the shard.
+     * partitions of the shard, so brokers send this client none for a partition that has moved.
      */
     public RoutingTable withLeader(String topic, int partition, int leader, int leaderEpoch) {
         TopicRoute route = topics.get(topic);

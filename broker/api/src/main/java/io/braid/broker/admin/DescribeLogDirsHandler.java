@@ -10,6 +10,7 @@ import io.braid.broker.topic.LogDirs.Partition;
 import io.braid.broker.topic.LogDirs.Stored;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -104,7 +105,7 @@ public final class DescribeLogDirsHandler
                 ShardImage shard = image.shardOf(topic, partition);
                 if (shard.replicas().contains(nodeId)) {
                     wanted.computeIfAbsent(shard.id(), id -> new ArrayList<>())
-                            .add(new Partition(topic.id(), partition));
+                            .add(new Partition(topic.id(), topic.storedAs(partition)));
                 }
             }
         }));
@@ -147,6 +148,8 @@ public final class DescribeLogDirsHandler
         private Uuid lastId;
 
         /** Null if the last topic was just deleted, and so no longer has a name. */
+        private TopicImage topic;
+        /** Null until the last topic has an entry. */
         private DescribeLogDirsTopic last;
 
         ShardTopics(ClusterImage image, ResponseMemory memory) {
@@ -163,21 +166,24 @@ public final class DescribeLogDirsHandler
         void add(Stored stored) {
             if (!stored.partition().topicId().equals(lastId)) {
                 lastId = stored.partition().topicId();
-                last = image.topic(lastId)
-                        .map(topic -> new DescribeLogDirsTopic().setName(topic.name()))
-                        .orElse(null);
-                if (last != null) {
-                    memory.charge(TOPIC_BYTES + last.name().length());
-                    topics.add(last);
-                }
+                topic = image.topic(lastId).orElse(null);
+                last = null;
             }
-            if (last != null) {
-                memory.charge(PARTITION_BYTES);
-                last.partitions()
-                        .add(new DescribeLogDirsPartition()
-                                .setPartitionIndex(stored.partition().partition())
-                                .setPartitionSize(stored.sizeBytes()));
+            int partition =
+                    topic == null ? -1 : topic.partitionAt(stored.partition().partition());
+            if (partition < 0) {
+                return; // The topic was deleted, or the copy is not the partition's home.
             }
+            if (last == null) {
+                last = new DescribeLogDirsTopic().setName(topic.name());
+                memory.charge(TOPIC_BYTES + last.name().length());
+                topics.add(last);
+            }
+            memory.charge(PARTITION_BYTES);
+            last.partitions()
+                    .add(new DescribeLogDirsPartition()
+                            .setPartitionIndex(partition)
+                            .setPartitionSize(stored.sizeBytes()));
         }
     }
 }

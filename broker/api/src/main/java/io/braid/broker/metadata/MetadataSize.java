@@ -24,7 +24,7 @@ final class MetadataSize {
             if (total > maxBytes) {
                 return -1;
             }
-            int replicas = view.shard(topic.shardOf(0)).replicas().size();
+            int replicas = maxReplicas(topic, view);
             bytesByWidth[Integer.SIZE - Integer.numberOfLeadingZeros(topic.partitionCount())] +=
                     (long) topic.partitionCount() * partitionBytes(version, replicas);
         }
@@ -36,6 +36,16 @@ final class MetadataSize {
             }
         }
         return Integer.MAX_VALUE;
+    }
+
+    /** Moved partitions may differ in their replication factor. */
+    private static int maxReplicas(TopicImage topic, ListenerView view) {
+        return topic.relocations().isEmpty()
+                ? view.shard(topic.shardOf(0)).replicas().size()
+                : topic.shardIds().stream()
+                        .mapToInt(id -> view.shard(id).replicas().size())
+                        .max()
+                        .orElseThrow();
     }
 
     /** Each replica appears twice: in the replicas, and in the in-sync or the offline replicas. */

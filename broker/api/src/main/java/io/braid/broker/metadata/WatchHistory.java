@@ -3,6 +3,7 @@ package io.braid.broker.metadata;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -120,6 +121,16 @@ public final class WatchHistory {
     /** Returns the names of the changed topics. If they are too many for the history, the set is a view of the images. */
     private static Set<String> topicNames(ClusterImage before, ClusterImage after, ImageChanges changes) {
         Set<String> names = new ChangedNames(before, after, changes);
-        return names.size() > MAX_ENTRIES ? names : new HashSet<>(names);
+        if (names.size() > MAX_ENTRIES) {
+            return names;
+        }
+        Set<String> visible = new HashSet<>(names);
+        for (TopicImage topic : changes.topicsChanged()) {
+            if (!topic.relocations().isEmpty()
+                    && WatchRules.differOnlyInProgress(before.topic(topic.id()).orElseThrow(), topic)) {
+                visible.remove(topic.name());
+            }
+        }
+        return visible;
     }
 }

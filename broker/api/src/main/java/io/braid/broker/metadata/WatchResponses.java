@@ -4,7 +4,6 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.Placement;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.watch.MetadataWatchRequest;
@@ -18,11 +17,16 @@ import java.util.TreeSet;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Builds the responses to metadata watches. Stateless. */
+/** Builds the responses to metadata watches. Thread-safe. */
 public final class WatchResponses {
     private static final int NO_LEADER = -1;
 
+    private record Described(TopicImage topic, MetadataWatchResponse.Topic response) {}
+
     private final Authorizer authorizer;
+
+    /** Null at first. After a move, all clients of the topic need the same rules, which may be many. */
+    private volatile Described lastMoved;
 
     public WatchResponses(Authorizer authorizer) {
         this.authorizer = authorizer;
@@ -102,13 +106,17 @@ public final class WatchResponses {
         if (topic.isEmpty()) {
             return MetadataWatchResponse.Topic.failed(name, Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
-        List<MetadataWatchResponse.Rule> rules = new ArrayList<>();
-        for (Placement p : topic.get().placements()) {
-            rules.add(
-                    new MetadataWatchResponse.Rule(p.fromPartition(), p.poolId(), p.first(), p.stride(), p.modulus()));
+        TopicImage found = topic.get();
+        Described last = lastMoved;
+        if (last != null && last.topic().equals(found)) {
+            return last.response();
         }
-        return new MetadataWatchResponse.Topic(
-                name, Errors.NONE, topic.get().id(), topic.get().partitionCount(), rules);
+        var described = new MetadataWatchResponse.Topic(
+                name, Errors.NONE, found.id(), found.partitionCount(), WatchRules.of(image, found));
+        if (!found.relocations().isEmpty()) {
+            lastMoved = new Described(found, described);
+        }
+        return described;
     }
 
     /**

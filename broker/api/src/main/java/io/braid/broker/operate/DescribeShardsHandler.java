@@ -9,6 +9,7 @@ import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
 import io.braid.image.ClusterImage;
 import io.braid.image.Placement;
+import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -79,6 +80,7 @@ public final class DescribeShardsHandler implements RespondingHandler<DescribeSh
         for (Placement placement : topic.placements()) {
             pools.add(placement.poolId());
         }
+        topic.relocations().forEachShard(id -> pools.add(ShardImage.poolId(id)));
         return pools;
     }
 

@@ -25,7 +25,7 @@ public interface LogDirs {
         }
     }
 
-    /** A partition identified by topic id. */
+    /** A partition identified by topic id and the number under which its shard stores it. */
     record Partition(Uuid topicId, int partition) {}
 
     /**

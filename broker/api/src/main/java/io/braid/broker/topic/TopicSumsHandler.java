@@ -143,7 +143,7 @@ public final class TopicSumsHandler implements RespondingHandler<TopicSumsReques
             for (int partition = from; partition < to; partition++) {
                 if (image.shardOf(topic, partition).leader() == nodeId) {
                     ledHere.computeIfAbsent(topic.shardOf(partition), shard -> new ArrayList<>())
-                            .add(new Partition(topic.id(), partition));
+                            .add(new Partition(topic.id(), topic.storedAs(partition)));
                 }
             }
         }

@@ -1,9 +1,9 @@
 package io.braid.broker.gateway;
 
 import io.braid.broker.coordinator.CoordinatorTopic;
+import io.braid.broker.handler.LeaderEpochs;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +46,7 @@ record ClusterMap(ClusterImage image, int self) {
         if (known < 0 || !has(name, id, partition)) {
             return known;
         }
-        ShardImage shard = image.shardOf(topic(name, id).orElseThrow(), partition);
-        return Math.max(known, shard.leaderEpoch());
+        return Math.max(known, LeaderEpochs.of(image, topic(name, id).orElseThrow(), partition));
     }
 
     /** Returns the coordinator of a key in an internal topic, or this broker if the topic does not exist yet. */

@@ -69,6 +69,7 @@ public final class RestartCheck {
             }
             int min = minInSync.applyAsInt(topic);
             topic.placements().forEach(placement -> greatest.merge(placement.poolId(), min, Math::max));
+            topic.relocations().forEachShard(id -> greatest.merge(ShardImage.poolId(id), min, Math::max));
         });
         return greatest;
     }

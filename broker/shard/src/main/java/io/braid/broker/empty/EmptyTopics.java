@@ -165,7 +165,10 @@ public final class EmptyTopics implements AutoCloseable {
     }
 
     private static long retentionMs(ClusterImage image, TopicImage topic) {
-        return topic.internal() || topic.isView() || topic.isMirrored()
+        return topic.internal()
+                        || topic.isView()
+                        || topic.isMirrored()
+                        || topic.relocations().activeCount() > 0
                 ? Long.MAX_VALUE
                 : retentionMs(image.settings(topic));
     }

@@ -34,6 +34,7 @@ public final class ColdPartitions {
             long idMsb,
             long idLsb,
             int partition,
+            boolean anyCopy,
             StoredPartitions stored,
             PartitionViews views,
             int leaderEpoch,
@@ -47,7 +48,7 @@ public final class ColdPartitions {
             if (state == null) {
                 return PartitionSnapshot.empty(leaderEpoch, settled, leads);
             }
-            if (state.copy().movedAway()) {
+            if (!anyCopy && state.copy().movedAway()) {
                 return PartitionSnapshot.MOVED_AWAY;
             }
             long highWatermark = highWatermarksKnown ? state.nextOffset() : state.logStartOffset();
@@ -74,7 +75,13 @@ public final class ColdPartitions {
     private final List<Lookup> lookups = new ArrayList<>();
     private final List<StoredPartitions> opened = new ArrayList<>();
 
-    void add(SharedLog log, ShardReplica replica, Uuid topicId, int partition, Consumer<PartitionSnapshot> receiver) {
+    void add(
+            SharedLog log,
+            ShardReplica replica,
+            Uuid topicId,
+            int partition,
+            boolean anyCopy,
+            Consumer<PartitionSnapshot> receiver) {
         if (opened.isEmpty() || !log.isCurrent(opened.get(opened.size() - 1))) {
             try {
                 opened.add(log.openStored());
@@ -87,6 +94,7 @@ public final class ColdPartitions {
                 topicId.getMostSignificantBits(),
                 topicId.getLeastSignificantBits(),
                 partition,
+                anyCopy,
                 opened.get(opened.size() - 1),
                 log.views(),
                 replica.leaderEpoch(),

@@ -166,15 +166,30 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
         if (interest != null) {
             notifier.add(topicId, partition, interest);
         }
+        lookUp(topicId, partition, false, cold, receiver);
+    }
+
+    @Override
+    public void takeCopy(Uuid topicId, int storedAs, ColdPartitions cold, Consumer<PartitionSnapshot> receiver) {
+        if (replica.leads()) {
+            lookUp(topicId, storedAs, true, cold, receiver);
+        } else {
+            receiver.accept(PartitionSnapshot.failed(Errors.NOT_LEADER_OR_FOLLOWER, -1));
+        }
+    }
+
+    private void lookUp(
+            Uuid topicId, int partition, boolean anyCopy, ColdPartitions cold, Consumer<PartitionSnapshot> receiver) {
         long idMsb = topicId.getMostSignificantBits();
         long idLsb = topicId.getLeastSignificantBits();
         int row = log.partitions().cached(idMsb, idLsb, partition);
         if (row >= 0) {
-            receiver.accept(snapshot(row));
+            receiver.accept(
+                    !anyCopy && log.partitions().copy(row).movedAway() ? PartitionSnapshot.MOVED_AWAY : snapshot(row));
         } else if (log.partitions().mayBeStored(idMsb, idLsb, partition)) {
-            cold.add(log, replica, topicId, partition, receiver);
+            cold.add(log, replica, topicId, partition, anyCopy, receiver);
         } else {
-            receiver.accept(PartitionSnapshot.empty(epoch, replica.settled(), replica.leads()));
+            receiver.accept(PartitionSnapshot.empty(replica.leaderEpoch(), replica.settled(), replica.leads()));
         }
     }
 
@@ -183,9 +198,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     }
 
     private PartitionSnapshot snapshot(int row) {
-        if (log.partitions().copy(row).movedAway()) {
-            return PartitionSnapshot.MOVED_AWAY;
-        }
+
         return new PartitionSnapshot(
                 Errors.NONE,
                 replica.leaderEpoch(),

@@ -551,6 +551,11 @@ public final class Shards implements ShardAccess, AutoCloseable {
                 ColdPartitions cold,
                 Consumer<PartitionSnapshot> receiver);
 
+        /** Like {@code take} on the leader, but also for a copy that a move has left behind. Not for clients' reads. */
+        default void takeCopy(Uuid topicId, int storedAs, ColdPartitions cold, Consumer<PartitionSnapshot> receiver) {
+            take(topicId, storedAs, -1, false, null, cold, receiver);
+        }
+
         /** Like the other overload, for a partition whose leader epoch exceeds that of the shard by an offset. */
         default void take(
                 Uuid topicId,

@@ -102,8 +102,7 @@ final class ViewTransactions {
         query(
                         snapshots -> {
                             for (Partition one : wanted) {
-                                snapshots.take(
-                                        one.topic(), one.index(), -1, false, null, cold, now -> found.put(one, now));
+                                snapshots.takeCopy(one.topic(), one.index(), cold, now -> found.put(one, now));
                             }
                             return cold;
                         },

@@ -12,8 +12,11 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
+import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.message.ByteReader;
@@ -75,10 +78,12 @@ final class BackupAttempt {
         perform(Step.CHECK, STEP_TIMEOUT);
         store.put(id.startedKey(), ObjectStore.Content.of(new byte[0]));
         try {
+            ClusterImage atCut = metadata.image();
             perform(Step.CUT, STEP_TIMEOUT);
             perform(Step.RELEASE, STEP_TIMEOUT);
             ClusterImage after = currentImage();
             requireUnchanged(after);
+            requireSameCopies(atCut, after);
             List<ShardBackup> shards = new ArrayList<>();
             for (BackupStepResponse response : perform(Step.UPLOAD, UPLOAD_TIMEOUT)) {
                 shards.addAll(new ByteReader(response.uploaded()).readList(ShardBackup::read));
@@ -118,12 +123,38 @@ final class BackupAttempt {
                 throw new IOException("shard " + shard.id() + " got a new leader during the cut");
             }
         }
+        if (after.shards().size() != before.shards().size()) {
+            throw new IOException("a shard was removed during the cut");
+        }
         for (MirrorLink link : after.mirrorLinks()) {
             if (!before.mirrorLink(link.id())
                     .map(MirrorLink::promotions)
                     .orElse(List.of())
                     .equals(link.promotions())) {
                 throw new IOException("the mirror link " + link.name() + " is promoting topics");
+            }
+        }
+    }
+
+    /** The snapshots may lack the last records of a partition's new home, or still have those of a released copy. */
+    static void requireSameCopies(ClusterImage atCut, ClusterImage after) throws IOException {
+        ImageChanges changes = after.changesSince(atCut);
+        for (List<TopicImage> topics : List.of(changes.topicsCreated(), changes.topicsChanged())) {
+            for (TopicImage topic : topics) {
+                Relocations old =
+                        atCut.topic(topic.id()).map(TopicImage::relocations).orElse(Relocations.NONE);
+                // A copy that was begun after the first image may also have been released before the second.
+                boolean[] same = {old.nextStoredAs() == topic.relocations().nextStoredAs()};
+                topic.relocations()
+                        .difference(
+                                old,
+                                (was, now) -> same[0] &= was == null
+                                        || (now != null
+                                                && was.home().equals(now.home())
+                                                && now.locations().containsAll(was.locations())));
+                if (!same[0]) {
+                    throw new IOException("a partition of " + topic.name() + " moved during the cut");
+                }
             }
         }
     }

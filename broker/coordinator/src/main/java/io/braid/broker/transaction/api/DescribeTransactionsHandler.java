@@ -12,8 +12,10 @@ import io.braid.broker.transaction.coordinator.TransactionCoordinator.Transactio
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
@@ -68,9 +70,14 @@ public final class DescribeTransactionsHandler
     private TopicDataCollection topics(Caller caller, List<OpenPartition> open) {
         ClusterImage image = metadata.image();
         TopicDataCollection topics = new TopicDataCollection();
+        Set<OpenPartition> listed = new HashSet<>();
         for (OpenPartition one : open) {
             Optional<TopicImage> known = image.topic(one.topicId());
-            if (known.isPresent()
+            // A transaction that spans a move is open in several copies of the partition.
+            int partition = known.map(topic -> topic.relocations().partitionOf(one.partition()))
+                    .orElse(-1);
+            if (partition >= 0
+                    && listed.add(new OpenPartition(one.topicId(), partition))
                     && authorizer
                             .quietly()
                             .allowsOnTopic(
@@ -80,7 +87,7 @@ public final class DescribeTransactionsHandler
                     topic = new TopicData().setTopic(known.get().name()).setPartitions(new ArrayList<>());
                     topics.add(topic);
                 }
-                topic.partitions().add(one.partition());
+                topic.partitions().add(partition);
             }
         }
         return topics;

@@ -49,7 +49,14 @@ final class Prefixes {
         for (PartitionId key : partitions) {
             image.topic(new Uuid(key.idMsb(), key.idLsb()))
                     .filter(this::selects)
-                    .ifPresent(topic -> selected.add(new Change("", topic.name(), key.partition())));
+                    .ifPresent(topic -> {
+                        // An incoming copy is reported too, because the reader may never see the change in the source's
+                        // journal.
+                        int partition = topic.relocations().partitionOf(key.partition());
+                        if (partition >= 0) {
+                            selected.add(new Change("", topic.name(), partition));
+                        }
+                    });
         }
         return selected;
     }
