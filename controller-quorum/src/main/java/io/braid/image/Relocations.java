@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -85,6 +86,16 @@ public final class Relocations {
         }
         Pair copy = copies.get(storedAs);
         return copy == null ? -1 : copy.value();
+    }
+
+    /** Returns the exception of the partition that a copy belongs to, or null. */
+    public Relocation of(int storedAs) {
+        return get(partitionOf(storedAs));
+    }
+
+    /** Returns whether a partition that has a move or a leftover passes a test. */
+    public boolean anyActive(Predicate<Relocation> test) {
+        return active > 0 && byPartition.any(relocation -> relocation.isActive() && test.test(relocation));
     }
 
     public void forEach(Consumer<Relocation> action) {

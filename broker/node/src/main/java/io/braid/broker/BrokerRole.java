@@ -173,6 +173,9 @@ final class BrokerRole implements AutoCloseable {
         listeners.addTo(peerHandlers);
         shardRecovery.addTo(peerHandlers);
         emptyTopics.addTo(peerHandlers);
+        MoveRole moves = new MoveRole(config, metadata, shards, peers, topicSettings, new PendingQueueState());
+        moves.addTo(peerHandlers);
+        shards.onMoves(moves);
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);
         handlers.backups().addTo(peerHandlers);
@@ -190,6 +193,7 @@ final class BrokerRole implements AutoCloseable {
                     if (image.metadataVersion() >= MetadataVersion.STATE_ON_DISK) {
                         logConfig.formats().allowNewest();
                     }
+                    moves.onImage(image);
                     archive.onImage(image);
                     replication.onImage(image);
                     settings.onImage(image);

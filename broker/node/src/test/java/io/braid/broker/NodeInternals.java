@@ -1,5 +1,7 @@
 package io.braid.broker;
 
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreOperation;
@@ -11,6 +13,10 @@ public final class NodeInternals {
 
     public static ClusterImage image(BraidNode node) {
         return node.metadata().image();
+    }
+
+    public static CommandResult submit(BraidNode node, Command command) {
+        return node.metadata().submit(command).join();
     }
 
     /** Returns the version of the broker's metadata image. */

@@ -61,8 +61,13 @@ public record EntryRun(long firstLsn, long endLsn, FetchedRecords entries) {
 
     /** Copies the bytes into a new heap buffer, reading file ranges as needed, and releases the run. */
     public ByteBuffer takeBytes() throws IOException {
+        return takeBytes(entries);
+    }
+
+    /** Like {@link #takeBytes()}, for any records that a log has returned. */
+    public static ByteBuffer takeBytes(FetchedRecords entries) throws IOException {
         try {
-            ByteBuffer out = ByteBuffer.allocate(sizeInBytes());
+            ByteBuffer out = ByteBuffer.allocate(entries.sizeInBytes());
             for (FetchedRecords.Part part : entries.parts()) {
                 if (part instanceof FetchedRecords.FileRange range) {
                     readFully(range, out);
@@ -74,7 +79,7 @@ public record EntryRun(long firstLsn, long endLsn, FetchedRecords entries) {
             }
             return out.flip();
         } finally {
-            release();
+            entries.release();
         }
     }
 

@@ -313,6 +313,11 @@ public final class PartitionView implements ReadableRecords {
         return lookup(view -> view.lsnOfHere(offset));
     }
 
+    /** Returns the offset below which compaction has removed all aborted records. May block. */
+    public long compactedEnd() throws IOException {
+        return lookupWithSameAborts(view -> view.index.compactedEnd());
+    }
+
     /** Returns the offset from which this replica has all batches on its disk. May block. */
     public long localStartOffset() throws IOException {
         return lookup(view -> new ArchivedPartition(view.segments, view.index).localStartOffset(logStartOffset));

@@ -7,13 +7,12 @@ import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.TopicImage;
+import io.braid.log.entry.EntryRun;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -173,34 +172,8 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
     }
 
     private static ByteBuffer readSome(ReadableRecords view, long offset) throws IOException {
-        FetchedRecords records = view.read(offset, READ_BYTES, true, view.nextOffset(), PooledByteBufAllocator.DEFAULT);
-        try {
-            ByteBuffer copy = ByteBuffer.allocate(records.sizeInBytes());
-            for (FetchedRecords.Part part : records.parts()) {
-                if (part instanceof FetchedRecords.Bytes bytes) {
-                    copy.put(bytes.buffer().nioBuffer());
-                } else if (part instanceof FetchedRecords.FileRange range) {
-                    readRange(range, copy);
-                }
-            }
-            return copy.flip();
-        } finally {
-            records.release();
-        }
-    }
-
-    private static void readRange(FetchedRecords.FileRange range, ByteBuffer into) throws IOException {
-        int limit = into.limit();
-        into.limit(into.position() + range.length());
-        long position = range.position();
-        while (into.hasRemaining()) {
-            int read = range.source().channel().read(into, position);
-            if (read < 0) {
-                throw new EOFException("the segment file is shorter than its index says");
-            }
-            position += read;
-        }
-        into.limit(limit);
+        return EntryRun.takeBytes(
+                view.read(offset, READ_BYTES, true, view.nextOffset(), PooledByteBufAllocator.DEFAULT));
     }
 
     private static long endOf(ByteBuffer batches) {

@@ -31,6 +31,7 @@ public final class ReplicationApis {
     public static final short LED_QUEUES = 10_090;
     public static final short REPLICA_LOG = 10_122;
     public static final short BACKUP_STEP = 10_103;
+    public static final short MOVE = 10_115;
 
     /** The APIs of an inter-broker listener. */
     public static final ApiCatalog CATALOG = catalog();
@@ -100,6 +101,7 @@ public final class ReplicationApis {
                 .vendorInAnyOrder(DEAD_LETTERS, v0, v0, DeadLetterRequest::new, DeadLetterResponse::new, "DeadLetters")
                 .vendorInAnyOrder(BACKUP_STEP, v0, v0, BackupStepRequest::new, BackupStepResponse::new, "BackupStep")
                 .vendorInAnyOrder(REPLICA_LOG, v0, v0, ReplicaLogRequest::new, ReplicaLogResponse::new, "ReplicaLog")
+                .vendorInAnyOrder(MOVE, v0, v0, MoveRequest::new, MoveResponse::new, "MovePartition")
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
                 .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")

@@ -7,6 +7,9 @@ import io.braid.protocol.message.ByteWriter;
 
 /** Asks the transaction coordinator to add a {@link Participant} to a transaction. Sent by its leader. */
 public final class TransactionJoinRequest extends ReplicationMessage {
+    private static final int ANNOUNCED = 1;
+    private static final int MOVED = 2;
+
     private String clusterId = "";
     private Join join = new Join("", -1, (short) -1, Participant.shard(0), false);
 
@@ -40,17 +43,18 @@ public final class TransactionJoinRequest extends ReplicationMessage {
         out.writeSigned(join.producerId());
         out.writeSigned(join.producerEpoch());
         TransactionEndRequest.writeParticipant(out, join.participant());
-        out.writeBoolean(join.announced());
+        out.writeByte((join.announced() ? ANNOUNCED : 0) | (join.moved() ? MOVED : 0));
     }
 
     @Override
     protected void decode(ByteReader in) {
         clusterId = in.readString();
+        String transactionalId = in.readString();
+        long producerId = in.readSigned();
+        short epoch = (short) in.readSigned();
+        Participant participant = TransactionEndRequest.readParticipant(in);
+        int flags = in.readByte();
         join = new Join(
-                in.readString(),
-                in.readSigned(),
-                (short) in.readSigned(),
-                TransactionEndRequest.readParticipant(in),
-                in.readBoolean());
+                transactionalId, producerId, epoch, participant, (flags & ANNOUNCED) != 0, (flags & MOVED) != 0);
     }
 }

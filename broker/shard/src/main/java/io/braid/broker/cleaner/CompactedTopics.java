@@ -66,10 +66,15 @@ public final class CompactedTopics implements CompactionPolicy {
     @Override
     public Optional<TopicCompaction> of(Uuid topic) {
         return image.topic(topic)
-                .filter(found -> !found.internal())
+                .filter(found -> !found.internal() && !isBeingCopied(found))
                 .map(found -> settings.of(image, found))
                 .filter(TopicSettings::compact)
                 .map(TopicSettings::compaction);
+    }
+
+    /** A move must find the tombstones and markers of the records that it has already copied. */
+    private static boolean isBeingCopied(TopicImage topic) {
+        return topic.relocations().anyActive(relocation -> relocation.incoming().isPresent());
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.Optional;
  * A byte rate limit that allows a burst of a tenth of a second. Thread-safe, and shared by the copies that it limits. The
  * rate may change at any time, and the new rate also applies to outstanding debt.
  */
-final class Throttle {
+public final class Throttle {
     private static final double NS_PER_SECOND = 1e9;
     private static final long AHEAD_NS = 100_000_000;
     private static final int CHUNKS_PER_SECOND = 50;
@@ -19,23 +19,23 @@ final class Throttle {
     private long paidUntilNs;
     private boolean used;
 
-    Throttle(long bytesPerSecond) {
+    public Throttle(long bytesPerSecond) {
         this(bytesPerSecond, Optional.empty());
     }
 
-    Throttle(long bytesPerSecond, Optional<Throttle> outer) {
+    public Throttle(long bytesPerSecond, Optional<Throttle> outer) {
         this.bytesPerSecond = bytesPerSecond;
         this.outer = outer;
     }
 
-    synchronized void rate(long newBytesPerSecond, long nowNs) {
+    public synchronized void rate(long newBytesPerSecond, long nowNs) {
         long owedNs = used ? Math.max(0, paidUntilNs - nowNs) : 0;
         paidUntilNs = nowNs + (long) Math.min(Long.MAX_VALUE / 4.0, owedNs * (bytesPerSecond / newBytesPerSecond));
         bytesPerSecond = newBytesPerSecond;
     }
 
     /** Records received bytes. */
-    synchronized void add(long bytes, long nowNs) {
+    public synchronized void add(long bytes, long nowNs) {
         long from = used && paidUntilNs - nowNs > 0 ? paidUntilNs : nowNs;
         used = true;
         paidUntilNs = from + (long) Math.min(Long.MAX_VALUE / 4.0, bytes / bytesPerSecond * NS_PER_SECOND);
@@ -47,13 +47,13 @@ final class Throttle {
      * copies. This matters because a replica that is about to join the ISR is still throttled while writes already wait
      * for its acknowledgements.
      */
-    synchronized int chunkBytes(int mostBytes) {
+    public synchronized int chunkBytes(int mostBytes) {
         int own = (int) Math.min(mostBytes, Math.max(MIN_CHUNK_BYTES, bytesPerSecond / CHUNKS_PER_SECOND));
         return outer.isPresent() ? outer.get().chunkBytes(own) : own;
     }
 
     /** Returns the time to wait before the next request, or 0. */
-    synchronized long delayNs(long nowNs) {
+    public synchronized long delayNs(long nowNs) {
         long own = used ? Math.max(0, paidUntilNs - nowNs - AHEAD_NS) : 0;
         return outer.isPresent() ? Math.max(own, outer.get().delayNs(nowNs)) : own;
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.shard.replica.ReplicaConfig;
@@ -43,6 +44,8 @@ final class OpenShards {
     private final List<RowReads> rowReads = new ArrayList<>(); // One for each thread.
     private final ExecutorService background = Executors.newFixedThreadPool(2, daemons("braid-log-background"));
     private final ExecutorService rowReaders;
+    private final ExecutorService moveReaders = Executors.newFixedThreadPool(2, daemons("braid-move-reader"));
+    private volatile MoveEnvironment moves;
     private final Map<Integer, ShardHost> hosts = new ConcurrentHashMap<>();
 
     /** An action that runs on a shard's thread. */
@@ -85,7 +88,9 @@ final class OpenShards {
                 events,
                 transactions,
                 new OpenTransactionLimit(),
-                new StateCounters());
+                new StateCounters(),
+                () -> moves,
+                moveReaders);
     }
 
     static ThreadFactory daemons(String name) {
@@ -102,6 +107,10 @@ final class OpenShards {
 
     StateCounters counters() {
         return context.counters();
+    }
+
+    void onMoves(MoveEnvironment environment) {
+        moves = environment;
     }
 
     void start() {
@@ -223,6 +232,7 @@ final class OpenShards {
         hosts.values().forEach(host -> host.thread().submit(nowMs -> host.resign()));
         threads.forEach(ShardThread::stop);
         flushThread.stop();
+        moveReaders.shutdown();
         rowReaders.shutdown(); // Running reads keep their files open, so the logs may be closed.
         background.shutdown();
         try {

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
 import io.braid.broker.transaction.Participant;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -43,6 +45,7 @@ final class ProducerJoins {
         /** The join in flight, or null. */
         private Join pendingJoin;
 
+        private String transactionalId;
         private short epoch;
         private long stamp = NONE;
         /** The highest stamp among the transactions that ended while the join was in flight. */
@@ -52,7 +55,7 @@ final class ProducerJoins {
     }
 
     /** A transaction that the shard has joined. */
-    record Membership(long producerId, short epoch, long stamp) {}
+    record Membership(String transactionalId, long producerId, short epoch, long stamp) {}
 
     ProducerJoins(int shardId, Consumer<Join> requests, Outcome outcome) {
         this.shard = Participant.shard(shardId);
@@ -79,8 +82,17 @@ final class ProducerJoins {
                             writer.producerId(),
                             writer.producerEpoch(),
                             shard,
-                            writer.announced()));
+                            writer.announced(),
+                            writer.announced() && involvesMove(task)));
         }
+    }
+
+    private static boolean involvesMove(AppendTask task) {
+        return isHandover(task) || task.appends().stream().anyMatch(PartitionAppend::isRelocated);
+    }
+
+    private static boolean isHandover(AppendTask task) {
+        return task.writer().orElseThrow().handover();
     }
 
     private void sendJoin(Member member, Join join) {
@@ -100,8 +112,13 @@ final class ProducerJoins {
         boolean joined = response.error() == Errors.NONE;
         if (joined && response.stamp() <= member.endedStamp) {
             // That transaction has ended, so the batches belong to the next one.
-            Join again =
-                    new Join(join.transactionalId(), join.producerId(), join.producerEpoch(), shard, join.announced());
+            Join again = new Join(
+                    join.transactionalId(),
+                    join.producerId(),
+                    join.producerEpoch(),
+                    shard,
+                    join.announced(),
+                    join.moved());
             sendJoin(member, again);
             return;
         }
@@ -109,13 +126,18 @@ final class ProducerJoins {
         List<AppendTask> held = new ArrayList<>(member.held);
         member.held.clear();
         if (joined) {
+            member.transactionalId = join.transactionalId();
             member.epoch = join.producerEpoch();
             member.stamp = response.stamp();
         } else {
             members.remove(join.producerId());
         }
+        // If a handover came too late, the producer's own batches may belong to its next transaction.
+        boolean onlyHandover = !held.isEmpty() && isHandover(held.get(0));
         for (AppendTask task : held) {
-            if (!joined && task.writer().orElseThrow().producerEpoch() == join.producerEpoch()) {
+            if (!joined
+                    && (!onlyHandover || isHandover(task))
+                    && task.writer().orElseThrow().producerEpoch() == join.producerEpoch()) {
                 outcome.reject(task, response.forProducer());
             } else {
                 add(task);
@@ -147,19 +169,22 @@ final class ProducerJoins {
 
     /** Returns the transactions that the shard has joined. */
     List<Membership> joined() {
-        List<Membership> joined = new ArrayList<>();
-        members.forEach((producerId, member) -> {
-            if (member.stamp != NONE) {
-                joined.add(new Membership(producerId, member.epoch, member.stamp));
-            }
-        });
-        return joined;
+        return members.keySet().stream()
+                .flatMap(producerId -> membership(producerId).stream())
+                .toList();
+    }
+
+    Optional<Membership> membership(long producerId) {
+        return Optional.ofNullable(members.get(producerId))
+                .filter(member -> member.stamp != NONE)
+                .map(member -> new Membership(member.transactionalId, producerId, member.epoch, member.stamp));
     }
 
     /** Restores the result of {@link #joined} in the same leader epoch, so that late ends are still recognized. */
     void restore(List<Membership> joined) {
         for (Membership one : joined) {
             Member member = members.computeIfAbsent(one.producerId(), id -> new Member());
+            member.transactionalId = one.transactionalId();
             member.epoch = one.epoch();
             member.stamp = one.stamp();
         }

@@ -13,7 +13,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The path of a shard's appends, from admission to response. An append may wait for its rows or a flush
- * ({@link ParkedAppends}), then for a leader change ({@link HeldAppends}), and then for its transaction
+ * ({@link ParkedAppends}), then for a handover ({@link ShardMoves}), then for a leader
+ * change ({@link HeldAppends}), and then for its transaction
  * ({@link TransactionParticipant}). At the end of the poll it is appended, unless its topic is closed
  * ({@link ClosedTopics}), and waits for its commit ({@link Acknowledgements}).
  *
@@ -80,7 +81,13 @@ final class ShardAppends {
     }
 
     /** Queues batches, which are appended at the end of this poll with all others for this shard. */
-    private void proceed(AppendTask task, long nowMs) {
+    void proceed(AppendTask task, long nowMs) {
+        if (host.offline() || !host.moves().holds(task, nowMs)) {
+            awaitLeader(task, nowMs);
+        }
+    }
+
+    private void awaitLeader(AppendTask task, long nowMs) {
         if (host.offline()) {
             take(task);
         } else if (!held.keep(task, nowMs)) {
@@ -197,7 +204,7 @@ final class ShardAppends {
     /** Releases the held appends if this broker leads, and otherwise rejects them. */
     void settleHeld(long nowMs) {
         if (replica.leads()) {
-            held.release(task -> proceed(task, nowMs));
+            held.release(task -> awaitLeader(task, nowMs));
         } else {
             held.rejectAll();
         }
@@ -233,7 +240,7 @@ final class ShardAppends {
         acks.expire(nowMs);
         transactions.tick(nowMs);
         parked.tick(nowMs);
-        held.tick(nowMs, task -> proceed(task, nowMs));
+        held.tick(nowMs, task -> awaitLeader(task, nowMs));
     }
 
     /** Fails the waiting appends after another broker was elected. Call {@link #settleHeld} for the held ones. */
@@ -243,6 +250,7 @@ final class ShardAppends {
         internalRows.clear();
         held.onLeadLost();
         transactions.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        host.moves().onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     /** Fails every append that waits for anything. */
@@ -250,6 +258,7 @@ final class ShardAppends {
         acks.fail(error);
         held.rejectAll();
         transactions.onLeadLost(error);
+        host.moves().onLeadLost(error);
         parked.rejectAll(error);
     }
 }

@@ -60,7 +60,7 @@ final class ShardDeletions {
         host.appendPending(nowMs);
         int row = replica.find(topicId, partition);
         long target = newLogStart < 0 && row >= 0 ? replica.highWatermark(row) : newLogStart;
-        if (host.leaderEpoch() < 0) {
+        if (host.leaderEpoch() < 0 || !replica.isWritable(topicId, partition)) {
             response.onComplete(Errors.NOT_LEADER_OR_FOLLOWER, -1);
         } else if (row < 0) {
             response.onComplete(target <= 0 ? Errors.NONE : Errors.OFFSET_OUT_OF_RANGE, target <= 0 ? 0 : -1);

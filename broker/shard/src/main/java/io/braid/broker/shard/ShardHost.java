@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -51,7 +53,9 @@ final class ShardHost implements TransactionParticipant.Host {
             ShardEvents events,
             TransactionJoins transactions,
             OpenTransactionLimit transactionLimit,
-            StateCounters counters) {}
+            StateCounters counters,
+            Supplier<MoveEnvironment> moves,
+            Executor moveReaders) {}
 
     private final int shardId;
     private final SharedLog log;
@@ -67,6 +71,7 @@ final class ShardHost implements TransactionParticipant.Host {
     private final ShardDeletions deletions;
     private final ClosedTopics closed;
     private final CopiedPartitions copies;
+    private final ShardMoves moves;
     private final EpochResumption resumption;
     private final InSyncWithdrawal withdrawal;
     private final InSyncChanges inSync;
@@ -103,6 +108,15 @@ final class ShardHost implements TransactionParticipant.Host {
         this.closed = new ClosedTopics(this, store, replica);
         this.copies = new CopiedPartitions(this, store, replica);
         this.appends = new ShardAppends(this, replica, transactions, closed, context.counters());
+        ShardMoves.Reader reader = (row, from, end, maxBytes) ->
+                MovedBatches.read(log.view(row), from, end, maxBytes, context.moveReaders());
+        this.moves = new ShardMoves(
+                this,
+                store,
+                replica,
+                transactions,
+                new ShardMoves.Paths(reader, appends::add, appends::proceed),
+                context.moves().get());
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(
                 context.config().brokerId(), log.lostEntries().isPresent());
@@ -178,6 +192,10 @@ final class ShardHost implements TransactionParticipant.Host {
         return copies;
     }
 
+    ShardMoves moves() {
+        return moves;
+    }
+
     ClosedTopics closed() {
         return closed;
     }
@@ -242,6 +260,7 @@ final class ShardHost implements TransactionParticipant.Host {
      */
     boolean assignAfter(ShardHost previous, ShardAssignment assignment, long nowMs) {
         boolean continues = resumption.inherit(previous.resumption, assignment);
+        moves.inherit(previous.moves);
         assign(assignment, nowMs);
         if (continues) {
             replica.onEpochResumed();
@@ -455,6 +474,7 @@ final class ShardHost implements TransactionParticipant.Host {
             replica.tick(nowMs);
             inSync.propose(nowMs);
             appends.tick(nowMs);
+            moves.poll(nowMs);
         }
         maintain(nowMs);
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.replica.FetchInterest;
@@ -33,6 +34,7 @@ import java.util.function.LongBinaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
@@ -152,6 +154,16 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public void onTransactions(TransactionJoins joins) {
         transactions = joins;
+    }
+
+    /** Sets the services for partition moves. Must be called before {@link #recover}. */
+    public void onMoves(MoveEnvironment environment) {
+        open.onMoves(environment);
+    }
+
+    /** Runs a step on a shard's moves. Returns false if the shard is not on this broker or its queue is full. Any thread. */
+    public boolean moves(int shardId, ObjLongConsumer<ShardMoves> step) {
+        return open.submit(shardId, (host, nowMs) -> step.accept(host.moves(), nowMs));
     }
 
     /** Applies a new metadata image. Calls must not overlap, and may block while a log is opened. */

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -44,6 +45,8 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
     private final ProducerJoins joins;
     /** By producer id, the topics with transaction markers that are not yet known to be on enough replicas. */
     private final Map<Long, Set<Uuid>> unsafeEnds = new HashMap<>();
+
+    private MoveGate moves = MoveGate.NONE;
 
     /** The local replica of the shard. All methods except {@link #submit} are called on its thread. */
     public interface Host {
@@ -120,6 +123,14 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         unsafeEnds.clear();
     }
 
+    void restrict(MoveGate gate) {
+        moves = gate;
+    }
+
+    Optional<ProducerJoins.Membership> membership(long producerId) {
+        return joins.membership(producerId);
+    }
+
     List<ProducerJoins.Membership> joined() {
         return joins.joined();
     }
@@ -159,6 +170,12 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
             response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
         } else if (leaderEpoch != epoch) {
             response.accept(leaderEpoch < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
+        } else if (moves.isUndecided(end.producerId())) {
+            moves.deferEnd(
+                    end.producerId(),
+                    laterMs -> end(leaderEpoch, end, minInSyncReplicas, laterMs, response),
+                    response,
+                    nowMs);
         } else if (!joins.onEnd(end)) {
             response.accept(Errors.NONE);
         } else {
@@ -188,7 +205,8 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
             ToIntFunction<Uuid> minInSyncReplicas,
             long nowMs,
             Consumer<Errors> response) {
-        if (host.leaderEpoch() < 0) {
+        if (host.leaderEpoch() < 0
+                || !partitions.stream().allMatch(one -> replica.isWritable(one.topicId(), one.partition()))) {
             response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
             return;
         }
@@ -234,7 +252,7 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         try {
             if (rows.length > 0) {
                 replica.appendEnds(
-                        rows,
+                        moves.prepareMarkers(rows, nowMs),
                         EndOfTransaction.of(
                                 end.producerId(), end.producerEpoch(), end.commit(), end.coordinatorEpoch(), nowMs),
                         nowMs);

@@ -72,7 +72,9 @@ final class ManualShard implements AutoCloseable {
                         ShardEvents.NONE,
                         join -> CompletableFuture.completedFuture(new Joined(Errors.NONE, stamp)),
                         transactionLimit,
-                        counters));
+                        counters,
+                        WithoutMoves::new,
+                        reads::add));
         thread.add(host);
     }
 

@@ -138,13 +138,15 @@ final class TwoBrokers implements AutoCloseable {
         LogDirectory directory = LogDirectory.open(path, config, LogListener.NONE);
         directory.pollSpace();
         directories.add(directory);
-        return new Shards(
+        Shards created = new Shards(
                 new ReplicaConfig(id, FlushMode.REPLICATED, MAX_LAG_MS),
                 new LogDirectories(List.of(path), List.of(directory)),
                 1,
                 controller::submit,
                 ShardEvents.NONE,
                 () -> SteadyClock.SYSTEM.nowMs() + skippedMs.get());
+        created.onMoves(new WithoutMoves());
+        return created;
     }
 
     /** Returns the data directory of a broker. */

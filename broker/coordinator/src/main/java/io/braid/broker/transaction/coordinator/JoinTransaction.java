@@ -39,7 +39,7 @@ record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionReq
         } else {
             boolean open = state.status() == TransactionStatus.ONGOING;
             boolean known = open && state.participants().contains(join.participant());
-            if (!known && join.announced()) {
+            if (!known && join.announced() && !(open && join.moved())) {
                 context.respond(reply, Joined.failed(Errors.INVALID_TXN_STATE));
                 return;
             }

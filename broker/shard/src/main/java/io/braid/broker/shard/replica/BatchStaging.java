@@ -58,7 +58,7 @@ final class BatchStaging {
     }
 
     /** Checks the sequence of one batch and stages it, with its base offset and leader epoch set in place. */
-    void stage(PartitionAppend append, int row, int leaderEpoch) {
+    void stage(PartitionAppend append, int row, int leaderEpoch, int partitionEpoch) {
         PartitionTable partitions = store.partitions();
         append.onLogStart(partitions.logStartOffset(row));
         long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
@@ -78,7 +78,7 @@ final class BatchStaging {
             startEpochIfNew(leaderEpoch);
         }
         BatchHeader.setBaseOffset(append.batch(), append.batch().position(), offset);
-        BatchHeader.setLeaderEpoch(append.batch(), append.batch().position(), leaderEpoch);
+        BatchHeader.setLeaderEpoch(append.batch(), append.batch().position(), partitionEpoch);
         entries.addBatch(row, leaderEpoch, append.batch());
         rows.add(row);
         appends.add(append);

@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Checks the changes of mirrored partitions against a leader's log, and turns them into entries. A crash or a follower
+ * Checks the changes of mirrored and moving partitions against a leader's log, and turns them into entries. A crash or a follower
  * can keep any prefix of the entries, so every prefix leaves a valid copy: the log start offset never passes the end,
  * and the time of completeness and the fault come after the batches. Owned by the shard thread.
  */
@@ -38,6 +38,9 @@ public final class CopyStaging {
     private final List<Staged> staged = new ArrayList<>();
     private final IntHashSet rows = new IntHashSet();
     private int leaderEpoch;
+    /** The staged batches and records of mirrors. Moves are not traffic, which the balancer would react to. */
+    private int mirrored;
+
     private long records;
     private long nowMs;
 
@@ -77,6 +80,40 @@ public final class CopyStaging {
                 short epoch = transactions.epoch(row, producerId);
                 leader.appendEnds(new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, timeMs), timeMs);
             }
+        }
+    }
+
+    /** Returns the producers of this cluster that have an open transaction in a row, which may be -1. */
+    public Set<Long> ownTransactions(int row) {
+        Set<Long> producers = new TreeSet<>();
+        if (row >= 0) {
+            producers.addAll(store.transactions().openIn(row).keySet());
+            producers.removeIf(id -> store.transactions().firstOffset(row, id)
+                    < store.partitions().copiedEnd(row));
+        }
+        return producers;
+    }
+
+    /** Marks a copy that clients no longer use, and then raises its log start offset, at most to its end. */
+    public void retire(int row, long logStartOffset, long timeMs) throws IOException {
+        leaderEpoch = leader.leaderEpoch();
+        nowMs = timeMs;
+        CopyPosition before = position(row);
+        Uuid id =
+                new Uuid(store.partitions().topicIdMsb(row), store.partitions().topicIdLsb(row));
+        PartitionCopy copy =
+                new PartitionCopy(id, store.partitions().partition(row), CopiedBatches.none(before.endOffset()), 0);
+        try {
+            if (!before.copy().movedAway()) {
+                addNote(copy, CopyNote.of(CopyState.MOVED_AWAY, 0));
+            }
+            long start = addLogStart(copy, row, before.logStartOffset(), Math.min(logStartOffset, before.endOffset()));
+            for (int i = 0; start == before.endOffset() && i < before.openTransactions(); i++) {
+                addNote(copy, CopyNote.DROP_TRANSACTION);
+            }
+            flush();
+        } finally {
+            clear();
         }
     }
 
@@ -134,10 +171,10 @@ public final class CopyStaging {
     }
 
     private CopyRejection check(PartitionCopy copy, int row, CopyPosition before, OpenTransactionLimit.Account limit) {
-        if (!copy.asAppend().acceptsCopies()) {
+        if (copy.isMoved() ? !copy.asAppend().isIncoming() : !copy.asAppend().acceptsCopies()) {
             return CopyRejection.NOT_MIRRORED;
         }
-        if (before.hasOwnBatches()) {
+        if (before.hasOwnBatches() && !copy.isMoved()) {
             return CopyRejection.HAS_OWN_BATCHES;
         }
         if (before.copy().fault() != 0) {
@@ -201,14 +238,14 @@ public final class CopyStaging {
         long start = bytes.limit() == 0 ? 0 : Math.min(copy.logStartOffset(), BatchHeader.baseOffset(bytes, 0));
         if (start > end) {
             // Moving the log start offset first keeps the partition's size exact.
-            end = addBatch(copy, row, end, emptyBatch(start - 1));
+            end = addBatch(copy, row, end, emptyBatch(start - 1, copy.gapEpoch()));
             logStart = addLogStart(copy, row, logStart, start);
         }
         for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeInBytes(bytes, at)) {
             end = addBatch(copy, row, end, bytes.slice(at, BatchHeader.sizeInBytes(bytes, at)));
         }
         if (end < copy.endOffset()) {
-            addBatch(copy, row, end, emptyBatch(copy.endOffset() - 1));
+            addBatch(copy, row, end, emptyBatch(copy.endOffset() - 1, copy.gapEpoch()));
         }
         addLogStart(copy, row, logStart, Math.min(copy.logStartOffset(), copy.endOffset()));
         if (copy.fault() != 0 || (copy.endOffset() == before.endOffset() && syncs(copy, before.copy()))) {
@@ -216,9 +253,10 @@ public final class CopyStaging {
         }
     }
 
-    private static ByteBuffer emptyBatch(long offset) {
+    private static ByteBuffer emptyBatch(long offset, int epoch) {
         ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
         BatchHeader.write(batch, 0, BatchHeader.SIZE, offset, -1, offset, -1, -1, 0);
+        BatchHeader.setLeaderEpoch(batch, 0, epoch);
         return batch;
     }
 
@@ -227,11 +265,18 @@ public final class CopyStaging {
         makeRoom();
         long end = BatchHeader.lastOffset(batch, 0) + 1;
         long note = CopyNote.ofBatch(BatchHeader.leaderEpoch(batch, 0), end == copy.endOffset() ? copy.syncedMs() : 0);
-        // A client that holds an epoch from another cluster would wait forever for this shard to reach it.
-        BatchHeader.setLeaderEpoch(batch, 0, leaderEpoch);
+        if (!copy.isMoved()) {
+            // A client that holds an epoch from another cluster would wait forever for this shard to reach it.
+            BatchHeader.setLeaderEpoch(batch, 0, leaderEpoch);
+            mirrored++;
+            records += BatchHeader.count(batch, 0);
+        }
         moves.add(new Move(entries.size(), row, from, end, batch.limit()));
-        entries.addCopiedBatch(row, leaderEpoch, batch, note);
-        records += BatchHeader.count(batch, 0);
+        if (end <= copy.mirroredEnd()) {
+            entries.addCopiedBatch(row, leaderEpoch, batch, note);
+        } else {
+            entries.addBatch(row, leaderEpoch, batch);
+        }
         return end;
     }
 
@@ -269,7 +314,7 @@ public final class CopyStaging {
             return;
         }
         store.append(entries, nowMs);
-        leader.countAppended(entries.batches(), records, entries.bytes());
+        leader.countAppended(mirrored, records, mirrored == 0 ? 0 : entries.bytes());
         for (Move move : moves) {
             if (move.bytes() == 0) {
                 commit.onLogStart(entries.lsn(move.entry()), move.row(), move.from(), move.to());
@@ -294,6 +339,7 @@ public final class CopyStaging {
         moves.clear();
         staged.clear();
         rows.clear();
+        mirrored = 0;
         records = 0;
     }
 }

@@ -1,6 +1,8 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.Relocation;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -34,6 +36,20 @@ public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage
     boolean isDeleted(Uuid topicId) {
         ClusterImage image = newest.get();
         return image.version() != version && image.topic(topicId).isEmpty();
+    }
+
+    /** Returns the exception of the partition that has a copy with this number in the latest metadata. */
+    Optional<Relocation> relocation(Uuid topicId, int storedAs) {
+        return newest.get().topic(topicId).map(topic -> topic.relocations().of(storedAs));
+    }
+
+    /** Returns whether a partition has left the copy that it used at validation. */
+    boolean hasMoved(Uuid topicId, int storedAs) {
+        return newest.get().version() != version
+                && newest.get()
+                        .topic(topicId)
+                        .filter(topic -> topic.partitionAt(storedAs) < 0)
+                        .isPresent();
     }
 
     /** Returns whether the latest metadata lets a link append to the partition. */

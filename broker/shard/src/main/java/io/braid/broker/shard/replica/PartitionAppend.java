@@ -1,9 +1,11 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.image.Relocation;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -85,7 +87,24 @@ public final class PartitionAppend {
     }
 
     boolean isFenced(int leaderEpoch) {
-        return fence != null && fence.fences(leaderEpoch);
+        return fence != null && (fence.fences(leaderEpoch) || (copy == null && fence.hasMoved(topicId, partition)));
+    }
+
+    private Optional<Relocation> relocation() {
+        return fence == null ? Optional.empty() : fence.relocation(topicId, partition);
+    }
+
+    /** Returns whether the partition is moving or has ever moved. */
+    public boolean isRelocated() {
+        return relocation().isPresent();
+    }
+
+    /** Returns whether a move is filling this copy of the partition. */
+    boolean isIncoming() {
+        return relocation()
+                .flatMap(Relocation::incoming)
+                .filter(target -> target.storedAs() == partition)
+                .isPresent();
     }
 
     boolean isTopicDeleted() {

@@ -1,11 +1,12 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.protocol.records.BatchHeader;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One change of a mirrored partition, and its result. The change applies only if the partition ends at
+ * One change of a mirrored or moving partition, and its result. The change applies only if the partition ends at
  * {@link CopiedBatches#fromOffset}, so several can be in flight and a failed one leaves no gap. Submit it only once.
  *
  * <p>The fetcher creates it, the shard thread owns it until the append completes, and the fetcher then reads it.
@@ -17,6 +18,9 @@ public final class PartitionCopy {
     private long endOffset;
     private long syncedMs;
     private byte fault;
+    private long mirroredEnd = Long.MAX_VALUE;
+    /** The partition's leader epoch at the source of a move, or -1 for a mirror. */
+    private int movedInEpoch = -1;
 
     private CopyRejection rejection;
     private CopyPosition position;
@@ -62,6 +66,29 @@ public final class PartitionCopy {
     public PartitionCopy fault(byte code) {
         fault = code;
         return this;
+    }
+
+    /**
+     * Makes this a chunk of a partition that moves within the cluster. Its batches keep their leader epochs, and those from
+     * {@code mirroredEndOffset} on update the producer table.
+     */
+    public PartitionCopy moved(long mirroredEndOffset, int leaderEpoch) {
+        mirroredEnd = mirroredEndOffset;
+        movedInEpoch = leaderEpoch;
+        return this;
+    }
+
+    boolean isMoved() {
+        return movedInEpoch >= 0;
+    }
+
+    long mirroredEnd() {
+        return mirroredEnd;
+    }
+
+    /** Returns the leader epoch for an empty batch that marks a gap before the batches, or in place of them. */
+    int gapEpoch() {
+        return isMoved() && batches.count() > 0 ? BatchHeader.leaderEpoch(batches.bytes(), 0) : movedInEpoch;
     }
 
     public Uuid topicId() {

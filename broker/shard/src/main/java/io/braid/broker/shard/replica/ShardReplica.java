@@ -47,6 +47,7 @@ public final class ShardReplica {
     private final FetchResponder responder;
     private final RejectedBatches rejected = new RejectedBatches();
 
+    private MovedPartitions moved = MovedPartitions.NONE;
     private ShardAssignment assignment;
     /** Null until the first copy. */
     private CopyStaging copyStaging;
@@ -200,7 +201,7 @@ public final class ShardReplica {
         if (aborts) {
             copies().abortTransactions(row, nowMs);
         }
-        staging.stage(append, row, leader.leaderEpoch());
+        staging.stage(append, row, leader.leaderEpoch(), leader.leaderEpoch() + moved.epochOffset(row));
     }
 
     /** Returns the part of this replica that handles mirrored partitions. */
@@ -219,7 +220,9 @@ public final class ShardReplica {
 
     /** Returns false after rejecting a batch that this replica must not append, regardless of its sequence. */
     private boolean admit(PartitionAppend append) {
-        if (leader == null || append.isFenced(leader.leaderEpoch())) {
+        if (leader == null
+                || append.isFenced(leader.leaderEpoch())
+                || (append.copy() == null && !isWritable(append.topicId(), append.partition()))) {
             reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
         } else if (append.isTopicDeleted() || commit.isDying(append.topicId())) {
             append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
@@ -254,6 +257,15 @@ public final class ShardReplica {
         } catch (UncheckedIOException e) {
             return false; // The log has failed or is closed, which may be the reason for the rejection.
         }
+    }
+
+    public void onMoves(MovedPartitions partitions) {
+        moved = partitions;
+    }
+
+    /** See {@link MovedPartitions#isWritable}. */
+    public boolean isWritable(Uuid topicId, int partition) {
+        return moved.isWritable(topicId, partition);
     }
 
     /** Limits the transactions that {@link #append} opens. */
@@ -415,7 +427,7 @@ public final class ShardReplica {
             offsets[i - from] = store.partitions().nextOffset(rows[i]);
             batches.put(at, template, template.position(), size);
             BatchHeader.setBaseOffset(batches, at, offsets[i - from]);
-            BatchHeader.setLeaderEpoch(batches, at, leader.leaderEpoch());
+            BatchHeader.setLeaderEpoch(batches, at, leader.leaderEpoch() + moved.epochOffset(rows[i]));
             staging.entries().addBatch(rows[i], leader.leaderEpoch(), batches.slice(at, size));
         }
         appendEntries(nowMs);

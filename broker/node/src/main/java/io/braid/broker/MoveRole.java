@@ -1,0 +1,161 @@
+package io.braid.broker;
+
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.move.CarriedState;
+import io.braid.broker.move.MoveEnvironment;
+import io.braid.broker.move.MoveWork;
+import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.peer.MoveResponse;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.replication.Throttle;
+import io.braid.broker.shard.ShardMoves;
+import io.braid.broker.shard.Shards;
+import io.braid.controller.Command;
+import io.braid.controller.MoveStep;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Connects the shards' partition moves to the controllers and to other brokers, and limits their rate and memory. Thread-safe. */
+final class MoveRole implements MoveEnvironment {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int MAX_CHUNK_BYTES = 2 << 20;
+    /** Chunks are on the heap, and may use this fraction of it. */
+    private static final int HEAP_DIVISOR = 64;
+
+    private final int brokerId;
+    private final MetadataSource metadata;
+    private final Shards shards;
+    private final PeerCalls peers;
+    private final TopicSettingsCache topicSettings;
+    private final CarriedState carried;
+    private final CopySettings settings;
+
+    private final MoveWork work = new MoveWork();
+    private final Throttle all = new Throttle(Long.MAX_VALUE);
+    private final Throttle named = new Throttle(Long.MAX_VALUE, Optional.of(all));
+    private final AtomicLong freeBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+
+    MoveRole(
+            NodeConfig config,
+            MetadataSource metadata,
+            Shards shards,
+            PeerCalls peers,
+            TopicSettingsCache topicSettings,
+            CarriedState carried) {
+        this.brokerId = config.node().nodeId();
+        this.metadata = metadata;
+        this.shards = shards;
+        this.peers = peers;
+        this.topicSettings = topicSettings;
+        this.carried = carried;
+        this.settings = new CopySettings(config);
+    }
+
+    void addTo(PeerHandlers handlers) {
+        handlers.register(
+                context -> {
+                    var unused = serve((MoveRequest) context.body()).thenAccept(context::reply);
+                },
+                ReplicationApis.MOVE);
+    }
+
+    /** Called on the image thread, before the shards apply the image. */
+    void onImage(ClusterImage image) {
+        all.rate(settings.of(image).bytesPerSecond(), System.nanoTime());
+        named.rate(settings.namedBytesPerSecond(image), System.nanoTime());
+        work.apply(image).forEach(shardId -> shards.moves(shardId, ShardMoves::poll));
+    }
+
+    private CompletableFuture<MoveResponse> serve(MoveRequest request) {
+        CompletableFuture<MoveResponse> response = new CompletableFuture<>();
+        if (!shards.moves(
+                request.location().shardId(), (moves, nowMs) -> moves.handle(request, response::complete, nowMs))) {
+            response.complete(new MoveResponse(Errors.NOT_LEADER_OR_FOLLOWER));
+        }
+        return response.completeOnTimeout(
+                new MoveResponse(Errors.REQUEST_TIMED_OUT), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public ClusterImage image() {
+        return metadata.image();
+    }
+
+    @Override
+    public MoveWork work() {
+        return work;
+    }
+
+    @Override
+    public CarriedState carried() {
+        return carried;
+    }
+
+    @Override
+    public CompletableFuture<?> submit(MoveStep step) {
+        return metadata.submit(new Command.MovePartitions(List.of(step)));
+    }
+
+    @Override
+    public CompletableFuture<MoveResponse> send(MoveRequest request) {
+        int leader = image().shard(request.location().shardId())
+                .map(ShardImage::leader)
+                .orElse(ShardImage.NO_LEADER);
+        if (leader == ShardImage.NO_LEADER) {
+            return CompletableFuture.completedFuture(new MoveResponse(Errors.LEADER_NOT_AVAILABLE));
+        }
+        return leader == brokerId
+                ? serve(request)
+                : peers.send(leader, ReplicationApis.MOVE, request, TIMEOUT)
+                        .handle((response, failure) ->
+                                failure == null ? (MoveResponse) response : new MoveResponse(Errors.NETWORK_EXCEPTION));
+    }
+
+    @Override
+    public int minInSyncReplicas(Uuid topicId) {
+        ClusterImage image = image();
+        return image.topic(topicId)
+                .map(topic -> topicSettings.of(image, topic).minInsyncReplicas())
+                .orElse(1);
+    }
+
+    @Override
+    public Optional<Allowance> reserve(Uuid topicId, int partition, boolean urgent) {
+        Throttle throttle = isNamed(topicId, partition) ? named : all;
+        if (!urgent && (freeBytes.get() <= 0 || throttle.delayNs(System.nanoTime()) > 0)) {
+            return Optional.empty();
+        }
+        int maxBytes = urgent ? MAX_CHUNK_BYTES : throttle.chunkBytes(MAX_CHUNK_BYTES);
+        freeBytes.addAndGet(-maxBytes);
+        return Optional.of(new Allowance(maxBytes, copied -> {
+            freeBytes.addAndGet(maxBytes);
+            throttle.add(copied, System.nanoTime());
+        }));
+    }
+
+    /** Returns whether {@code follower.replication.throttled.replicas} names any replica of a partition. */
+    private boolean isNamed(Uuid topicId, int partition) {
+        ClusterImage image = image();
+        return image
+                .topic(topicId)
+                .map(topic -> image.settings(topic).get(TopicKeys.FOLLOWER_THROTTLED_REPLICAS.name()))
+                .stream()
+                .flatMap(replicas -> Arrays.stream(replicas.split(",", -1)))
+                .map(String::strip)
+                .anyMatch(replica -> replica.equals("*") || replica.startsWith(partition + ":"));
+    }
+}

@@ -1,0 +1,118 @@
+package io.braid.broker.peer;
+
+import io.braid.image.Location;
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+
+/** Appends to the copy that a partition move fills, or only asks a shard's leader for the offsets of a copy. */
+public final class MoveRequest extends ReplicationMessage {
+    /**
+     * The next batches of a partition.
+     *
+     * @param round a number that increases with each request, so that the target ignores delayed ones
+     * @param fromOffset the offset at which the copy must end
+     * @param endOffset the offset at which it ends afterward
+     * @param mirroredEnd the offset below which a mirror link wrote the batches
+     * @param leaderEpoch the partition's leader epoch
+     * @param handover present if the source has paused its writes and has no further batches
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Chunk(
+            long round,
+            long fromOffset,
+            long endOffset,
+            long logStartOffset,
+            long mirroredEnd,
+            int leaderEpoch,
+            byte[] batches,
+            Optional<Handover> handover) {}
+
+    /** The producers of the partition's open transactions, and the state of its queues. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Handover(List<Writer> writers, byte[] state) {}
+
+    public record Writer(String transactionalId, long producerId, short producerEpoch) {}
+
+    private Uuid topicId = Uuid.ZERO_UUID;
+    private Location location = new Location(0, 0);
+    private Optional<Chunk> chunk = Optional.empty();
+
+    public MoveRequest() {
+        super(ReplicationApis.MOVE);
+    }
+
+    public MoveRequest(Uuid topicId, Location location, Optional<Chunk> chunk) {
+        this();
+        this.topicId = topicId;
+        this.location = location;
+        this.chunk = chunk;
+    }
+
+    public Uuid topicId() {
+        return topicId;
+    }
+
+    public Location location() {
+        return location;
+    }
+
+    public Optional<Chunk> chunk() {
+        return chunk;
+    }
+
+    @Override
+    protected void encode(ByteWriter out) {
+        out.writeUuid(topicId);
+        out.writeVarint(location.shardId());
+        out.writeVarint(location.storedAs());
+        out.writeBoolean(chunk.isPresent());
+        chunk.ifPresent(present -> write(out, present));
+    }
+
+    private static void write(ByteWriter out, Chunk chunk) {
+        out.writeVarlong(chunk.round());
+        out.writeVarlong(chunk.fromOffset());
+        out.writeVarlong(chunk.endOffset());
+        out.writeVarlong(chunk.logStartOffset());
+        out.writeVarlong(chunk.mirroredEnd());
+        out.writeVarint(chunk.leaderEpoch());
+        out.writeBytes(chunk.batches());
+        out.writeBoolean(chunk.handover().isPresent());
+        chunk.handover().ifPresent(handover -> {
+            out.writeList(handover.writers(), (to, writer) -> {
+                to.writeString(writer.transactionalId());
+                to.writeVarlong(writer.producerId());
+                to.writeVarint(writer.producerEpoch());
+            });
+            out.writeBytes(handover.state());
+        });
+    }
+
+    @Override
+    protected void decode(ByteReader in) {
+        topicId = in.readUuid();
+        location = new Location(in.readVarint(), in.readVarint());
+        chunk = in.readBoolean() ? Optional.of(readChunk(in)) : Optional.empty();
+    }
+
+    private static Chunk readChunk(ByteReader in) {
+        return new Chunk(
+                in.readVarlong(),
+                in.readVarlong(),
+                in.readVarlong(),
+                in.readVarlong(),
+                in.readVarlong(),
+                in.readVarint(),
+                in.readBytes(),
+                in.readBoolean() ? Optional.of(readHandover(in)) : Optional.empty());
+    }
+
+    private static Handover readHandover(ByteReader in) {
+        return new Handover(
+                in.readList(from -> new Writer(from.readString(), from.readVarlong(), (short) from.readVarint())),
+                in.readBytes());
+    }
+}

@@ -1,0 +1,34 @@
+package io.braid.broker.move;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Relocation;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+
+/** Identifies a copy of a partition within its shard. */
+public record CopyKey(Uuid topicId, int storedAs) implements Comparable<CopyKey> {
+    /** Returns the exception that mentions this copy's partition. */
+    Optional<Relocation> relocationIn(ClusterImage image) {
+        return image.topic(topicId).map(topic -> topic.relocations().of(storedAs));
+    }
+
+    /** Returns the exception whose move is filling this copy. */
+    Optional<Relocation> incomingIn(ClusterImage image) {
+        return relocationIn(image).filter(found -> found.incoming()
+                .filter(copy -> copy.storedAs() == storedAs)
+                .isPresent());
+    }
+
+    /** Returns whether the topic exists, but clients do not use this copy. */
+    boolean isHiddenIn(ClusterImage image) {
+        return image.topic(topicId)
+                .filter(topic -> topic.partitionAt(storedAs) < 0)
+                .isPresent();
+    }
+
+    @Override
+    public int compareTo(CopyKey other) {
+        int byTopic = topicId.compareTo(other.topicId);
+        return byTopic != 0 ? byTopic : Integer.compare(storedAs, other.storedAs);
+    }
+}

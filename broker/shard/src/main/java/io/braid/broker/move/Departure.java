@@ -1,0 +1,241 @@
+package io.braid.broker.move;
+
+import io.braid.broker.move.MoveEnvironment.Allowance;
+import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.peer.MoveRequest.Chunk;
+import io.braid.broker.peer.MoveRequest.Handover;
+import io.braid.broker.peer.MoveRequest.Writer;
+import io.braid.broker.peer.MoveResponse;
+import io.braid.broker.shard.replica.CopyPosition;
+import io.braid.controller.MoveStep;
+import io.braid.image.ClusterImage;
+import io.braid.image.Relocation;
+import io.braid.protocol.records.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt of the source's leader to move a partition. It copies the committed batches until it has caught up. It then
+ * <em>pauses</em> the partition, so that new appends wait, and hands over the rest. Once the target is ready, it
+ * <em>closes</em> the partition and submits the switch. Nothing changes a closed partition until the metadata shows that
+ * the switch has happened or never can. Owned by the shard thread.
+ */
+final class Departure extends MoveTask {
+    private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
+    private static final long FIRST_PAUSE_MS = 500;
+    private static final long MAX_PAUSE_MS = 4_000;
+    /** After a failed handover, the partition accepts writes for this many times the duration of the pause. */
+    private static final int PAUSE_RATIO = 4;
+
+    private final Relocation relocation;
+    private final Relocation.Move move;
+
+    private long copiedEnd;
+    private boolean caughtUp;
+    private boolean impossible;
+
+    /** The state to carry over; null unless the partition is paused. */
+    private CompletableFuture<byte[]> suspended;
+
+    private long pauseLimitMs = FIRST_PAUSE_MS;
+    private long pausedAtMs;
+    private long nextPauseMs;
+    /** Null unless the partition is closed. */
+    private MoveStep.Switch proposed;
+
+    Departure(MoveHost host, MoveEnvironment environment, CopyKey key, Relocation relocation, int leaderEpoch) {
+        super(host, environment, key, relocation.partition(), leaderEpoch);
+        this.relocation = relocation;
+        this.move = relocation.move().orElseThrow();
+    }
+
+    /** Continues this attempt on the rebuilt replica of the same leader. */
+    Departure continuedOn(MoveHost successor) {
+        Departure next = new Departure(successor, environment, key, relocation, leaderEpoch);
+        next.suspended = suspended;
+        next.proposed = proposed;
+        return next;
+    }
+
+    @Override
+    boolean isWanted(Relocation now) {
+        return now.home().equals(relocation.home())
+                && now.move()
+                        .filter(other -> other.target().equals(move.target()))
+                        .isPresent();
+    }
+
+    boolean holdsAppends(long nowMs) {
+        return suspended != null && nowMs < pausedAtMs + pauseLimitMs;
+    }
+
+    boolean isClosed() {
+        return proposed != null;
+    }
+
+    @Override
+    void poll(long nowMs) {
+        if (isClosed() ? hasSwitchFailed() : suspended != null && !holdsAppends(nowMs)) {
+            stop();
+            nextPauseMs = nowMs + PAUSE_RATIO * pauseLimitMs;
+            pauseLimitMs = Math.min(MAX_PAUSE_MS, 2 * pauseLimitMs);
+        }
+        if (!isDue(nowMs) || !host.replica().settled()) {
+            return;
+        }
+        if (isClosed()) {
+            submit(proposed);
+        } else if (impossible) {
+            submit(new MoveStep.Cancel());
+        } else if (move.sourceEpoch() != leaderEpoch) {
+            submit(new MoveStep.Begin(location(), leaderEpoch, move.target()));
+        } else if (suspended != null
+                || (caughtUp && nowMs >= nextPauseMs && writers().isPresent())) {
+            handOver(nowMs);
+        } else if (caughtUp) {
+            caughtUp = false;
+            backOff("the move waits for an open transaction, or for its next handover", nowMs);
+        } else {
+            copy(Optional.empty());
+        }
+    }
+
+    private boolean hasSwitchFailed() {
+        ClusterImage image = environment.image();
+        return isWantedIn(image)
+                && image.shard(move.target().shardId()).orElseThrow().leaderEpoch() > proposed.targetEpoch();
+    }
+
+    @Override
+    void stop() {
+        super.stop();
+        caughtUp = false;
+        proposed = null;
+        if (suspended != null) {
+            suspended = null;
+            environment.carried().resume(key.topicId(), location());
+            host.onReleased();
+        }
+    }
+
+    /** Returns the producers of the open transactions, or empty if only an earlier leader knew one of their ids. */
+    private Optional<List<Writer>> writers() {
+        List<Writer> writers = new ArrayList<>();
+        for (long producerId : host.replica().copies().ownTransactions(row())) {
+            Optional<Writer> writer = host.writer(producerId);
+            if (writer.isEmpty()) {
+                return Optional.empty();
+            }
+            writers.add(writer.get());
+        }
+        return Optional.of(writers);
+    }
+
+    private void handOver(long nowMs) {
+        if (suspended == null) {
+            Optional<Allowance> unthrottled = environment.reserve(key.topicId(), partition, false);
+            if (unthrottled.isEmpty()) {
+                caughtUp = false;
+                return;
+            }
+            unthrottled.get().release().accept(0);
+            pausedAtMs = nowMs;
+            onProgress();
+        }
+        if (suspended == null || suspended.isCompletedExceptionally()) {
+            suspended = environment.carried().suspend(key.topicId(), location());
+        }
+        host.appendPending(nowMs);
+        after(
+                suspended.thenCombine(host.committed(), (state, ignored) -> state),
+                (state, laterMs) -> copy(writers().map(writers -> new Handover(writers, state))));
+    }
+
+    /** Copies the next chunk, and adds the handover if that chunk is the last. */
+    private void copy(Optional<Handover> handover) {
+        int row = row();
+        Allowance allowance =
+                environment.reserve(key.topicId(), partition, suspended != null).orElse(null);
+        if (allowance == null) {
+            return;
+        }
+        long logStart = row < 0 ? 0 : host.replica().logStartOffset(row);
+        long highWatermark = row < 0 ? 0 : host.replica().highWatermark(row);
+        CopyPosition position = host.replica().copies().position(row);
+        long round = environment.work().nextRound();
+        long from = copiedEnd;
+        CompletableFuture<byte[]> read = Math.max(from, logStart) < highWatermark
+                ? host.read(row, Math.max(from, logStart), highWatermark, allowance.maxBytes())
+                : CompletableFuture.completedFuture(new byte[0]);
+        CompletableFuture<MoveResponse> sent = read.thenCompose(batches -> {
+            long end = endOffset(batches, highWatermark);
+            Chunk chunk = new Chunk(
+                    round,
+                    from,
+                    end,
+                    logStart,
+                    position.copy().endOffset(),
+                    leaderEpoch + relocation.epochOffset(),
+                    batches,
+                    handover.filter(last -> end == position.endOffset()));
+            return environment.send(new MoveRequest(key.topicId(), move.target(), Optional.of(chunk)));
+        });
+        after(
+                sent.whenComplete((response, failure) ->
+                        allowance.release().accept(read.isCompletedExceptionally() ? 0 : read.join().length)),
+                (response, nowMs) -> onResponse(response, highWatermark, nowMs));
+    }
+
+    private static long endOffset(byte[] batches, long ifEmpty) {
+        ByteBuffer bytes = ByteBuffer.wrap(batches);
+        long end = ifEmpty;
+        for (int at = 0; at < batches.length; at += BatchHeader.sizeInBytes(bytes, at)) {
+            end = BatchHeader.lastOffset(bytes, at) + 1;
+        }
+        return end;
+    }
+
+    private void onResponse(MoveResponse response, long highWatermark, long nowMs) {
+        if (response.error() == Errors.INVALID_TXN_STATE) {
+            impossible = true;
+            LOG.error(
+                    "event=partition_move_cancelled topic={} partition={} reason=\"a transaction has lost its marker\"",
+                    topicName(),
+                    partition);
+        }
+        if (response.error() != Errors.NONE) {
+            stop();
+            backOff("shard " + move.target().shardId() + " responded with " + response.error(), nowMs);
+            return;
+        }
+        copiedEnd = response.endOffset();
+        caughtUp = copiedEnd >= highWatermark;
+        if (!caughtUp) {
+            onProgress();
+        }
+        host.appendPending(nowMs);
+        CopyPosition own = host.replica().copies().position(row());
+        if (suspended != null && own.endOffset() == copiedEnd && own.logStartOffset() <= response.logStartOffset()) {
+            if (response.readyEpoch() == MoveResponse.NOT_READY) {
+                backOff("the target has not joined all open transactions", nowMs);
+                return;
+            }
+            proposed = new MoveStep.Switch(move.target(), response.readyEpoch(), copiedEnd);
+            LOG.info(
+                    "event=partition_handed_over topic={} partition={} from={} to={} end={} paused_ms={}",
+                    topicName(),
+                    partition,
+                    location(),
+                    move.target(),
+                    copiedEnd,
+                    nowMs - pausedAtMs);
+        }
+        poll(nowMs);
+    }
+}

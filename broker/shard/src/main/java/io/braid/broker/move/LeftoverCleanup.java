@@ -1,0 +1,67 @@
+package io.braid.broker.move;
+
+import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.shard.replica.CopyPosition;
+import io.braid.controller.MoveStep;
+import io.braid.image.Location;
+import io.braid.image.Relocation;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes the records of a copy that clients no longer use. If views still read the copy, it deletes only those below the
+ * log start offset of the partition's home. Owned by the shard thread.
+ */
+final class LeftoverCleanup extends MoveTask {
+    private final Relocation.Leftover leftover;
+    private final Location home;
+    private boolean done;
+
+    LeftoverCleanup(MoveHost host, MoveEnvironment environment, CopyKey key, Relocation relocation) {
+        super(host, environment, key, relocation.partition(), host.leaderEpoch());
+        this.leftover = new Relocation.Leftover(location(), relocation.viewFrom(key.storedAs()));
+        this.home = relocation.home();
+    }
+
+    @Override
+    boolean isWanted(Relocation relocation) {
+        return !done && relocation.home().equals(home) && relocation.leftovers().contains(leftover);
+    }
+
+    @Override
+    void poll(long nowMs) {
+        if (!isDue(nowMs) || !host.replica().settled()) {
+            return;
+        }
+        String topic = topicName();
+        if (!leftover.isViewed()) {
+            deleteBelow(Long.MAX_VALUE, nowMs);
+        } else if (environment.image().views().stream().noneMatch(view -> view.covers(topic))) {
+            submit(new MoveStep.ForgetViews());
+        } else {
+            // A failed response has the offset 0, and the next cleanup asks again.
+            after(
+                    environment.send(new MoveRequest(key.topicId(), home, Optional.empty())),
+                    (response, laterMs) ->
+                            deleteBelow(Math.max(leftover.viewFrom(), response.logStartOffset()), laterMs));
+        }
+    }
+
+    private void deleteBelow(long offset, long nowMs) {
+        host.appendPending(nowMs);
+        int row = row();
+        if (row >= 0 && !host.retire(row, offset, nowMs)) {
+            backOff("the log accepts no entries", nowMs);
+            return;
+        }
+        CopyPosition left = host.replica().copies().position(row);
+        CompletableFuture<Void> state = environment.carried().replace(key.topicId(), location(), new byte[0]);
+        after(CompletableFuture.allOf(state, host.committed()), (ignored, laterMs) -> {
+            if (left.logStartOffset() == left.endOffset()) {
+                submit(new MoveStep.Release(location()));
+            } else {
+                done = true;
+            }
+        });
+    }
+}

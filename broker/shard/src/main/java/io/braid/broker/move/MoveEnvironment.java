@@ -1,0 +1,38 @@
+package io.braid.broker.move;
+
+import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.peer.MoveResponse;
+import io.braid.controller.MoveStep;
+import io.braid.image.ClusterImage;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import org.apache.kafka.common.Uuid;
+
+/** The services of a broker that moves need. Thread-safe and non-blocking. Every future completes, on any thread. */
+public interface MoveEnvironment {
+    /** Returns the broker's latest image. */
+    ClusterImage image();
+
+    MoveWork work();
+
+    CarriedState carried();
+
+    /** Submits a step to the controllers. Only the image reports its outcome. */
+    CompletableFuture<?> submit(MoveStep step);
+
+    /** Sends a request to the leader of its shard, which may be this broker. */
+    CompletableFuture<MoveResponse> send(MoveRequest request);
+
+    int minInSyncReplicas(Uuid topicId);
+
+    /**
+     * Reserves memory and bandwidth for one chunk, or returns empty if the move must wait.
+     *
+     * @param urgent whether writers are waiting, in which case no limit applies
+     */
+    Optional<Allowance> reserve(Uuid topicId, int partition, boolean urgent);
+
+    /** The permission to copy one chunk. The move passes the size that it has read to {@code release}, exactly once. */
+    record Allowance(int maxBytes, IntConsumer release) {}
+}

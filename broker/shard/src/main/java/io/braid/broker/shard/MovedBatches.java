@@ -1,0 +1,51 @@
+package io.braid.broker.shard;
+
+import io.braid.log.entry.EntryRun;
+import io.braid.log.read.PartitionView;
+import io.braid.log.remote.NotCachedException;
+import io.braid.protocol.records.BatchHeader;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Reads the batches of a partition that moves to another shard. Stateless. */
+final class MovedBatches {
+    private MovedBatches() {}
+
+    /** Implements {@link io.braid.broker.move.MoveHost#read}. No thread waits for an object store. */
+    static CompletableFuture<byte[]> read(PartitionView view, long from, long end, int maxBytes, Executor readers) {
+        return CompletableFuture.completedFuture(view)
+                .thenComposeAsync(
+                        ignored -> {
+                            try {
+                                return CompletableFuture.completedFuture(readNow(view, from, end, maxBytes));
+                            } catch (NotCachedException e) {
+                                return e.loaded().thenCompose(loaded -> read(view, from, end, maxBytes, readers));
+                            } catch (IOException e) {
+                                return CompletableFuture.failedFuture(e);
+                            }
+                        },
+                        readers);
+    }
+
+    private static byte[] readNow(PartitionView view, long from, long end, int maxBytes) throws IOException {
+        long compactedEnd = view.compactedEnd();
+        byte[] batches = EntryRun.takeBytes(view.read(from, maxBytes, true, end, PooledByteBufAllocator.DEFAULT))
+                .array();
+        ByteBuffer bytes = ByteBuffer.wrap(batches);
+        for (int at = 0;
+                at < batches.length && BatchHeader.lastOffset(bytes, at) < compactedEnd;
+                at += BatchHeader.sizeInBytes(bytes, at)) {
+            // Compacted records are committed, but below metadata.version 11, compaction has removed their markers.
+            if (BatchHeader.isTransactional(bytes, at)
+                    && !BatchHeader.isControl(bytes, at)
+                    && BatchHeader.verifyCrc(bytes, at, BatchHeader.sizeInBytes(bytes, at))) {
+                int attributes = BatchHeader.attributes(bytes, at) & ~BatchHeader.TRANSACTIONAL_FLAG;
+                BatchHeader.set(bytes, at, (short) attributes, BatchHeader.maxTimestamp(bytes, at));
+            }
+        }
+        return batches;
+    }
+}

@@ -1,0 +1,295 @@
+package io.braid.broker.shard;
+
+import io.braid.broker.move.CopyKey;
+import io.braid.broker.move.MoveEnvironment;
+import io.braid.broker.move.MoveHost;
+import io.braid.broker.move.Mover;
+import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.peer.MoveResponse;
+import io.braid.broker.shard.replica.MovedPartitions;
+import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.shard.replica.ShardStore;
+import io.braid.log.disk.LogFullException;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionTable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Connects a shard to its {@link Mover}, and holds the appends and transaction markers that wait for a handover. An append
+ * waits before it joins its transaction, so to everything else it looks like a delayed request. Owned by the shard thread.
+ */
+public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
+    private static final long MAX_END_WAIT_MS = 1_000;
+
+    /** See {@link MoveHost#read}. */
+    @FunctionalInterface
+    public interface Reader {
+        CompletableFuture<byte[]> read(int row, long fromOffset, long endOffset, int maxBytes);
+    }
+
+    /**
+     * The shard's paths for reads and appends.
+     *
+     * @param append receives the copies of moves, like a client's appends
+     * @param proceed receives each held append again, and must pass it to {@link #holds} first
+     */
+    public record Paths(Reader reader, ObjLongConsumer<AppendTask> append, ObjLongConsumer<AppendTask> proceed) {}
+
+    private record WaitingEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long untilMs) {}
+
+    private final TransactionParticipant.Host host;
+    private final ShardStore log;
+    private final ShardReplica replica;
+    private final TransactionParticipant transactions;
+    private final Paths paths;
+    private final Mover mover;
+
+    private final List<AppendTask> held = new ArrayList<>();
+    /** The partitions of the held appends, whose later appends must not overtake them. */
+    private final Set<CopyKey> heldPartitions = new HashSet<>();
+
+    private final List<WaitingEnd> ends = new ArrayList<>();
+    private boolean released;
+
+    /** Creates the moves of a shard, and registers their restrictions with its replica and its transactions. */
+    public ShardMoves(
+            TransactionParticipant.Host host,
+            ShardStore log,
+            ShardReplica replica,
+            TransactionParticipant transactions,
+            Paths paths,
+            MoveEnvironment environment) {
+        this.host = host;
+        this.log = log;
+        this.replica = replica;
+        this.transactions = transactions;
+        this.paths = paths;
+        this.mover = new Mover(this, environment);
+        replica.onMoves(this);
+        transactions.restrict(this);
+    }
+
+    /** See {@link Mover#inherit}. */
+    public void inherit(ShardMoves previous) {
+        mover.inherit(previous.mover);
+    }
+
+    /** See {@link Mover#poll}. */
+    public void poll(long nowMs) {
+        released = true;
+        run(mover::poll, nowMs);
+    }
+
+    /** Handles a request from the leader of another shard. It gets no response if this shard goes offline meanwhile. */
+    public void handle(MoveRequest request, Consumer<MoveResponse> respond, long nowMs) {
+        if (host.offline()) {
+            respond.accept(new MoveResponse(Errors.KAFKA_STORAGE_ERROR));
+        }
+        run(atMs -> mover.handle(request, respond, atMs), nowMs);
+    }
+
+    private void run(LongConsumer step, long nowMs) {
+        try {
+            if (!host.offline()) {
+                step.accept(nowMs);
+            }
+            if (released) {
+                released = false;
+                release(nowMs);
+            }
+        } catch (UncheckedIOException e) {
+            host.goOffline(e);
+        }
+    }
+
+    /** Holds an append if it must wait for a handover. Returns false if the caller must process it now. */
+    public boolean holds(AppendTask task, long nowMs) {
+        if (!mover.hasDepartures() && held.isEmpty()) {
+            return false;
+        }
+        List<CopyKey> keys = task.appends().stream()
+                .map(append -> new CopyKey(append.topicId(), append.partition()))
+                .toList();
+        if (keys.stream().noneMatch(key -> heldPartitions.contains(key) || mover.holdsAppends(key, nowMs))) {
+            return false;
+        }
+        held.add(task);
+        heldPartitions.addAll(keys);
+        return true;
+    }
+
+    private void release(long nowMs) {
+        heldPartitions.clear();
+        drain(held).forEach(task -> paths.proceed().accept(task, nowMs));
+        for (WaitingEnd end : drain(ends)) {
+            if (!isUndecided(end.producerId())) {
+                end.retry().accept(nowMs);
+            } else if (nowMs >= end.untilMs()) {
+                end.giveUp().accept(Errors.REQUEST_TIMED_OUT);
+            } else {
+                ends.add(end);
+            }
+        }
+    }
+
+    /** Fails everything that waits, because this broker no longer leads. */
+    public void onLeadLost(Errors error) {
+        heldPartitions.clear();
+        drain(held).forEach(task -> transactions.reject(task, error));
+        drain(ends).forEach(end -> end.giveUp().accept(error));
+    }
+
+    private static <T> List<T> drain(List<T> waiting) {
+        List<T> all = List.copyOf(waiting);
+        waiting.clear();
+        return all;
+    }
+
+    @Override
+    public void deferEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long nowMs) {
+        ends.add(new WaitingEnd(producerId, retry, giveUp, nowMs + MAX_END_WAIT_MS));
+    }
+
+    @Override
+    public boolean isUndecided(long producerId) {
+        boolean[] found = {false};
+        log.transactions().forEachOf(producerId, row -> found[0] |= mayAffect(row) && mover.isUndecided(key(row)));
+        return found[0];
+    }
+
+    @Override
+    public int[] prepareMarkers(int[] rows, long nowMs) throws IOException {
+        int[] marked = Arrays.stream(rows)
+                .filter(row -> !mayAffect(row) || !mover.isIncoming(key(row)))
+                .toArray();
+        for (int row : marked) {
+            if (mayAffect(row) && !mover.isWritable(key(row))) {
+                // At the partition's home, the marker's offset may belong to a record.
+                replica.copies().retire(row, 0, nowMs);
+            }
+        }
+        return marked;
+    }
+
+    @Override
+    public boolean isWritable(Uuid topicId, int storedAs) {
+        return !mover.mayAffect(storedAs) || mover.isWritable(new CopyKey(topicId, storedAs));
+    }
+
+    @Override
+    public int epochOffset(int row) {
+        return log.partitions().partition(row) < PartitionKey.FIRST_MOVED ? 0 : mover.epochOffset(key(row));
+    }
+
+    private boolean mayAffect(int row) {
+        return mover.mayAffect(log.partitions().partition(row));
+    }
+
+    private CopyKey key(int row) {
+        PartitionTable partitions = log.partitions();
+        return new CopyKey(new Uuid(partitions.topicIdMsb(row), partitions.topicIdLsb(row)), partitions.partition(row));
+    }
+
+    @Override
+    public int shardId() {
+        return host.shardId();
+    }
+
+    @Override
+    public int leaderEpoch() {
+        return host.leaderEpoch();
+    }
+
+    @Override
+    public ShardReplica replica() {
+        return replica;
+    }
+
+    @Override
+    public ShardStore log() {
+        return log;
+    }
+
+    @Override
+    public <T> void then(CompletableFuture<T> future, ObjLongConsumer<MoveHost.Result<T>> step) {
+        var unused = future.whenComplete((value, failure) ->
+                host.submit(nowMs -> run(atMs -> step.accept(new MoveHost.Result<>(value, failure), atMs), nowMs)));
+    }
+
+    @Override
+    public void appendPending(long nowMs) {
+        host.appendPending(nowMs);
+    }
+
+    @Override
+    public CompletableFuture<Void> committed() {
+        CompletableFuture<Errors> result = new CompletableFuture<>();
+        host.whenCommitted(log.nextLsn(), result::complete);
+        return result.thenAccept(Errors::maybeThrow);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read(int row, long fromOffset, long endOffset, int maxBytes) {
+        return paths.reader().read(row, fromOffset, endOffset, maxBytes);
+    }
+
+    @Override
+    public CompletableFuture<Void> append(PartitionCopy copy, long nowMs) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        paths.append().accept(new AppendTask(List.of(copy.asAppend()), true, () -> done.complete(null)), nowMs);
+        return done;
+    }
+
+    @Override
+    public boolean retire(int row, long logStartOffset, long nowMs) {
+        if (host.leaderEpoch() < 0) {
+            return false;
+        }
+        try {
+            replica.copies().retire(row, logStartOffset, nowMs);
+            host.onControlEntry();
+            return true;
+        } catch (LogFullException e) {
+            return false;
+        } catch (IOException e) {
+            host.goOffline(e);
+            return false;
+        }
+    }
+
+    @Override
+    public Optional<MoveRequest.Writer> writer(long producerId) {
+        return transactions
+                .membership(producerId)
+                .map(member -> new MoveRequest.Writer(member.transactionalId(), producerId, member.epoch()));
+    }
+
+    @Override
+    public CompletableFuture<Void> join(MoveRequest.Writer writer) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        TransactionalWriter announced = new TransactionalWriter(
+                writer.transactionalId(), writer.producerId(), writer.producerEpoch(), true, true);
+        transactions.add(
+                new AppendTask(List.of(), false, Long.MAX_VALUE, Optional.of(announced), () -> done.complete(null)));
+        return done;
+    }
+
+    @Override
+    public void onReleased() {
+        released = true;
+    }
+}
