@@ -10,6 +10,7 @@ import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
+import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusRequest;
@@ -50,6 +51,7 @@ public final class BrokerSession implements AutoCloseable {
     private final ImageHolder images = new ImageHolder();
     private final SessionCommands commands;
     private final MetadataPuller puller;
+    private final PeerSnapshots peers;
     private final HeartbeatLoop heartbeats;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile long brokerEpoch = -1;
@@ -70,6 +72,7 @@ public final class BrokerSession implements AutoCloseable {
         this.commands = new SessionCommands(config, thread, controllers, images);
         this.puller = new MetadataPuller(
                 brokerId, (int) config.requestTimeout().dividedBy(2).toMillis());
+        this.peers = new PeerSnapshots(brokerId, config.peers(), thread, images);
         this.polled = controllers.leader();
         this.staleFeed = new StaleFeed(config.heartbeatInterval().multipliedBy(2));
         this.heartbeats = new HeartbeatLoop(
@@ -116,6 +119,7 @@ public final class BrokerSession implements AutoCloseable {
         session.images.addListener((before, after) -> controllers.onControllersChanged(after.controllers()));
         session.thread.execute(session::register);
         session.thread.execute(session::poll);
+        session.thread.execute(session.peers::expire);
         return session;
     }
 
@@ -182,6 +186,14 @@ public final class BrokerSession implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         thread.executeOrFail(done, () -> images.await(image -> image.version() >= version, done));
         return done;
+    }
+
+    /** Returns a part of this broker's snapshot for another broker. The future does not fail. */
+    public CompletableFuture<FetchMetadataResponse> serveSnapshot(FetchMetadataRequest request) {
+        CompletableFuture<FetchMetadataResponse> response = new CompletableFuture<>();
+        thread.executeOrFail(response, () -> peers.serve(request, response));
+        return response.exceptionally(failure -> FetchMetadataResponse.failed(
+                Errors.SNAPSHOT_NOT_FOUND, String.valueOf(failure.getMessage()), Leader.UNKNOWN));
     }
 
     /** Returns the epoch of the current registration, or -1. */
@@ -339,10 +351,16 @@ public final class BrokerSession implements AutoCloseable {
             register();
         }
         if (from != polled
+                && !isLoadingSnapshot()
                 && staleFeed.isStale(response.version(), images.image().version(), System.nanoTime())) {
             LOG.info("metadata is not advancing, switching controller from={}", polled.target());
             pollFrom(from);
         }
+    }
+
+    /** The image does not advance during a transfer, and a switch of controllers would restart it. */
+    private boolean isLoadingSnapshot() {
+        return puller.isInSnapshot() || peers.isDownloading();
     }
 
     private void pollFrom(ControllerChannel controller) {
@@ -365,7 +383,7 @@ public final class BrokerSession implements AutoCloseable {
     private void pollAnother(long version) {
         catchingUp.set(false);
         ControllerChannel other = controllers.after(polled);
-        if (images.image().version() < version && !fetchFailing && other != polled) {
+        if (images.image().version() < version && !fetchFailing && !isLoadingSnapshot() && other != polled) {
             LOG.info("metadata is behind a peer's, switching controller from={}", polled.target());
             pollFrom(other);
         }
@@ -378,13 +396,20 @@ public final class BrokerSession implements AutoCloseable {
         }
         ControllerChannel from = polled;
         long round = ++pollRound;
-        thread.request(from, puller.nextRequest(images.image()), FetchMetadataResponse.class, (response, failure) -> {
+        FetchMetadataRequest request = peers.offer(puller.nextRequest(images.image()));
+        thread.request(from, request, FetchMetadataResponse.class, (response, failure) -> {
             if (round != pollRound) {
                 return;
             }
             if (failure != null || response.error() != Errors.NONE) {
                 if (!fetchFailing) {
-                    LOG.info("cannot fetch metadata from={} cause={}", from.target(), String.valueOf(failure));
+                    LOG.info(
+                            "cannot fetch metadata from={} cause={}",
+                            from.target(),
+                            failure == null ? response.message() : failure.toString());
+                }
+                if (failure == null && response.error() == Errors.THROTTLING_QUOTA_EXCEEDED) {
+                    peers.onBusy();
                 }
                 fetchFailing = true;
                 puller.reset();
@@ -405,6 +430,13 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     private void onMetadata(FetchMetadataResponse response) {
+        if (response.referral().isPresent()) {
+            peers.download(response.referral().get(), this::poll);
+            return;
+        }
+        if (response.snapshotVersion() < 0) {
+            peers.onCurrent();
+        }
         try {
             images.advance(puller.onResponse(response, images.image()));
             poll();
@@ -427,6 +459,7 @@ public final class BrokerSession implements AutoCloseable {
             images.failWaiters(ended);
             ready.completeExceptionally(ended);
             controllers.close();
+            peers.close();
         });
     }
 }

@@ -82,9 +82,9 @@ public final class MetadataFeed {
         }
     }
 
-    /** Returns whether a broker at this version, which an image of this feed had, can catch up without a snapshot. */
-    boolean reaches(long version) {
-        return version >= (kept.isEmpty() ? image.version() : kept.getFirst().before);
+    /** Returns the oldest version from which a broker can catch up without a snapshot. */
+    long oldestVersion() {
+        return kept.isEmpty() ? image.version() : kept.getFirst().before;
     }
 
     /**

@@ -1,20 +1,34 @@
 package io.braid.quorum;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.Endpoint;
 import io.braid.image.MetadataRecord;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
+import io.braid.quorum.message.SnapshotReferral;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Serves the brokers' long polls for metadata updates. Owned by the controller thread. */
 @SuppressWarnings("FutureReturnValueIgnored") // each chain completes the poll's future
 final class MetadataPolls {
     private static final int MAX_WAIT_MS = 60_000;
+
+    /** The delay before a broker learns that all sources of snapshots are busy. */
+    static final long BUSY_MS = 250;
+
+    /** A smaller snapshot is not worth a referral. */
+    private static final long MIN_REFERRED_BYTES = 1 << 20;
+
+    private static final int SHARD_BYTES = 20;
+
+    /** A snapshot repeats the configs that topics share on the heap, so it can exceed its estimate by far. */
+    private static final int MAX_SIZE_RATIO = 16;
 
     private record Poll(
             FetchMetadataRequest request,
@@ -25,6 +39,7 @@ final class MetadataPolls {
     private final LeaderHints hints;
     private final MetadataFeed feed = new MetadataFeed();
     private final SnapshotServer snapshots;
+    private final SnapshotSources sources = new SnapshotSources();
     private final List<Poll> polls = new ArrayList<>();
 
     MetadataPolls(LeaderHints hints, Executor background) {
@@ -43,6 +58,12 @@ final class MetadataPolls {
                 local,
                 nowNs + TimeUnit.MILLISECONDS.toNanos(Math.min(request.maxWaitMs(), MAX_WAIT_MS)),
                 new CompletableFuture<>());
+        if (!local && request.afterVersion() > 0 && request.afterVersion() >= feed.oldestVersion()) {
+            feed.image()
+                    .broker(request.brokerId())
+                    .flatMap(broker -> broker.endpoint(request.peerListener()))
+                    .ifPresent(endpoint -> sources.onCurrent(request.brokerId(), endpoint, nowNs));
+        }
         if (request.snapshotVersion() >= 0 || hasUpdates(poll)) {
             respond(poll, nowNs);
         } else {
@@ -64,6 +85,7 @@ final class MetadataPolls {
     /** Completes the polls that have timed out. */
     void tick(long nowNs) {
         snapshots.expire(nowNs);
+        sources.expire(nowNs);
         polls.removeIf(poll -> {
             boolean over = nowNs - poll.deadlineNs() >= 0;
             if (over) {
@@ -107,7 +129,7 @@ final class MetadataPolls {
         if (batches.isPresent()) {
             poll.response().complete(FetchMetadataResponse.of(batches.get(), hints.leader()));
         } else {
-            snapshots.respond(request, feed, hints.leader(), nowNs).whenComplete((response, failure) -> {
+            snapshot(request, nowNs).whenComplete((response, failure) -> {
                 if (failure != null) {
                     poll.response().completeExceptionally(failure);
                 } else {
@@ -115,5 +137,26 @@ final class MetadataPolls {
                 }
             });
         }
+    }
+
+    private CompletableFuture<FetchMetadataResponse> snapshot(FetchMetadataRequest request, long nowNs) {
+        ClusterImage image = feed.image();
+        long bytes = image.footprint() + (long) SHARD_BYTES * image.shards().size();
+        if (request.acceptsReferral() && request.snapshotVersion() < 0 && bytes >= MIN_REFERRED_BYTES) {
+            Optional<SnapshotSources.Source> source = sources.assign(request.brokerId(), nowNs);
+            if (source.isEmpty()) {
+                FetchMetadataResponse busy = FetchMetadataResponse.failed(
+                        Errors.THROTTLING_QUOTA_EXCEEDED, "all sources of snapshots are busy", hints.leader());
+                return new CompletableFuture<FetchMetadataResponse>()
+                        .completeOnTimeout(busy, BUSY_MS, TimeUnit.MILLISECONDS);
+            }
+            Optional<Endpoint> peer = source.get().peer();
+            if (peer.isPresent()) {
+                SnapshotReferral referral = new SnapshotReferral(
+                        peer.get(), image.clusterId(), feed.oldestVersion(), MAX_SIZE_RATIO * bytes);
+                return CompletableFuture.completedFuture(FetchMetadataResponse.of(referral, hints.leader()));
+            }
+        }
+        return snapshots.respond(request, image, feed.oldestVersion(), hints.leader(), nowNs);
     }
 }

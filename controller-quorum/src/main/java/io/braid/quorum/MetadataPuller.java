@@ -26,7 +26,11 @@ public final class MetadataPuller {
     }
 
     public FetchMetadataRequest nextRequest(ClusterImage have) {
-        FetchMetadataRequest request = new FetchMetadataRequest(brokerId, have.version(), maxWaitMs, MAX_BYTES);
+        return nextRequest(have.version());
+    }
+
+    FetchMetadataRequest nextRequest(long afterVersion) {
+        FetchMetadataRequest request = new FetchMetadataRequest(brokerId, afterVersion, maxWaitMs, MAX_BYTES);
         return snapshotVersion < 0 ? request : request.continuing(snapshotVersion, chunksReceived);
     }
 
@@ -55,6 +59,11 @@ public final class MetadataPuller {
             }
         }
         return version == have.version() ? have : next.build(version);
+    }
+
+    /** Returns whether a snapshot is partly received. */
+    boolean isInSnapshot() {
+        return snapshotVersion >= 0;
     }
 
     /** Discards a partial snapshot after a controller switch, because another controller cannot continue it. */

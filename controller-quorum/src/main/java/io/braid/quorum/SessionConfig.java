@@ -14,6 +14,7 @@ import java.util.Objects;
  * @param requestTimeout the timeout of one request to a controller
  * @param retryBackoff the pause before a request is resent
  * @param commandTimeout the time after which a command without a response fails with REQUEST_TIMED_OUT
+ * @param peers the access to other brokers' snapshots
  */
 public record SessionConfig(
         Command.RegisterBroker registration,
@@ -21,7 +22,8 @@ public record SessionConfig(
         Duration heartbeatInterval,
         Duration requestTimeout,
         Duration retryBackoff,
-        Duration commandTimeout) {
+        Duration commandTimeout,
+        MetadataPeers peers) {
     public SessionConfig {
         Objects.requireNonNull(registration);
         Objects.requireNonNull(clusterId);
@@ -34,7 +36,7 @@ public record SessionConfig(
             Duration requestTimeout,
             Duration retryBackoff,
             Duration commandTimeout) {
-        this(registration, "", heartbeatInterval, requestTimeout, retryBackoff, commandTimeout);
+        this(registration, "", heartbeatInterval, requestTimeout, retryBackoff, commandTimeout, MetadataPeers.NONE);
     }
 
     public static SessionConfig of(Command.RegisterBroker registration) {

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Serves snapshots to brokers that are too far behind. Keeps one image while brokers fetch it, and encodes the
- * requested chunks off the controller thread. Owned by the controller thread.
+ * requested chunks in the background. Owned by the controller thread, or by the session thread on a broker.
  */
 final class SnapshotServer {
     private static final long KEEP_NS = 30_000_000_000L;
@@ -28,12 +28,11 @@ final class SnapshotServer {
 
     /** Returns the requested chunks. The future completes on a background thread. */
     CompletableFuture<FetchMetadataResponse> respond(
-            FetchMetadataRequest request, MetadataFeed feed, Leader leader, long nowNs) {
+            FetchMetadataRequest request, ClusterImage image, long minVersion, Leader leader, long nowNs) {
         // A broker joins a transfer in progress if it can catch up from there. Otherwise, brokers would keep restarting
         // each other's transfers while the metadata changes.
         boolean usable = request.snapshotVersion() == currentVersion
-                || (currentVersion > request.afterVersion() && feed.reaches(currentVersion));
-        ClusterImage image = feed.image();
+                || (currentVersion > request.afterVersion() && currentVersion >= minVersion);
         if ((currentVersion < 0 || !usable) && currentVersion < image.version()) {
             currentVersion = image.version();
             current = CompletableFuture.supplyAsync(() -> new SnapshotCodec.Chunks(image), background);

@@ -12,9 +12,12 @@ import io.braid.protocol.Api;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.quorum.message.FetchMetadataRequest;
+import io.braid.quorum.message.FetchMetadataResponse;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -167,6 +172,87 @@ class BrokerSessionTest {
         assertThat(second.image().apply(node.image().version(), List.of())).isEqualTo(node.image());
     }
 
+    /** Creates 2 MB of metadata, and restarts the controller's service so that it has no records. */
+    private void requireLargeSnapshot() throws Exception {
+        TestClusters.createWithOneBroker(node);
+        for (int i = 0; i < 2; i++) {
+            node.submit(TestClusters.topics(i * 10_000, 10_000, 40)).get();
+        }
+        server.close();
+        service.close();
+        startService(0);
+    }
+
+    @Test
+    void snapshotComesFromAPeerOrElseFromTheController() throws Exception {
+        requireLargeSnapshot();
+        BrokerSession[] peer = new BrokerSession[1];
+        AtomicInteger fromController = new AtomicInteger();
+        AtomicInteger intactResponses = new AtomicInteger(Integer.MAX_VALUE);
+        MetadataPeers peers = new MetadataPeers(
+                "PLAINTEXT",
+                endpoint -> new FunctionChannel(
+                        request -> intactResponses.getAndDecrement() > 0
+                                ? peer[0].serveSnapshot((FetchMetadataRequest) request)
+                                : CompletableFuture.failedFuture(new IOException("the peer has stopped")),
+                        () -> {}));
+        peer[0] = start(2, peers, List.of(observed(fromController, 0)));
+        peer[0].unfence().get(60, TimeUnit.SECONDS);
+        int parts = fromController.getAndSet(0);
+        assertThat(parts).isGreaterThan(2);
+
+        assertThat(start(3, peers, List.of(observed(fromController, 0))).image().topicCount())
+                .isEqualTo(20_000);
+        assertThat(fromController).hasValue(0);
+
+        intactResponses.set(2);
+        assertThat(start(4, peers, List.of(observed(fromController, 0))).image().topicCount())
+                .isEqualTo(20_000);
+        assertThat(intactResponses).hasValue(-1);
+        assertThat(fromController).hasValue(parts);
+    }
+
+    @Test
+    void slowSnapshotIsNotRestartedAtAnotherController() throws Exception {
+        requireLargeSnapshot();
+        AtomicInteger parts = new AtomicInteger();
+        BrokerSession session = start(2, MetadataPeers.NONE, List.of(observed(parts, 100), observed(parts, 100)));
+        assertThat(session.image().topicCount()).isEqualTo(20_000);
+    }
+
+    private record FunctionChannel(
+            Function<ApiMessage, CompletableFuture<? extends ApiMessage>> responses, Runnable onClose)
+            implements ControllerChannel {
+        @Override
+        public CompletableFuture<ApiMessage> send(ApiMessage request, Duration timeout) {
+            return responses.apply(request).thenApply(response -> response);
+        }
+
+        @Override
+        public String target() {
+            return "test";
+        }
+
+        @Override
+        public void close() {
+            onClose.run();
+        }
+    }
+
+    /** Returns a channel to the controller that counts and delays the parts of snapshots. */
+    private ControllerChannel observed(AtomicInteger parts, long delayMs) {
+        ControllerChannel socket =
+                new SocketControllerChannel("127.0.0.1", server.localAddress().getPort(), group);
+        return new FunctionChannel(
+                request -> socket.send(request, Duration.ofSeconds(30)).thenCompose(response -> {
+                    boolean part = response instanceof FetchMetadataResponse fetched && fetched.snapshotVersion() >= 0;
+                    parts.addAndGet(part ? 1 : 0);
+                    return new CompletableFuture<ApiMessage>()
+                            .completeOnTimeout(response, part ? delayMs : 0, TimeUnit.MILLISECONDS);
+                }),
+                socket::close);
+    }
+
     @Test
     void keepsImageDuringControllerOutageAndResumes() throws Exception {
         BrokerSession session = serving(1, false);
@@ -245,6 +331,23 @@ class BrokerSessionTest {
                         config.retryBackoff(),
                         config.commandTimeout()),
                 local);
+    }
+
+    private BrokerSession start(int brokerId, MetadataPeers peers, List<ControllerChannel> controllers)
+            throws Exception {
+        SessionConfig defaults = SessionConfig.of(TestClusters.registration(brokerId));
+        SessionConfig config = new SessionConfig(
+                defaults.registration(),
+                "",
+                Duration.ofMillis(100),
+                defaults.requestTimeout(),
+                defaults.retryBackoff(),
+                defaults.commandTimeout(),
+                peers);
+        BrokerSession session = BrokerSession.start(config, controllers, TestClusters::unexpected);
+        sessions.add(session);
+        session.ready().get(60, TimeUnit.SECONDS);
+        return session;
     }
 
     private BrokerSession start(SessionConfig config, boolean local) {

@@ -30,7 +30,11 @@ class SnapshotServerTest {
             for (int i = 0; i < images.length; i++) {
                 if (images[i].version() == 0) {
                     FetchMetadataResponse response = server.respond(
-                                    pullers.get(i).nextRequest(images[i]), feed, Leader.UNKNOWN, 0)
+                                    pullers.get(i).nextRequest(images[i]),
+                                    feed.image(),
+                                    feed.oldestVersion(),
+                                    Leader.UNKNOWN,
+                                    0)
                             .join();
                     images[i] = pullers.get(i).onResponse(response, images[i]);
                 }

@@ -17,6 +17,7 @@ import io.braid.broker.http.HttpService;
 import io.braid.broker.http.api.HttpApi;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.HighWatermarks;
 import io.braid.broker.replication.PeerConnections;
 import io.braid.broker.replication.ShardRecovery;
@@ -30,12 +31,14 @@ import io.braid.image.Endpoint;
 import io.braid.image.ShardImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.config.LogConfig;
+import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.ReservedPort;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
 import io.braid.quorum.QuorumNode;
 import io.braid.quorum.SessionConfig;
+import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.QuorumInfo;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -109,7 +112,7 @@ final class BrokerRole implements AutoCloseable {
     private final ClientListeners listeners;
     private Optional<HttpApi> http = Optional.empty();
     private CompletableFuture<Void> warmedUp = CompletableFuture.completedFuture(null);
-    private BrokerSession session;
+    private volatile BrokerSession session;
 
     /**
      * Opens the shards' logs and starts to recover them in the background.
@@ -172,6 +175,7 @@ final class BrokerRole implements AutoCloseable {
         PeerHandlers peerHandlers = new PeerHandlers();
         listeners.addTo(peerHandlers);
         shardRecovery.addTo(peerHandlers);
+        peerHandlers.register(this::serveSnapshot, ReplicationApis.FETCH_METADATA);
         emptyTopics.addTo(peerHandlers);
         MoveRole moves = new MoveRole(config, metadata, shards, peers, topicSettings, new PendingQueueState());
         moves.addTo(peerHandlers);
@@ -254,10 +258,20 @@ final class BrokerRole implements AutoCloseable {
                         Duration.ofMillis(config.quorum().heartbeatIntervalMs()),
                         Duration.ofMillis(config.quorum().requestTimeoutMs()),
                         defaults.retryBackoff(),
-                        defaults.commandTimeout()),
+                        defaults.commandTimeout(),
+                        security.metadataPeers(group)),
                 controllers,
                 connector,
                 fatal);
+    }
+
+    private void serveSnapshot(RequestContext context) {
+        if (session == null) {
+            context.close("the broker has no metadata yet");
+        } else {
+            var unused =
+                    session.serveSnapshot((FetchMetadataRequest) context.body()).thenAccept(context::reply);
+        }
     }
 
     /** Waits for registration and recovery, and then starts to serve clients. */

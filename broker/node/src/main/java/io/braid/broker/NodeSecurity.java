@@ -5,10 +5,14 @@ import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.SaslKeys;
+import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.broker.tls.ListenerTls;
 import io.braid.protocol.network.ListenerSecurity;
+import io.braid.quorum.MetadataPeers;
+import io.braid.quorum.SocketControllerChannel;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +36,16 @@ record NodeSecurity(
     /** Returns the settings for connections between brokers. */
     ClusterTls cluster() {
         return peers.brokers();
+    }
+
+    /** Returns the access to other brokers' metadata snapshots. */
+    MetadataPeers metadataPeers(EventLoopGroup group) {
+        return peers.allowsMetadataBetweenBrokers()
+                ? new MetadataPeers(
+                        ReplicationApis.LISTENER,
+                        at -> new SocketControllerChannel(
+                                at.host(), at.port(), group, cluster().options()))
+                : MetadataPeers.NONE;
     }
 
     /**

@@ -62,7 +62,8 @@ final class ReplicationRole implements AutoCloseable {
     private final ProtocolServer server;
 
     /**
-     * Binds the inter-broker listener. Requests wait until {@link #open} is called.
+     * Binds the inter-broker listener. Requests wait until {@link #open} is called, except those for the
+     * metadata, which do not depend on the recovery of the logs.
      *
      * @param others handles the inter-broker APIs that are not part of replication
      */
@@ -118,7 +119,7 @@ final class ReplicationRole implements AutoCloseable {
                                 new InFlightBytes(memory.replicationBytes())),
                 ReplicationApis.CATALOG,
                 group,
-                gate,
+                context -> (context.apiKey() == ReplicationApis.FETCH_METADATA ? others : gate).handle(context),
                 network);
     }
 

@@ -4,7 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** A long poll for the metadata changes after a version. Any controller can serve it. */
+/** A long poll for the metadata changes after a version. Any controller can serve it, and brokers serve snapshots. */
 public final class FetchMetadataRequest extends VendorMessage {
     private int brokerId;
     private long afterVersion;
@@ -12,6 +12,8 @@ public final class FetchMetadataRequest extends VendorMessage {
     private int maxBytes;
     private long snapshotVersion = -1;
     private int snapshotChunk;
+    private String peerListener = "";
+    private boolean acceptsReferral;
 
     public FetchMetadataRequest() {
         super(VendorApis.FETCH_METADATA);
@@ -32,6 +34,27 @@ public final class FetchMetadataRequest extends VendorMessage {
         next.snapshotVersion = version;
         next.snapshotChunk = chunk;
         return next;
+    }
+
+    /** Offers the sender as a source of snapshots at one of its registered endpoints, unless the name is empty. */
+    public FetchMetadataRequest withPeers(String listener, boolean referral) {
+        FetchMetadataRequest next = continuing(snapshotVersion, snapshotChunk);
+        next.peerListener = listener;
+        next.acceptsReferral = referral && !listener.isEmpty();
+        return next;
+    }
+
+    public int brokerId() {
+        return brokerId;
+    }
+
+    public String peerListener() {
+        return peerListener;
+    }
+
+    /** Returns whether a controller may respond with a {@link SnapshotReferral}, or make the sender wait for one. */
+    public boolean acceptsReferral() {
+        return acceptsReferral;
     }
 
     public long afterVersion() {
@@ -74,5 +97,19 @@ public final class FetchMetadataRequest extends VendorMessage {
         maxBytes = in.readVarint();
         snapshotVersion = in.readSigned();
         snapshotChunk = in.readVarint();
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        if (!peerListener.isEmpty()) {
+            out.writeString(peerListener);
+            out.writeBoolean(acceptsReferral);
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        peerListener = in.readString();
+        acceptsReferral = in.readBoolean();
     }
 }

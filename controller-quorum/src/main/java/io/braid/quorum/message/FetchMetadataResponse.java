@@ -1,10 +1,12 @@
 package io.braid.quorum.message;
 
 import io.braid.image.ClusterImage;
+import io.braid.log.archive.Leader;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -18,6 +20,8 @@ public final class FetchMetadataResponse extends VendorResponse {
     private boolean lastChunk;
     private List<byte[]> chunks = List.of();
     private List<byte[]> batches = List.of();
+    private Optional<SnapshotReferral> referral = Optional.empty();
+    private long checksum = -1;
     private final Optional<ClusterImage> image;
 
     public FetchMetadataResponse() {
@@ -64,6 +68,32 @@ public final class FetchMetadataResponse extends VendorResponse {
         return response;
     }
 
+    public static FetchMetadataResponse of(SnapshotReferral referral, Leader leader) {
+        FetchMetadataResponse response = of(List.of(), leader);
+        response.referral = Optional.of(referral);
+        return response;
+    }
+
+    public Optional<SnapshotReferral> referral() {
+        return referral;
+    }
+
+    /** Adds the CRC32C of the chunks, and returns this response. */
+    public FetchMetadataResponse withChecksum() {
+        checksum = crc();
+        return this;
+    }
+
+    public boolean hasValidChecksum() {
+        return checksum == crc();
+    }
+
+    private long crc() {
+        CRC32C crc = new CRC32C();
+        chunks.forEach(crc::update);
+        return crc.getValue();
+    }
+
     /** Returns the version of the snapshot, or -1 if the response has no chunks. */
     public long snapshotVersion() {
         return snapshotVersion;
@@ -106,5 +136,20 @@ public final class FetchMetadataResponse extends VendorResponse {
         lastChunk = in.readBoolean();
         chunks = in.readList(ByteReader::readBytes);
         batches = in.readList(ByteReader::readBytes);
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        if (checksum >= 0 || referral.isPresent()) {
+            out.writeSigned(checksum);
+            out.writeBoolean(referral.isPresent());
+            referral.ifPresent(present -> present.write(out));
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        checksum = in.readSigned();
+        referral = in.readBoolean() ? Optional.of(SnapshotReferral.read(in)) : Optional.empty();
     }
 }

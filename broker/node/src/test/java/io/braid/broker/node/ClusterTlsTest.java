@@ -3,6 +3,7 @@ package io.braid.broker.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.NodeInternals;
 import io.braid.broker.config.NodeConfig.TlsPaths;
 import io.braid.broker.peer.HighWatermarksRequest;
 import io.braid.broker.peer.HighWatermarksResponse;
@@ -30,6 +31,9 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -141,6 +145,41 @@ class ClusterTlsTest {
                 assertThat(quorum.status().info().leaderId()).isEqualTo(1);
             }
         }
+    }
+
+    @Test
+    void newBrokerFetchesTheMetadataFromAnotherBroker() throws Exception {
+        List<String> common = new ArrayList<>(List.of(settings(TestCertificates.create(data, "nodes"))));
+        String address = "127.0.0.1:" + ThreeNodes.freePort();
+        int raft = ThreeNodes.freePort();
+        common.addAll(List.of("controller.quorum.voters", "1@" + address + ":" + raft, "shards.per.pool", "1"));
+        try (TestNode controller =
+                        start(1, common, "controller.listener", address, "raft.listener", "127.0.0.1:" + raft);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", controller.bootstrap()))) {
+            int topics = 55_000; // more records than a controller retains
+            for (int from = 0; from < topics; from += 5000) {
+                admin.createTopics(IntStream.range(from, from + 5000)
+                                .mapToObj(i -> new NewTopic("t" + i, 1, (short) 1))
+                                .toList())
+                        .all()
+                        .get();
+            }
+            try (TestNode peer = start(2, common, "process.roles", "broker")) {
+                TestHttpClient metrics = new TestHttpClient(peer.adminAddress());
+                assertThat(metrics.get("/metrics").text()).doesNotContain("FetchMetadata");
+                try (TestNode joined = start(3, common, "process.roles", "broker")) {
+                    assertThat(NodeInternals.image(joined.node()).topicCount()).isEqualTo(topics);
+                    assertThat(metrics.get("/metrics").text()).contains("FetchMetadata");
+                }
+            }
+        }
+    }
+
+    private TestNode start(int id, List<String> common, String... own) throws Exception {
+        List<String> settings = new ArrayList<>(common);
+        settings.addAll(List.of(own));
+        settings.addAll(List.of("node.id", "" + id));
+        return TestNode.start(data.resolve("node-" + id), settings.toArray(String[]::new));
     }
 
     private static void write(Identity identity, TlsPaths files) throws IOException {

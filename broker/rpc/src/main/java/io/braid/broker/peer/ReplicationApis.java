@@ -1,6 +1,9 @@
 package io.braid.broker.peer;
 
 import io.braid.protocol.ApiCatalog;
+import io.braid.quorum.message.FetchMetadataRequest;
+import io.braid.quorum.message.FetchMetadataResponse;
+import io.braid.quorum.message.VendorApis;
 
 /** The inter-broker APIs. */
 public final class ReplicationApis {
@@ -10,6 +13,7 @@ public final class ReplicationApis {
      */
     public static final String LISTENER = "inter.broker";
 
+    public static final short FETCH_METADATA = VendorApis.FETCH_METADATA;
     public static final short REPLICA_FETCH = 10_020;
     public static final short REPLICA_SNAPSHOT = 10_021;
     public static final short REPLICA_SNAPSHOT_CHUNK = 10_022;
@@ -102,6 +106,7 @@ public final class ReplicationApis {
                 .vendorInAnyOrder(BACKUP_STEP, v0, v0, BackupStepRequest::new, BackupStepResponse::new, "BackupStep")
                 .vendorInAnyOrder(REPLICA_LOG, v0, v0, ReplicaLogRequest::new, ReplicaLogResponse::new, "ReplicaLog")
                 .vendorInAnyOrder(MOVE, v0, v0, MoveRequest::new, MoveResponse::new, "MovePartition")
+                .vendor(FETCH_METADATA, v0, v0, FetchMetadataRequest::new, FetchMetadataResponse::new, "FetchMetadata")
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
                 .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")

@@ -41,7 +41,12 @@ public final class ClusterTls {
      * @param controllers for {@code controller.listener}
      * @param raft for {@code raft.listener}; empty for plaintext
      */
-    public record Ports(ClusterTls brokers, ClusterTls controllers, Optional<RaftTls> raft) {}
+    public record Ports(ClusterTls brokers, ClusterTls controllers, Optional<RaftTls> raft) {
+        /** Returns whether brokers may exchange the metadata, which includes credentials, without weakening its protection. */
+        public boolean allowsMetadataBetweenBrokers() {
+            return brokers.tls.isPresent() || controllers.tls.isEmpty();
+        }
+    }
 
     /**
      * Loads the files of {@code cluster.tls.*} and {@code raft.tls.*}, or the stores of Kafka's listeners.
