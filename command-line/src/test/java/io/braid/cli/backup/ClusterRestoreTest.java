@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.archive.point.Parallel;
 import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -56,6 +58,20 @@ class ClusterRestoreTest {
 
     @Test
     void transactionsAndTheirOffsetsAreAtomic() throws Exception {
+        backUpTransactions(source -> {});
+    }
+
+    @Test
+    @Tag("manual")
+    void pointsAreConsistentWhilePartitionsMove() throws Exception {
+        backUpTransactions(source -> {
+            TestMoves moves = new TestMoves(source);
+            moves.move("t", 0);
+            moves.start("t", 1);
+        });
+    }
+
+    private void backUpTransactions(Consumer<TestNode> beforePoint) throws Exception {
         Map<String, Integer> committedBefore = new LinkedHashMap<>();
         NavigableMap<Long, String> original;
         try (var source = TestCluster.inThisJvm(dir.resolve("source"), 2, BackupSupport.settings(store))) {
@@ -67,6 +83,7 @@ class ClusterRestoreTest {
                 for (int i = 0; i < Integer.getInteger("braid.backup.points", 2); i++) {
                     int count = committed.get() + 10;
                     WAIT.until(() -> committed.get() >= count);
+                    beforePoint.accept(source.node(1));
                     committedBefore.put(BackupSupport.create(source.node(1 + i % 2)), count);
                 }
             } finally {

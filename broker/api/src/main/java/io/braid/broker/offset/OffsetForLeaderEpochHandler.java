@@ -62,7 +62,9 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
     private static OffsetForLeaderEpochResponseData.EpochEndOffset partition(
             PartitionLookup.RequestedPartition<Integer> a) {
         EpochEnd end = UNKNOWN;
-        if (a.error == Errors.NONE) {
+        if (a.error == Errors.NONE && !a.snapshot.leads()) {
+            a.error = Errors.NOT_LEADER_OR_FOLLOWER; // The partition's new home may have a later epoch.
+        } else if (a.error == Errors.NONE) {
             try {
                 end = a.request < 0 ? UNKNOWN : a.snapshot.endOfEpoch(a.request).orElse(UNKNOWN);
             } catch (IOException | RuntimeException e) {

@@ -1,21 +1,23 @@
 package io.braid.broker.metadata;
 
-import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.admin.Fixture;
 import io.braid.image.ClusterImage;
-import java.util.List;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.PoolImage;
-import java.util.Random;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
-import org.junit.jupiter.api.Test;
 import io.braid.image.TopicImage;
-import java.util.TreeMap;
 import io.braid.protocol.watch.MetadataWatchResponse.Rule;
-import io.braid.broker.admin.Fixture;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 class WatchRulesTest {
     private static final int PARTITIONS = 60;
     private ClusterImage image;
@@ -35,11 +37,13 @@ class WatchRulesTest {
     void rulesLocateEveryPartitionAfterRandomMoves() {
         Random random = new Random(1);
         for (int moves = 1; moves <= 200; moves++) {
-            relocate(begun(random.nextInt(PARTITIONS), random.nextInt(pool.shardCount())).switched(0, 0));
+            relocate(begun(random.nextInt(PARTITIONS), random.nextInt(pool.shardCount()))
+                    .switched(0, 0));
             List<Rule> rules = WatchRules.of(image, topic());
             assertThat(rules).hasSizeLessThanOrEqualTo(2 + 2 * moves);
             TreeMap<Integer, Placement> ranges = new TreeMap<>();
-            rules.forEach(r -> ranges.put(r.from(), new Placement(r.from(), r.pool(), r.first(), r.stride(), r.modulus())));
+            rules.forEach(
+                    r -> ranges.put(r.from(), new Placement(r.from(), r.pool(), r.first(), r.stride(), r.modulus())));
             assertThat(rules).extracting(Rule::from).containsExactlyElementsOf(ranges.keySet());
             for (int p = 0; p < PARTITIONS; p++) {
                 assertThat(ranges.floorEntry(p).getValue().shardOf(p)).isEqualTo(topic().shardOf(p));
@@ -52,17 +56,23 @@ class WatchRulesTest {
         Relocation begun = begun(PARTITIONS / 2, 1);
         assertThat(relocate(begun).topics()).isEmpty();
         assertThat(relocate(begun.switched(0, 0)).topics()).containsExactly("t");
-        assertThat(relocate(begun.switched(0, 0).without(begun.home())).topics()).isEmpty();
+        assertThat(relocate(begun.switched(0, 0).without(begun.home())).topics())
+                .isEmpty();
     }
 
-    private TopicImage topic() { return image.topic("t").orElseThrow(); }
+    private TopicImage topic() {
+        return image.topic("t").orElseThrow();
+    }
 
     private Relocation begun(int partition, int shardIndex) {
-        return topic().relocation(partition).movingTo(ShardImage.id(pool.id(), shardIndex), false).begun(topic().relocations().nextStoredAs(), 0);
+        return topic().relocation(partition)
+                .movingTo(ShardImage.id(pool.id(), shardIndex), false)
+                .begun(topic().relocations().nextStoredAs(), 0);
     }
 
     private WatchHistory.Difference relocate(Relocation next) {
-        return apply(new MetadataRecord.RelocationsChanged(topic().id(), List.of(next), topic().relocations().nextStoredAs() + 1));
+        return apply(new MetadataRecord.RelocationsChanged(
+                topic().id(), List.of(next), topic().relocations().nextStoredAs() + 1));
     }
 
     private WatchHistory.Difference apply(MetadataRecord record) {

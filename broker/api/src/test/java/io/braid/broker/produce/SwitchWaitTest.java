@@ -1,18 +1,20 @@
 package io.braid.broker.produce;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.admin.Fixture;
 import io.braid.image.ClusterImage;
-import java.util.concurrent.CompletableFuture;
+import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import io.braid.protocol.Principal;
 import org.junit.jupiter.api.Test;
-import io.braid.broker.admin.Fixture;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.netty.util.concurrent.ImmediateEventExecutor;
+
 class SwitchWaitTest {
     @Test
     void requestsKeepTheirOrderAcrossSeveralWaits() {
@@ -24,7 +26,12 @@ class SwitchWaitTest {
                 return images.get(images.size() - 1);
             }
         };
-        var connection = new ConnectionState(1, Fixture.LISTENER, new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS, ImmediateEventExecutor.INSTANCE);
+        var connection = new ConnectionState(
+                1,
+                Fixture.LISTENER,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                Principal.ANONYMOUS,
+                ImmediateEventExecutor.INSTANCE);
         List<Integer> handled = new ArrayList<>();
         SwitchWait.start(connection, metadata, image -> false, () -> handled.add(1));
         SwitchWait wait = connection.get(SwitchWait.class).orElseThrow();

@@ -62,6 +62,15 @@ public record PartitionSnapshot(
     }
 
     /**
+     * Returns the snapshot of a copy that is being handed over. The new home may already have later records, so offsets
+     * and epochs beyond this copy's end must not make a consumer reset its position.
+     */
+    PartitionSnapshot asFollower() {
+        return new PartitionSnapshot(
+                error, leaderEpoch, logStartOffset, highWatermark, lastStableOffset, aborted, false, false, view);
+    }
+
+    /**
      * Returns the offset at which a reader must stop.
      *
      * @param committed whether the reader uses read_committed isolation

@@ -166,7 +166,8 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
         if (interest != null) {
             notifier.add(topicId, partition, interest);
         }
-        lookUp(topicId, partition, false, cold, receiver);
+        boolean leaving = replica.leads() && !replica.isWritable(topicId, partition);
+        lookUp(topicId, partition, false, cold, leaving ? now -> receiver.accept(now.asFollower()) : receiver);
     }
 
     @Override

@@ -1,8 +1,5 @@
 package io.braid.broker.shard;
 
-import io.braid.image.MetadataRecord;
-import io.braid.log.index.PartitionKey;
-import io.braid.image.Relocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -11,7 +8,10 @@ import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.Relocation;
 import io.braid.image.TopicLimits;
+import io.braid.log.index.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,17 +79,23 @@ class LeaderBytesTest {
     }
 
     @Test
-void leftoverOfAMoveIsNotCounted() throws Exception {
-write(0);
-long staying = write(1);
-Relocation moved = Relocation.at(0, brokers.shard).movingTo(brokers.shard, false).begun(PartitionKey.FIRST_MOVED, 0).switched(0, 2);
-ClusterImage before = brokers.controller.image();
-ClusterImage after = before.apply(before.version() + 1, List.of(new MetadataRecord.RelocationsChanged(TestBatches.TOPIC, List.of(moved), PartitionKey.FIRST_MOVED + 1)));
-led = new LeaderBytes(brokers.leaderId(), () -> after, brokers.leader, Runnable::run);
-assertThat(sum()).isEqualTo(staying);
-}
+    void leftoverOfAMoveIsNotCounted() throws Exception {
+        write(0);
+        long staying = write(1);
+        Relocation moved = Relocation.at(0, brokers.shard)
+                .movingTo(brokers.shard, false)
+                .begun(PartitionKey.FIRST_MOVED, 0)
+                .switched(0, 2);
+        ClusterImage before = brokers.controller.image();
+        ClusterImage after = before.apply(
+                before.version() + 1,
+                List.of(new MetadataRecord.RelocationsChanged(
+                        TestBatches.TOPIC, List.of(moved), PartitionKey.FIRST_MOVED + 1)));
+        led = new LeaderBytes(brokers.leaderId(), () -> after, brokers.leader, Runnable::run);
+        assertThat(sum()).isEqualTo(staying);
+    }
 
-private long write(int partition) throws Exception {
+    private long write(int partition) throws Exception {
         PartitionAppend append = TestBatches.plain(partition, 2 + partition, 1);
         long bytes = append.batch().remaining();
         brokers.replicateUntil(brokers.append(append));
