@@ -62,7 +62,7 @@ final class QueueReads {
     /** Runs a read. It fails with NOT_LEADER_OR_FOLLOWER for any cause that a retry or a metadata update resolves. */
     <T> CompletableFuture<T> read(Request request, Read<T> read) {
         TopicImage topic = image.get().topic(request.id().topicId()).orElse(null);
-        if (topic == null) {
+        if (topic == null || request.id().partition() < 0) {
             return CompletableFuture.failedFuture(Errors.NOT_LEADER_OR_FOLLOWER.exception());
         }
         Attempt<T> attempt = new Attempt<>(request, topic, read);
@@ -97,7 +97,7 @@ final class QueueReads {
                 onSnapshot(snapshots.sharedLog(topic.id(), -1, request.fromOffset(), reader::at, request.watch()));
             } else {
                 snapshots.take(
-                        topic.id(), request.id().partition(), -1, false, request.watch(), cold, this::onSnapshot);
+                        topic.id(), topic.storedAs(request.id().partition()), -1, false, request.watch(), cold, this::onSnapshot);
             }
         }
 

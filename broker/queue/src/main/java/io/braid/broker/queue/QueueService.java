@@ -1,5 +1,11 @@
 package io.braid.broker.queue;
 
+import io.braid.broker.queue.store.CarriedQueues;
+import io.braid.broker.move.CarriedState;
+import io.braid.image.Location;
+import java.util.Optional;
+import io.braid.broker.queue.core.QueueMoves;
+import io.braid.broker.queue.core.Suspensions;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorLog;
@@ -50,7 +56,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Runs a {@link QueueCore} in each shard that this broker leads. Only one thread at a time may apply images; all other methods are thread-safe. */
-public final class QueueService implements QueueDelivery, LedQueues, AutoCloseable {
+public final class QueueService implements QueueDelivery, LedQueues, CarriedState, AutoCloseable {
     private static final long RETRY_MS = 20;
 
     private static final long FOLLOW_METADATA_MS = 1000;
@@ -84,7 +90,8 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
     private final Node node;
     private final QueueReads reads;
     private final CoordinatorPartitions<QueueCore, QueueRecord, QueueRequest<?>> partitions;
-    private final AtomicLong heapBytes = new AtomicLong();
+    private final Suspensions suspensions = new Suspensions();
+private final AtomicLong heapBytes = new AtomicLong();
     private final AtomicBoolean metadataChanged = new AtomicBoolean();
     /** Null until the topic exists. */
     private volatile TopicImage stateTopic;
@@ -101,7 +108,7 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
             TopicImage topic, int partition) {
         int shardId = topic.shardOf(partition);
         TaskLimit sends = new TaskLimit(MAX_SENDS_PER_SHARD);
-        QueueCore.Environment environment = new QueueCore.Environment(
+        QueueCore.Environment environment = new QueueCore.Environment(shardId, suspensions,
                 node.settings(),
                 (id, onNewRecords) -> new ShardQueueIo(
                         node, reads, sends, shardId, id, new LogWatch(onNewRecords, node.timer(), topic.id())),
@@ -143,16 +150,23 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
                 group -> node.settings().apply(node.image().get(), group).readCommitted(),
                 demand.maxBytes(),
                 (id, corrections) -> post(shardId, core -> core.correct(id, demand.member(), corrections)));
-        return call(shardId, core -> core.acquire(demand, waiters))
+        return call(shardId, core -> awaitSwitches(waiters, core.acquire(demand, waiters)))
                 .exceptionally(thrown -> waiters.stream()
                         .map(waiter -> unavailable(waiter, Errors.forException(thrown)))
                         .toList())
                 .thenCompose(acquisitions -> read.read(waiters, acquisitions));
     }
 
-    /** A fetch waits while a shard's queues load, which is quicker than a client's metadata refresh. */
+    private List<Acquisition> awaitSwitches(List<? extends QueueWaiter> waiters, List<Acquisition> results) {
+for (int i = 0; i < results.size(); i++) {
+if (results.get(i).error() == QueueMoves.SWITCHING) { results.set(i, unavailable(waiters.get(i), QueueMoves.SWITCHING)); }
+}
+return results;
+}
+
+/** A fetch waits while queues load or move, which is quicker than a client's metadata refresh. */
     private Acquisition unavailable(QueueWaiter waiter, Errors error) {
-        if (error != Errors.COORDINATOR_LOAD_IN_PROGRESS) {
+        if (error != Errors.COORDINATOR_LOAD_IN_PROGRESS && error != QueueMoves.SWITCHING) {
             return Acquisition.failed(Errors.NOT_LEADER_OR_FOLLOWER, "");
         }
         node.timer().after(RETRY_MS, waiter::wake);
@@ -213,7 +227,8 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
                     if (errors.containsValue(Errors.POLICY_VIOLATION)) {
                         throw Errors.POLICY_VIOLATION.exception(MemoryAccount.EXHAUSTED);
                     }
-                    if (errors.containsValue(Errors.UNKNOWN_TOPIC_ID)) {
+                    if (errors.containsValue(QueueMoves.SWITCHING)) { throw QueueMoves.SWITCHING.exception(); }
+if (errors.containsValue(Errors.UNKNOWN_TOPIC_ID)) {
                         throw Errors.NOT_LEADER_OR_FOLLOWER
                                 .exception(); // this broker's metadata may be behind the caller's
                     }
@@ -222,13 +237,46 @@ public final class QueueService implements QueueDelivery, LedQueues, AutoCloseab
 
     @Override
     public CompletableFuture<Set<Uuid>> delete(int shardId, String group, Set<Uuid> topics) {
-        return administer(shardId, core -> core.delete(group, topics));
+        return change(shardId, group, topics, core -> core.delete(group, topics));
     }
 
     @Override
     public CompletableFuture<Long> redrive(int shardId, String group, Set<Uuid> topics) {
-        return administer(shardId, core -> core.redrive(group, topics));
-    }
+        return change(shardId, group, topics, core -> core.redrive(group, topics)); }
+
+private <T> CompletableFuture<T> change(int shardId, String group, Set<Uuid> topics, Function<QueueCore, T> operation) {
+return administer(shardId, core -> core.moves().isSwitching(group, topics) ? Optional.<T>empty() : Optional.of(operation.apply(core)))
+.thenApply(result -> result.orElseThrow(QueueMoves.SWITCHING::exception));
+}
+
+// ---- partition moves
+
+@Override
+public CompletableFuture<byte[]> suspend(Uuid topicId, Location source) {
+suspensions.add(topicId, source.storedAs());
+return hasStatePartition(source.shardId())
+? call(source.shardId(), core -> CarriedQueues.encode(core.moves().export(topicId, source.storedAs())))
+: CompletableFuture.completedFuture(new byte[0]);
+}
+
+@Override
+public void resume(Uuid topicId, Location source) {
+suspensions.remove(topicId, source.storedAs());
+metadataChanged.set(true);
+}
+
+@Override
+public CompletableFuture<Void> replace(Uuid topicId, Location copy, byte[] state) {
+if (state.length == 0 && !hasStatePartition(copy.shardId())) { return CompletableFuture.completedFuture(null); }
+return CompletableFuture.completedFuture(state)
+.thenApply(bytes -> CarriedQueues.decode(bytes, topicId, copy.storedAs()))
+.thenCompose(queues -> call(copy.shardId(), core -> core.moves().replace(topicId, copy.storedAs(), queues)))
+.thenAccept(error -> { if (error.isFailure()) { throw error.exception(); } });
+}
+
+private boolean hasStatePartition(int shardId) {
+return node.image().get().topic(QueueStateTopic.NAME).filter(topic -> QueueStateTopic.partitionOf(topic, shardId) >= 0).isPresent();
+}
 
     @Override
     public void close() {

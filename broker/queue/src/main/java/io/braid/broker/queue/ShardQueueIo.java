@@ -27,7 +27,7 @@ final class ShardQueueIo implements QueueIo {
     private final QueueReads reads;
     private final TaskLimit sends;
     private final int shardId;
-    private final QueueId id;
+    private final QueueId id; private final int storedAs;
     private final LogWatch watch;
 
     /** @param sends limits the batches of dead letters in memory */
@@ -37,7 +37,7 @@ final class ShardQueueIo implements QueueIo {
         this.sends = sends;
         this.shardId = shardId;
         this.id = id;
-        this.watch = watch;
+        this.watch = watch; storedAs = topic(id.topicId()).map(topic -> topic.storedAs(id.partition())).orElse(id.partition());
     }
 
     @Override
@@ -118,6 +118,6 @@ final class ShardQueueIo implements QueueIo {
     @Override
     public void close() {
         node.shards()
-                .read(shardId, (snapshots, removal) -> removal.remove(id.topicId(), id.partition(), watch), () -> {});
+                .read(shardId, (snapshots, removal) -> removal.remove(id.topicId(), storedAs, watch), () -> {});
     }
 }

@@ -51,7 +51,7 @@ public final class PartitionLeaderHints {
     }
 
     /** Returns the hint, or empty if the shard has no leader or the leader lacks the listener. */
-    public static Optional<Hint> of(ClusterImage image, int shardId, String listener) {
+    private static Optional<Hint> of(ClusterImage image, int shardId, String listener) {
         Optional<ShardImage> shard = image.shard(shardId);
         if (shard.isEmpty()) {
             return Optional.empty();

@@ -1,5 +1,8 @@
 package io.braid.broker.queue.admin;
 
+import java.util.HashSet;
+import io.braid.broker.queue.core.QueueMoves;
+import java.util.function.Supplier;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.LedQueuesRequest;
@@ -41,7 +44,8 @@ import org.apache.kafka.common.requests.ApiError;
 /**
  * Administers a group's queues on all shard leaders, with one message per broker. A shard whose leader has moved, is
  * loading or is unreachable is retried for a few seconds, and then fails with NOT_LEADER_OR_FOLLOWER or
- * REQUEST_TIMED_OUT. Callers authorize the operation. An empty set of topics selects all topics.
+ * REQUEST_TIMED_OUT. An operation that overlaps the switch of a partition move is repeated.
+ * Callers authorize the operation. An empty set of topics selects all topics.
  *
  * <p>Thread-safe; nothing blocks. The futures never fail, and complete on any thread, often a shard thread.
  */
@@ -52,6 +56,7 @@ public final class ClusterQueues {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_MS = 100;
     private static final int MAX_ATTEMPTS = 30;
+private static final ApiError MOVING = new ApiError(Errors.NOT_LEADER_OR_FOLLOWER, "A partition is moving to another shard. Try again.");
 
     private final int nodeId;
     private final MetadataSource metadata;
@@ -124,7 +129,7 @@ public final class ClusterQueues {
 
     /** Returns a sorted page of the groups that have queues, starting at the id {@code first}. */
     public CompletableFuture<Result<List<String>>> groups(String first) {
-        return run(Operation.GROUPS, first, shardsOf(Set.of()), all -> all.flatMap(one -> one.groups().stream())
+        return run(Operation.GROUPS, first, () -> shardsOf(Set.of()), all -> all.flatMap(one -> one.groups().stream())
                 .sorted()
                 .distinct()
                 .limit(GROUPS_PER_PAGE)
@@ -135,8 +140,7 @@ public final class ClusterQueues {
     public CompletableFuture<Result<List<QueueStatus>>> describe(String group, Set<Uuid> topics, boolean details) {
         return run(
                 details ? Operation.DESCRIBE_WITH_DETAILS : Operation.DESCRIBE,
-                group,
-                shardsOf(topics),
+                group, () -> shardsOf(topics),
                 ClusterQueues::queuesOf);
     }
 
@@ -144,30 +148,31 @@ public final class ClusterQueues {
     CompletableFuture<Result<List<QueueStatus>>> describeExcept(String group, Set<Integer> failedShards) {
         return run(
                 Operation.DESCRIBE_WITH_DETAILS,
-                group,
-                shardsOf(Set.of()).stream()
+                group, () -> shardsOf(Set.of()).stream()
                         .filter(shard -> !failedShards.contains(shard.id()))
                         .toList(),
                 ClusterQueues::queuesOf);
     }
 
-    private static List<QueueStatus> queuesOf(Stream<LedQueuesResponse> responses) {
-        return responses.flatMap(one -> one.queues().stream()).toList();
+    /** Both shards may describe a queue that has just moved. */
+private static List<QueueStatus> queuesOf(Stream<LedQueuesResponse> responses) {
+        Set<QueueId> seen = new HashSet<>();
+return responses.flatMap(one -> one.queues().stream()).filter(queue -> seen.add(queue.id())).toList();
     }
 
     /** Sets the start offsets of one group's queues, and returns the outcome for each. The state topic must exist. */
     public CompletableFuture<Map<QueueId, ApiError>> reset(String group, Map<QueueId, Long> startOffsets) {
-        ClusterImage image = metadata.image();
         Map<QueueId, ApiError> errors = new LinkedHashMap<>();
         Map<Integer, Shard> shards = new TreeMap<>();
-        startOffsets.forEach((id, offset) -> image.topic(id.topicId())
+        Supplier<List<Shard>> route = () -> { ClusterImage image = metadata.image(); shards.clear(); startOffsets.forEach((id, offset) -> image.topic(id.topicId())
                 .filter(topic -> id.partition() >= 0 && id.partition() < topic.partitionCount())
                 .ifPresentOrElse(
                         topic -> shards.computeIfAbsent(topic.shardOf(id.partition()), ClusterQueues::newShard)
                                 .starts()
                                 .add(new Start(id.topicId(), id.partition(), offset)),
                         () -> errors.put(id, new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION))));
-        return attempt(Operation.RESET, group, List.copyOf(shards.values()), 1).thenApply(result -> {
+        return List.copyOf(shards.values()); };
+return acrossMoves(Operation.RESET, group, route, 1).thenApply(result -> {
             for (Shard shard : shards.values()) {
                 ApiError error = result.failedShards().getOrDefault(shard.id(), ApiError.NONE);
                 shard.starts()
@@ -179,13 +184,13 @@ public final class ClusterQueues {
 
     /** Deletes a group's queues, and returns the topics that had any. */
     public CompletableFuture<Result<Set<Uuid>>> delete(String group, Set<Uuid> topics) {
-        return run(Operation.DELETE, group, shardsOf(topics), all -> all.flatMap(one -> one.deletedTopics().stream())
+        return run(Operation.DELETE, group, () -> shardsOf(topics), all -> all.flatMap(one -> one.deletedTopics().stream())
                 .collect(Collectors.toSet()));
     }
 
     /** Offers a group's dead-lettered records to it again, and returns their number. */
     public CompletableFuture<Result<Long>> redrive(String group, Set<Uuid> topics) {
-        return run(Operation.REDRIVE, group, shardsOf(topics), all -> all.mapToLong(LedQueuesResponse::redriven)
+        return run(Operation.REDRIVE, group, () -> shardsOf(topics), all -> all.mapToLong(LedQueuesResponse::redriven)
                 .sum());
     }
 
@@ -222,12 +227,38 @@ public final class ClusterQueues {
     }
 
     private <T> CompletableFuture<Result<T>> run(
-            Operation operation, String group, List<Shard> shards, Function<Stream<LedQueuesResponse>, T> combine) {
-        return attempt(operation, group, shards, 1)
+            Operation operation, String group, Supplier<List<Shard>> shards, Function<Stream<LedQueuesResponse>, T> combine) {
+        return acrossMoves(operation, group, shards, 1)
                 .thenApply(result -> new Result<>(combine.apply(result.value().stream()), result.failedShards()));
     }
 
-    private CompletableFuture<Result<List<LedQueuesResponse>>> attempt(
+    /** Repeats an operation on all of its shards if it may have missed a queue on the way from one to another. */
+private CompletableFuture<Result<List<LedQueuesResponse>>> acrossMoves(Operation operation, String group, Supplier<List<Shard>> shards, int round) {
+ClusterImage before = metadata.image();
+return attempt(operation, group, shards.get(), 1).thenCompose(result -> {
+Map<Integer, ApiError> failed = result.failedShards();
+boolean repeats = failed.isEmpty() ? hasSwitched(before, metadata.image()) : failed.values().stream().allMatch(error -> error.is(QueueMoves.SWITCHING));
+if (!repeats || round == MAX_ATTEMPTS) {
+failed.replaceAll((shard, error) -> error.is(QueueMoves.SWITCHING) ? MOVING : error);
+return CompletableFuture.completedFuture(result);
+}
+List<LedQueuesResponse> changes = operation == Operation.DELETE || operation == Operation.REDRIVE ? result.value() : List.of();
+return CompletableFuture.completedFuture(round + 1)
+.thenComposeAsync(next -> acrossMoves(operation, group, shards, next), retries)
+.thenApply(later -> new Result<>(Stream.concat(changes.stream(), later.value().stream()).toList(), later.failedShards()));
+});
+}
+
+private static boolean hasSwitched(ClusterImage before, ClusterImage after) {
+boolean[] switched = {false};
+for (TopicImage topic : after.relocatedTopics()) {
+before.topic(topic.id()).ifPresent(old -> topic.relocations().difference(old.relocations(),
+(was, now) -> switched[0] |= now != null && now.home().storedAs() != old.storedAs(now.partition())));
+}
+return switched[0];
+}
+
+private CompletableFuture<Result<List<LedQueuesResponse>>> attempt(
             Operation operation, String group, List<Shard> shards, int attempt) {
         return sendToLeaders(operation, group, shards).thenCompose(responses -> {
             Map<Integer, ApiError> failed = new TreeMap<>();

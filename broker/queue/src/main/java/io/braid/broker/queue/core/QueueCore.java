@@ -56,7 +56,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
      * @param inbox runs a task within a later request, from any thread; it may drop the task only after the core is unloaded
      * @param nodeBytes the heap that the queues of all shards use
      */
-    public record Environment(
+    public record Environment(int shardId, Suspensions suspensions,
             BiFunction<ClusterImage, String, QueueSettings> settings,
             QueueIo.Factory io,
             Executor inbox,
@@ -66,6 +66,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     private final Environment environment;
     private final MemoryAccount account;
     private final QueueTable queues;
+private final QueueMoves moves;
     private final Map<QueueId, ReplayedRows> replayed = new LinkedHashMap<>();
     private final DeadlineHeap deadlines = new DeadlineHeap();
     private final ScanSlots scans = new ScanSlots();
@@ -82,24 +83,28 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         this.environment = environment;
         this.account = account;
         queues = new QueueTable(account);
+moves = new QueueMoves(this, queues, environment.shardId(), environment.suspensions());
     }
 
-    // ---- operations
+    // ---- operations, with the partition numbers that clients use
+
+public QueueMoves moves() { return moves; }
 
     /** Locks records for a member. Returns one result per waiter. */
     public List<Acquisition> acquire(QueueDelivery.Demand demand, List<? extends QueueWaiter> waiters) {
         Allowance allowance = new Allowance(demand);
         List<Acquisition> results = new ArrayList<>(waiters.size());
         for (QueueWaiter waiter : waiters) {
-            Errors error =
-                    queues.find(waiter.queue()) == null ? admit(waiter.queue(), demand.principal()) : Errors.NONE;
+            QueueId id = moves.storedId(waiter.queue());
+if (id == null) { results.add(Acquisition.failed(moves.unavailable(waiter.queue()), "")); continue; }
+Errors error = queues.find(id) == null ? admit(id, demand.principal(), 0) : Errors.NONE;
             if (error != Errors.NONE) {
                 results.add(Acquisition.failed(error, error == Errors.UNKNOWN_TOPIC_ID ? "" : MemoryAccount.EXHAUSTED));
             } else if (allowance.isSpent()) {
                 results.add(Acquisition.SKIPPED);
             } else {
                 ShareQueue queue =
-                        Objects.requireNonNullElseGet(queues.find(waiter.queue()), () -> create(waiter.queue()));
+                        Objects.requireNonNullElseGet(queues.find(id), () -> create(newName(), id));
                 results.add(queue.begin().acquire(waiter, allowance));
                 queue.settle();
             }
@@ -108,8 +113,9 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     }
 
     public Errors acknowledge(QueueId id, String member, List<Acknowledgement> acknowledgements) {
-        ShareQueue queue = queues.find(id);
-        if (queue == null) {
+        QueueId stored = moves.storedId(id);
+if (stored == null) { return Errors.NOT_LEADER_OR_FOLLOWER; }
+ShareQueue queue = queues.find(stored); if (queue == null) {
             return Errors.INVALID_RECORD_STATE;
         }
         Errors error = queue.begin().acknowledge(member, acknowledgements);
@@ -133,21 +139,20 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     public List<QueueSummary> describe(String group, Set<Uuid> topics) {
         return queues.of(group, topics).stream()
                 .filter(queue ->
-                        queue.isStarted() && image.topic(queue.id().topicId()).isPresent())
+                        queue.isStarted() && moves.isHome(queue.id()))
                 .map(ShareQueue::summary)
                 .toList();
     }
 
     /** Replaces a queue with one that starts at an offset of at least 0. */
-    public Errors reset(QueueId id, long startOffset) {
+    public Errors reset(QueueId clientId, long startOffset) { QueueId id = moves.storedId(clientId); if (id == null) { return QueueMoves.SWITCHING; }
         ShareQueue old = queues.find(id);
-        Errors error = old == null || image.topic(id.topicId()).isEmpty() ? admit(id, "") : Errors.NONE;
+        Errors error = old == null || image.topic(id.topicId()).isEmpty() ? admit(id, "", 0) : Errors.NONE;
         if (error == Errors.NONE) {
             if (old != null) {
                 forget(old);
             }
-            ShareQueue queue = create(id).begin();
-            queue.startAt(startOffset);
+            ShareQueue queue = create(newName(), id).begin(); queue.startAt(startOffset);
             queue.settle();
         }
         return error;
@@ -160,7 +165,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         return deleted.stream().map(queue -> queue.id().topicId()).collect(Collectors.toSet());
     }
 
-    private void delete(ShareQueue queue) {
+    void delete(ShareQueue queue) {
         if (queue.isStored()) {
             write(QueueRecord.deletion(queue.id()));
         }
@@ -170,32 +175,30 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     public long redrive(String group, Set<Uuid> topics) {
         long redriven = 0;
         for (ShareQueue queue : queues.of(group, topics)) {
-            redriven += queue.begin().redrive();
-            queue.settle();
+            if (moves.isActive(queue.id())) { redriven += queue.begin().redrive();
+            queue.settle(); }
         }
         return redriven;
     }
 
-    /** Deletes the queues of deleted topics, and applies changed settings to queues whose fetches are waiting. Visits all queues. */
+    /** Deletes the queues of deleted topics, starts those that have moved here, and applies changed settings to queues whose fetches are waiting. Visits all queues. */
     public void followMetadata() {
         for (ShareQueue queue : queues.all()) {
             if (image.topic(queue.id().topicId()).isEmpty()) {
                 delete(queue);
-            } else {
-                queue.onMetadataChanged();
+            } else if (moves.isActive(queue.id())) { queue.onMetadataChanged();
             }
         }
     }
 
     private void ifPresent(QueueId id, Consumer<ShareQueue> operation) {
-        ShareQueue queue = queues.find(id);
-        if (queue != null) {
+        QueueId stored = moves.storedId(id); ShareQueue queue = stored == null ? null : queues.find(stored); if (queue != null) {
             operation.accept(queue.begin());
             queue.settle();
         }
     }
 
-    private Errors admit(QueueId id, String principal) {
+    Errors admit(QueueId id, String principal, long rowBytes) {
         Optional<TopicImage> topic = image.topic(id.topicId());
         if (topic.isEmpty()) {
             return Errors.UNKNOWN_TOPIC_ID;
@@ -204,16 +207,27 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
                         && account.admits(
                                 id.group(),
                                 principal,
-                                ShareQueue.idleBytes(id, topic.get()),
+                                ShareQueue.idleBytes(id, topic.get()) + rowBytes,
                                 CoordinatorMemory.Growth.NEW,
                                 nowMs)
                 ? Errors.NONE
                 : Errors.POLICY_VIOLATION;
     }
 
-    private ShareQueue create(QueueId id) {
+    String newName() { return Long.toString(nextName++); }
+
+/** Creates a queue from stored rows, unless its topic is deleted. */
+void load(String name, QueueId id, ReplayedRows rows) {
+if (image.topic(id.topicId()).isPresent()) {
+ShareQueue queue = create(name, id).begin();
+queue.restore(rows);
+if (moves.isActive(id)) { queue.settle(); }
+}
+}
+
+private ShareQueue create(String name, QueueId id) {
         ShareQueue queue = new ShareQueue(
-                this, Long.toString(nextName++), id, image.topic(id.topicId()).orElseThrow());
+                this, name, id, image.topic(id.topicId()).orElseThrow());
         queues.add(queue);
         return queue;
     }
@@ -240,11 +254,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         for (QueueId id : List.copyOf(replayed.keySet())) {
             ReplayedRows rows = replayed.remove(id);
             account.add(id.group(), -rows.heapBytes());
-            if (image.topic(id.topicId()).isPresent()) {
-                ShareQueue queue = create(id).begin();
-                queue.restore(rows);
-                queue.settle();
-            }
+            load(newName(), id, rows);
         }
     }
 
@@ -334,7 +344,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     }
 
     QueueIo openIo(QueueId id, Runnable onNewRecords) {
-        return environment.io().open(id, onNewRecords);
+        return environment.io().open(moves.clientId(id), onNewRecords);
     }
 
     QueueSettings settings(String group) {

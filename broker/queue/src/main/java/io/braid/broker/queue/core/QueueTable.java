@@ -1,5 +1,6 @@
 package io.braid.broker.queue.core;
 
+import java.util.Objects;
 import io.braid.broker.coordinator.CoordinatorState;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.queue.store.QueueRecord;
@@ -65,7 +66,12 @@ final class QueueTable implements CoordinatorState<QueueRecord> {
                 .toList();
     }
 
-    List<ShareQueue> all() {
+    /** Returns all groups' queues for one copy of a partition. */
+List<ShareQueue> ofCopy(Uuid topicId, int storedAs) {
+return byGroup.keySet().stream().map(group -> find(new QueueId(group, topicId, storedAs))).filter(Objects::nonNull).toList();
+}
+
+List<ShareQueue> all() {
         return List.copyOf(byName.values());
     }
 

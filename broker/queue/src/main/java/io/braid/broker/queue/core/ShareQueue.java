@@ -74,6 +74,9 @@ final class ShareQueue {
     private long reportedUntilMs;
     private boolean closed;
 
+/** Whether no operation has run since the queue was restored. It then has no timer and no I/O. */
+private boolean dormant;
+
     ShareQueue(QueueCore core, String name, QueueId id, TopicImage topic) {
         this.core = core;
         this.name = name;
@@ -91,7 +94,7 @@ final class ShareQueue {
     void restore(ReplayedRows rows) {
         rows.of(Row.Table.POSITION).forEach(intake::restore);
         writtenCursor = intake.cursor();
-        unfinished().restore(rows);
+        unfinished().restore(rows); memory.charge(heapBytes()); dormant = true;
     }
 
     void startAt(long offset) {
@@ -173,7 +176,7 @@ final class ShareQueue {
 
     /** No commit announces new settings, or the deletion of a topic whose open transaction has stopped a view's cursor. */
     void onMetadataChanged() {
-        if (view || !core.settings(id.group()).equals(settings)) {
+        if (dormant || view || !core.settings(id.group()).equals(settings)) {
             intake.onNewRecords();
             begin().settle();
         }
@@ -196,11 +199,11 @@ final class ShareQueue {
                         nowMs() < reportedUntilMs ? reported : "")
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining(" "));
-        return QueueSummary.of(id, intake.cursor(), records, problem);
+        return QueueSummary.of(core.moves().clientId(id), intake.cursor(), records, problem);
     }
 
     /** Ends an operation: starts the work that has become possible, and writes the changes that a response depends on. */
-    void settle() {
+    void settle() { dormant = false;
         boolean active = !waiters.isEmpty() || nowMs() < activeUntilMs;
         if (active) {
             intake.fill(1);
@@ -396,7 +399,8 @@ final class ShareQueue {
         return view;
     }
 
-    QueueId id() {
+    /** Returns the stored id; see {@link QueueMoves}. */
+QueueId id() {
         return id;
     }
 

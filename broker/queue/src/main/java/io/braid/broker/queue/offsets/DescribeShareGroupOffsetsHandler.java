@@ -1,5 +1,6 @@
 package io.braid.broker.queue.offsets;
 
+import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ChargedRows;
 import io.braid.broker.handler.ChargingHandler;
@@ -129,7 +130,7 @@ final class DescribeShareGroupOffsetsHandler
             if (queue != null && partition < topic.orElseThrow().partitionCount()) {
                 row.setStartOffset(queue.startOffset())
                         .setLag(queue.backlog())
-                        .setLeaderEpoch(image.shardOf(topic.get(), partition).leaderEpoch());
+                        .setLeaderEpoch(LeaderEpochs.of(image, topic.get(), partition));
             }
             result.partitions().add(row);
         }

@@ -1,5 +1,6 @@
 package io.braid.broker.queue.read;
 
+import io.braid.broker.view.ViewBatches;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.view.ViewedLog;
 import io.braid.image.TopicImage;
@@ -35,7 +36,8 @@ final class ViewLog extends QueueLog {
 
     @Override
     long forEach(long fromOffset, long endOffset, int maxBytes, SourceBatch.Visitor visitor) throws IOException {
-        return log.batches().forEach(fromOffset, endOffset, maxBytes, (batch, name, logStartOffset, open) -> {
+        ViewBatches batches = log.batches();
+return batches.forEach(fromOffset, endOffset, maxBytes, (batch, name, logStartOffset, open) -> {
             long deleted = Math.max(0, logStartOffset - BatchHeader.baseOffset(batch.bytes(), batch.at()));
             return deleted > BatchHeader.lastOffsetDelta(batch.bytes(), batch.at())
                     || visitor.visit(new SourceBatch(
@@ -45,7 +47,7 @@ final class ViewLog extends QueueLog {
                             batch.offset() + deleted,
                             new Uuid(batch.topicIdMsb(), batch.topicIdLsb()),
                             name,
-                            batch.partition(),
+                            batches.partitionOf(batch),
                             open));
         });
     }

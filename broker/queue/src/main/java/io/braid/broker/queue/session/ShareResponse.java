@@ -84,8 +84,7 @@ public final class ShareResponse {
             if (PartitionLeaderHints.isStale(error)) {
                 PartitionLeaderHints.of(
                                 image,
-                                PartitionAccess.shardOf(image, id),
-                                request.context().listener())
+                                id.topicId(), id.partition(), request.context())
                         .ifPresent(hint -> addHint(partition, hint));
             }
         });

@@ -209,8 +209,9 @@ final class ShareRound {
             }
             return false;
         }
-        if (partition.shardId == PartitionAccess.NO_SHARD) { // the partition is newer than the session
-            partition.shardId = PartitionAccess.shardOf(image, partition.queue());
+        int shardId = PartitionAccess.shardOf(image, partition.queue());
+if (partition.shardId != shardId) { // the partition has moved, or is newer than the session
+partition.shardId = shardId;
             session.ready().addLast(partition);
             return false;
         }

@@ -1,5 +1,8 @@
 package io.braid.broker.queue.core;
 
+import org.apache.kafka.common.requests.ApiError;
+import io.braid.broker.queue.store.CarriedQueues;
+import io.braid.image.Relocation;
 import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -117,7 +120,10 @@ final class QueueFixture implements QueueIo {
     final List<Long> deadLetters = new ArrayList<>();
     final ArrayDeque<Runnable> io = new ArrayDeque<>();
     final AtomicLong nodeBytes = new AtomicLong();
-    long nowMs = 1_000_000;
+    final Suspensions suspensions = new Suspensions();
+ClusterImage image = IMAGE;
+int shardId;
+long nowMs = 1_000_000;
     int attempts = 5;
     int maxLocks = 2000;
     long startAgeMs = QueueSettings.EARLIEST;
@@ -172,8 +178,8 @@ final class QueueFixture implements QueueIo {
         }
         memory = new CoordinatorMemory(budgetBytes, 2 * budgetBytes, false);
         core = new QueueCore(
-                new QueueCore.Environment(
-                        (image, group) -> new QueueSettings(
+                new QueueCore.Environment(shardId, suspensions,
+                        (any, group) -> new QueueSettings(
                                 30_000,
                                 attempts,
                                 maxLocks,
@@ -194,10 +200,48 @@ final class QueueFixture implements QueueIo {
                         nodeBytes),
                 memory.open());
         stateLog.forEach(core::apply);
-        core.onLoaded(IMAGE, nowMs);
+        core.onLoaded(image, nowMs);
     }
 
-    /** Writes a snapshot, and deletes the log before an earlier index. */
+    /** Starts a move to the other of two shards, and returns the suspended state. */
+byte[] suspend() {
+int next = image.topic(TOPIC.id()).orElseThrow().relocations().nextStoredAs();
+relocate(relocation().movingTo(1 - shardId, false).begun(next, 0));
+int source = relocation().home().storedAs();
+suspensions.add(TOPIC.id(), source);
+return CarriedQueues.encode(call(c -> c.moves().export(TOPIC.id(), source)));
+}
+
+void cancelMove() {
+relocate(relocation().cancelled());
+suspensions.remove(TOPIC.id(), relocation().home().storedAs());
+}
+
+/** Continues as the target shard, whose log is empty. */
+ApiError arrive(byte[] state) {
+shardId = 1 - shardId;
+stateLog.clear();
+failOver();
+return replace(relocation().incoming().orElseThrow().storedAs(), state);
+}
+
+ApiError replace(int storedAs, byte[] state) {
+return call(c -> c.moves().replace(TOPIC.id(), storedAs, CarriedQueues.decode(state, TOPIC.id(), storedAs)));
+}
+
+void completeMove() {
+relocate(relocation().switched(0, log.size()));
+run(QueueCore::followMetadata);
+}
+
+private Relocation relocation() { return image.topic(TOPIC.id()).orElseThrow().relocation(0); }
+
+private void relocate(Relocation changed) {
+int next = image.topic(TOPIC.id()).orElseThrow().relocations().nextStoredAs() + 1;
+image = image.apply(next, List.of(new MetadataRecord.RelocationsChanged(TOPIC.id(), List.of(changed), next)));
+}
+
+/** Writes a snapshot, and deletes the log before an earlier index. */
     void snapshot(int keptFrom) {
         core.state().keys().forEach(key -> core.state().snapshot(key, this::append));
         stateLog.subList(0, keptFrom).clear();
@@ -206,7 +250,7 @@ final class QueueFixture implements QueueIo {
     void advance(long ms) {
         nowMs += ms;
         if (core.nextDeadlineMs() <= nowMs) {
-            commit(core.tick(IMAGE, nowMs));
+            commit(core.tick(image, nowMs));
         }
     }
 
@@ -236,7 +280,7 @@ final class QueueFixture implements QueueIo {
 
     <T> T call(Function<QueueCore, T> operation) {
         FutureReply<T> reply = new FutureReply<>();
-        commit(core.decide(new QueueRequest<>(operation, reply), IMAGE, nowMs));
+        commit(core.decide(new QueueRequest<>(operation, reply), image, nowMs));
         return reply.future().join();
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker.queue.core;
 
+import org.apache.kafka.common.requests.ApiError;
 import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
 import static io.braid.broker.share.Acknowledgement.Type.REJECT;
 import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random workers, failovers, snapshots and redrives, with backlogs that overflow every cache, checked against the guarantees. */
+/** Random workers, failovers, moves, snapshots and redrives, with backlogs that overflow every cache, checked against the guarantees. */
 class QueueModelTest {
     private final Map<Long, Worker> held = new LinkedHashMap<>();
     private final Set<Long> finished = new HashSet<>();
@@ -36,7 +37,7 @@ class QueueModelTest {
     private final Set<Long> busyKeys = new HashSet<>();
     private Random random;
     private QueueFixture queue;
-    private int redrivenUpTo;
+    private int redrivenUpTo; private boolean view;
 
     static IntStream seeds() {
         return IntStream.range(0, Integer.getInteger("queue.seeds", 32));
@@ -46,7 +47,7 @@ class QueueModelTest {
     @MethodSource("seeds")
     void everyRecordFinishesOnceInOrderAndNotEarly(int seed) {
         random = new Random(seed * 7919L);
-        boolean view = (seed & 1) != 0;
+        view = (seed & 1) != 0;
         boolean delays = (seed & 2) != 0;
         queue = new QueueFixture(view, (seed & 4) != 0 ? 1 << 20 : 1 << 28);
         queue.ordering = (seed & 8) != 0 ? QueueOrdering.KEY : QueueOrdering.NONE;
@@ -58,7 +59,7 @@ class QueueModelTest {
 
         for (int step = 0; step < 600; step++) {
             if (random.nextInt(20) == 0) {
-                produce(random.nextInt(8) == 0 ? 3000 : 30, keys, view, delays);
+                produce(random.nextInt(8) == 0 ? 3000 : 30, keys, delays);
             }
             act(workers.get(random.nextInt(workers.size())), (seed & 4) == 0);
         }
@@ -80,7 +81,7 @@ class QueueModelTest {
         assertThat(queue.status().startOffset()).isEqualTo(queue.log.size());
     }
 
-    private void produce(int count, int keys, boolean view, boolean delays) {
+    private void produce(int count, int keys, boolean delays) {
         queue.produce(count, i -> {
             long offset = queue.log.size();
             long key = random.nextInt(4) == 0 ? random.nextInt(2) : random.nextInt(keys);
@@ -119,8 +120,7 @@ class QueueModelTest {
         } else if (dice < 97) {
             queue.snapshot(random.nextInt(queue.stateLog.size() + 1));
         } else if (dice < 99) {
-            queue.failOver();
-            held.clear();
+            if (view || dice == 97) { queue.failOver(); } else { move(); } held.clear();
             busyKeys.clear();
         } else if (redrives) {
             List<Long> again = queue.deadLetters.subList(redrivenUpTo, redrivenUpTo + (int) queue.redrive());
@@ -130,7 +130,15 @@ class QueueModelTest {
         }
     }
 
-    private boolean receive(Worker worker, List<Long> offsets) {
+    private void move() {
+byte[] state = queue.suspend();
+if (random.nextInt(4) == 0) { queue.cancelMove(); return; }
+assertThat(queue.arrive(state)).isEqualTo(ApiError.NONE);
+if (random.nextBoolean()) { queue.snapshot(queue.stateLog.size()); queue.failOver(); }
+queue.completeMove();
+}
+
+private boolean receive(Worker worker, List<Long> offsets) {
         long previous = -1;
         for (long offset : offsets) {
             Job job = queue.log.get((int) offset);
