@@ -177,7 +177,13 @@ final class BrokerRole implements AutoCloseable {
         shardRecovery.addTo(peerHandlers);
         peerHandlers.register(this::serveSnapshot, ReplicationApis.FETCH_METADATA);
         emptyTopics.addTo(peerHandlers);
-        MoveRole moves = new MoveRole(config, metadata, shards, peers, topicSettings, handlers.queues().service());
+        MoveRole moves = new MoveRole(
+                config,
+                metadata,
+                shards,
+                peers,
+                topicSettings,
+                handlers.queues().service());
         moves.addTo(peerHandlers);
         shards.onMoves(moves);
         handlers.stored().addTo(peerHandlers);

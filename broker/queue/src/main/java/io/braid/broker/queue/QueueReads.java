@@ -97,7 +97,13 @@ final class QueueReads {
                 onSnapshot(snapshots.sharedLog(topic.id(), -1, request.fromOffset(), reader::at, request.watch()));
             } else {
                 snapshots.take(
-                        topic.id(), topic.storedAs(request.id().partition()), -1, false, request.watch(), cold, this::onSnapshot);
+                        topic.id(),
+                        topic.storedAs(request.id().partition()),
+                        -1,
+                        false,
+                        request.watch(),
+                        cold,
+                        this::onSnapshot);
             }
         }
 

@@ -1,11 +1,5 @@
 package io.braid.broker.queue;
 
-import io.braid.broker.queue.store.CarriedQueues;
-import io.braid.broker.move.CarriedState;
-import io.braid.image.Location;
-import java.util.Optional;
-import io.braid.broker.queue.core.QueueMoves;
-import io.braid.broker.queue.core.Suspensions;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorLog;
@@ -17,11 +11,15 @@ import io.braid.broker.coordinator.FutureReply;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.handler.Futures;
+import io.braid.broker.move.CarriedState;
 import io.braid.broker.queue.core.Acquisition;
 import io.braid.broker.queue.core.QueueCore;
+import io.braid.broker.queue.core.QueueMoves;
 import io.braid.broker.queue.core.QueueRequest;
 import io.braid.broker.queue.core.QueueSummary;
+import io.braid.broker.queue.core.Suspensions;
 import io.braid.broker.queue.read.StatusReader;
+import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.QueueRecordFormat;
 import io.braid.broker.shard.ShardAccess;
@@ -36,11 +34,13 @@ import io.braid.broker.share.QueueStatus;
 import io.braid.broker.share.QueueWaiter;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
+import io.braid.image.Location;
 import io.braid.image.TopicImage;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -91,7 +91,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private final QueueReads reads;
     private final CoordinatorPartitions<QueueCore, QueueRecord, QueueRequest<?>> partitions;
     private final Suspensions suspensions = new Suspensions();
-private final AtomicLong heapBytes = new AtomicLong();
+    private final AtomicLong heapBytes = new AtomicLong();
     private final AtomicBoolean metadataChanged = new AtomicBoolean();
     /** Null until the topic exists. */
     private volatile TopicImage stateTopic;
@@ -108,7 +108,9 @@ private final AtomicLong heapBytes = new AtomicLong();
             TopicImage topic, int partition) {
         int shardId = topic.shardOf(partition);
         TaskLimit sends = new TaskLimit(MAX_SENDS_PER_SHARD);
-        QueueCore.Environment environment = new QueueCore.Environment(shardId, suspensions,
+        QueueCore.Environment environment = new QueueCore.Environment(
+                shardId,
+                suspensions,
                 node.settings(),
                 (id, onNewRecords) -> new ShardQueueIo(
                         node, reads, sends, shardId, id, new LogWatch(onNewRecords, node.timer(), topic.id())),
@@ -158,13 +160,15 @@ private final AtomicLong heapBytes = new AtomicLong();
     }
 
     private List<Acquisition> awaitSwitches(List<? extends QueueWaiter> waiters, List<Acquisition> results) {
-for (int i = 0; i < results.size(); i++) {
-if (results.get(i).error() == QueueMoves.SWITCHING) { results.set(i, unavailable(waiters.get(i), QueueMoves.SWITCHING)); }
-}
-return results;
-}
+        for (int i = 0; i < results.size(); i++) {
+            if (results.get(i).error() == QueueMoves.SWITCHING) {
+                results.set(i, unavailable(waiters.get(i), QueueMoves.SWITCHING));
+            }
+        }
+        return results;
+    }
 
-/** A fetch waits while queues load or move, which is quicker than a client's metadata refresh. */
+    /** A fetch waits while queues load or move, which is quicker than a client's metadata refresh. */
     private Acquisition unavailable(QueueWaiter waiter, Errors error) {
         if (error != Errors.COORDINATOR_LOAD_IN_PROGRESS && error != QueueMoves.SWITCHING) {
             return Acquisition.failed(Errors.NOT_LEADER_OR_FOLLOWER, "");
@@ -227,8 +231,10 @@ return results;
                     if (errors.containsValue(Errors.POLICY_VIOLATION)) {
                         throw Errors.POLICY_VIOLATION.exception(MemoryAccount.EXHAUSTED);
                     }
-                    if (errors.containsValue(QueueMoves.SWITCHING)) { throw QueueMoves.SWITCHING.exception(); }
-if (errors.containsValue(Errors.UNKNOWN_TOPIC_ID)) {
+                    if (errors.containsValue(QueueMoves.SWITCHING)) {
+                        throw QueueMoves.SWITCHING.exception();
+                    }
+                    if (errors.containsValue(Errors.UNKNOWN_TOPIC_ID)) {
                         throw Errors.NOT_LEADER_OR_FOLLOWER
                                 .exception(); // this broker's metadata may be behind the caller's
                     }
@@ -242,41 +248,60 @@ if (errors.containsValue(Errors.UNKNOWN_TOPIC_ID)) {
 
     @Override
     public CompletableFuture<Long> redrive(int shardId, String group, Set<Uuid> topics) {
-        return change(shardId, group, topics, core -> core.redrive(group, topics)); }
+        return change(shardId, group, topics, core -> core.redrive(group, topics));
+    }
 
-private <T> CompletableFuture<T> change(int shardId, String group, Set<Uuid> topics, Function<QueueCore, T> operation) {
-return administer(shardId, core -> core.moves().isSwitching(group, topics) ? Optional.<T>empty() : Optional.of(operation.apply(core)))
-.thenApply(result -> result.orElseThrow(QueueMoves.SWITCHING::exception));
-}
+    private <T> CompletableFuture<T> change(
+            int shardId, String group, Set<Uuid> topics, Function<QueueCore, T> operation) {
+        return administer(
+                        shardId,
+                        core -> core.moves().isSwitching(group, topics)
+                                ? Optional.<T>empty()
+                                : Optional.of(operation.apply(core)))
+                .thenApply(result -> result.orElseThrow(QueueMoves.SWITCHING::exception));
+    }
 
-// ---- partition moves
+    // ---- partition moves
 
-@Override
-public CompletableFuture<byte[]> suspend(Uuid topicId, Location source) {
-suspensions.add(topicId, source.storedAs());
-return hasStatePartition(source.shardId())
-? call(source.shardId(), core -> CarriedQueues.encode(core.moves().export(topicId, source.storedAs())))
-: CompletableFuture.completedFuture(new byte[0]);
-}
+    @Override
+    public CompletableFuture<byte[]> suspend(Uuid topicId, Location source) {
+        suspensions.add(topicId, source.storedAs());
+        return hasStatePartition(source.shardId())
+                ? call(
+                        source.shardId(),
+                        core -> CarriedQueues.encode(core.moves().export(topicId, source.storedAs())))
+                : CompletableFuture.completedFuture(new byte[0]);
+    }
 
-@Override
-public void resume(Uuid topicId, Location source) {
-suspensions.remove(topicId, source.storedAs());
-metadataChanged.set(true);
-}
+    @Override
+    public void resume(Uuid topicId, Location source) {
+        suspensions.remove(topicId, source.storedAs());
+        metadataChanged.set(true);
+    }
 
-@Override
-public CompletableFuture<Void> replace(Uuid topicId, Location copy, byte[] state) {
-if (state.length == 0 && !hasStatePartition(copy.shardId())) { return CompletableFuture.completedFuture(null); }
-return CompletableFuture.completedFuture(state)
-.thenApply(bytes -> CarriedQueues.decode(bytes, topicId, copy.storedAs()))
-.thenCompose(queues -> call(copy.shardId(), core -> core.moves().replace(topicId, copy.storedAs(), queues)))
-.thenAccept(error -> { if (error.isFailure()) { throw error.exception(); } });
-}
+    @Override
+    public CompletableFuture<Void> replace(Uuid topicId, Location copy, byte[] state) {
+        if (state.length == 0 && !hasStatePartition(copy.shardId())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.completedFuture(state)
+                .thenApply(bytes -> CarriedQueues.decode(bytes, topicId, copy.storedAs()))
+                .thenCompose(
+                        queues -> call(copy.shardId(), core -> core.moves().replace(topicId, copy.storedAs(), queues)))
+                .thenAccept(error -> {
+                    if (error.isFailure()) {
+                        throw error.exception();
+                    }
+                });
+    }
 
-private boolean hasStatePartition(int shardId) {
-return node.image().get().topic(QueueStateTopic.NAME).filter(topic -> QueueStateTopic.partitionOf(topic, shardId) >= 0).isPresent();
-}
+    private boolean hasStatePartition(int shardId) {
+        return node.image()
+                .get()
+                .topic(QueueStateTopic.NAME)
+                .filter(topic -> QueueStateTopic.partitionOf(topic, shardId) >= 0)
+                .isPresent();
+    }
 
     @Override
     public void close() {

@@ -27,7 +27,8 @@ final class ShardQueueIo implements QueueIo {
     private final QueueReads reads;
     private final TaskLimit sends;
     private final int shardId;
-    private final QueueId id; private final int storedAs;
+    private final QueueId id;
+    private final int storedAs;
     private final LogWatch watch;
 
     /** @param sends limits the batches of dead letters in memory */
@@ -37,7 +38,9 @@ final class ShardQueueIo implements QueueIo {
         this.sends = sends;
         this.shardId = shardId;
         this.id = id;
-        this.watch = watch; storedAs = topic(id.topicId()).map(topic -> topic.storedAs(id.partition())).orElse(id.partition());
+        this.watch = watch;
+        storedAs =
+                topic(id.topicId()).map(topic -> topic.storedAs(id.partition())).orElse(id.partition());
     }
 
     @Override
@@ -117,7 +120,6 @@ final class ShardQueueIo implements QueueIo {
 
     @Override
     public void close() {
-        node.shards()
-                .read(shardId, (snapshots, removal) -> removal.remove(id.topicId(), storedAs, watch), () -> {});
+        node.shards().read(shardId, (snapshots, removal) -> removal.remove(id.topicId(), storedAs, watch), () -> {});
     }
 }

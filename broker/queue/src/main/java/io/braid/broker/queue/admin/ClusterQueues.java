@@ -1,8 +1,5 @@
 package io.braid.broker.queue.admin;
 
-import java.util.HashSet;
-import io.braid.broker.queue.core.QueueMoves;
-import java.util.function.Supplier;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.LedQueuesRequest;
@@ -12,6 +9,7 @@ import io.braid.broker.peer.LedQueuesRequest.Start;
 import io.braid.broker.peer.LedQueuesResponse;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.queue.core.QueueMoves;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.share.LedQueues;
 import io.braid.broker.share.QueueId;
@@ -23,6 +21,7 @@ import io.netty.channel.ConnectTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -56,7 +56,8 @@ public final class ClusterQueues {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_MS = 100;
     private static final int MAX_ATTEMPTS = 30;
-private static final ApiError MOVING = new ApiError(Errors.NOT_LEADER_OR_FOLLOWER, "A partition is moving to another shard. Try again.");
+    private static final ApiError MOVING =
+            new ApiError(Errors.NOT_LEADER_OR_FOLLOWER, "A partition is moving to another shard. Try again.");
 
     private final int nodeId;
     private final MetadataSource metadata;
@@ -140,7 +141,8 @@ private static final ApiError MOVING = new ApiError(Errors.NOT_LEADER_OR_FOLLOWE
     public CompletableFuture<Result<List<QueueStatus>>> describe(String group, Set<Uuid> topics, boolean details) {
         return run(
                 details ? Operation.DESCRIBE_WITH_DETAILS : Operation.DESCRIBE,
-                group, () -> shardsOf(topics),
+                group,
+                () -> shardsOf(topics),
                 ClusterQueues::queuesOf);
     }
 
@@ -148,31 +150,39 @@ private static final ApiError MOVING = new ApiError(Errors.NOT_LEADER_OR_FOLLOWE
     CompletableFuture<Result<List<QueueStatus>>> describeExcept(String group, Set<Integer> failedShards) {
         return run(
                 Operation.DESCRIBE_WITH_DETAILS,
-                group, () -> shardsOf(Set.of()).stream()
+                group,
+                () -> shardsOf(Set.of()).stream()
                         .filter(shard -> !failedShards.contains(shard.id()))
                         .toList(),
                 ClusterQueues::queuesOf);
     }
 
     /** Both shards may describe a queue that has just moved. */
-private static List<QueueStatus> queuesOf(Stream<LedQueuesResponse> responses) {
+    private static List<QueueStatus> queuesOf(Stream<LedQueuesResponse> responses) {
         Set<QueueId> seen = new HashSet<>();
-return responses.flatMap(one -> one.queues().stream()).filter(queue -> seen.add(queue.id())).toList();
+        return responses
+                .flatMap(one -> one.queues().stream())
+                .filter(queue -> seen.add(queue.id()))
+                .toList();
     }
 
     /** Sets the start offsets of one group's queues, and returns the outcome for each. The state topic must exist. */
     public CompletableFuture<Map<QueueId, ApiError>> reset(String group, Map<QueueId, Long> startOffsets) {
         Map<QueueId, ApiError> errors = new LinkedHashMap<>();
         Map<Integer, Shard> shards = new TreeMap<>();
-        Supplier<List<Shard>> route = () -> { ClusterImage image = metadata.image(); shards.clear(); startOffsets.forEach((id, offset) -> image.topic(id.topicId())
-                .filter(topic -> id.partition() >= 0 && id.partition() < topic.partitionCount())
-                .ifPresentOrElse(
-                        topic -> shards.computeIfAbsent(topic.shardOf(id.partition()), ClusterQueues::newShard)
-                                .starts()
-                                .add(new Start(id.topicId(), id.partition(), offset)),
-                        () -> errors.put(id, new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION))));
-        return List.copyOf(shards.values()); };
-return acrossMoves(Operation.RESET, group, route, 1).thenApply(result -> {
+        Supplier<List<Shard>> route = () -> {
+            ClusterImage image = metadata.image();
+            shards.clear();
+            startOffsets.forEach((id, offset) -> image.topic(id.topicId())
+                    .filter(topic -> id.partition() >= 0 && id.partition() < topic.partitionCount())
+                    .ifPresentOrElse(
+                            topic -> shards.computeIfAbsent(topic.shardOf(id.partition()), ClusterQueues::newShard)
+                                    .starts()
+                                    .add(new Start(id.topicId(), id.partition(), offset)),
+                            () -> errors.put(id, new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION))));
+            return List.copyOf(shards.values());
+        };
+        return acrossMoves(Operation.RESET, group, route, 1).thenApply(result -> {
             for (Shard shard : shards.values()) {
                 ApiError error = result.failedShards().getOrDefault(shard.id(), ApiError.NONE);
                 shard.starts()
@@ -184,8 +194,9 @@ return acrossMoves(Operation.RESET, group, route, 1).thenApply(result -> {
 
     /** Deletes a group's queues, and returns the topics that had any. */
     public CompletableFuture<Result<Set<Uuid>>> delete(String group, Set<Uuid> topics) {
-        return run(Operation.DELETE, group, () -> shardsOf(topics), all -> all.flatMap(one -> one.deletedTopics().stream())
-                .collect(Collectors.toSet()));
+        return run(
+                Operation.DELETE, group, () -> shardsOf(topics), all -> all.flatMap(one -> one.deletedTopics().stream())
+                        .collect(Collectors.toSet()));
     }
 
     /** Offers a group's dead-lettered records to it again, and returns their number. */
@@ -227,38 +238,51 @@ return acrossMoves(Operation.RESET, group, route, 1).thenApply(result -> {
     }
 
     private <T> CompletableFuture<Result<T>> run(
-            Operation operation, String group, Supplier<List<Shard>> shards, Function<Stream<LedQueuesResponse>, T> combine) {
+            Operation operation,
+            String group,
+            Supplier<List<Shard>> shards,
+            Function<Stream<LedQueuesResponse>, T> combine) {
         return acrossMoves(operation, group, shards, 1)
                 .thenApply(result -> new Result<>(combine.apply(result.value().stream()), result.failedShards()));
     }
 
     /** Repeats an operation on all of its shards if it may have missed a queue on the way from one to another. */
-private CompletableFuture<Result<List<LedQueuesResponse>>> acrossMoves(Operation operation, String group, Supplier<List<Shard>> shards, int round) {
-ClusterImage before = metadata.image();
-return attempt(operation, group, shards.get(), 1).thenCompose(result -> {
-Map<Integer, ApiError> failed = result.failedShards();
-boolean repeats = failed.isEmpty() ? hasSwitched(before, metadata.image()) : failed.values().stream().allMatch(error -> error.is(QueueMoves.SWITCHING));
-if (!repeats || round == MAX_ATTEMPTS) {
-failed.replaceAll((shard, error) -> error.is(QueueMoves.SWITCHING) ? MOVING : error);
-return CompletableFuture.completedFuture(result);
-}
-List<LedQueuesResponse> changes = operation == Operation.DELETE || operation == Operation.REDRIVE ? result.value() : List.of();
-return CompletableFuture.completedFuture(round + 1)
-.thenComposeAsync(next -> acrossMoves(operation, group, shards, next), retries)
-.thenApply(later -> new Result<>(Stream.concat(changes.stream(), later.value().stream()).toList(), later.failedShards()));
-});
-}
+    private CompletableFuture<Result<List<LedQueuesResponse>>> acrossMoves(
+            Operation operation, String group, Supplier<List<Shard>> shards, int round) {
+        ClusterImage before = metadata.image();
+        return attempt(operation, group, shards.get(), 1).thenCompose(result -> {
+            Map<Integer, ApiError> failed = result.failedShards();
+            boolean repeats = failed.isEmpty()
+                    ? hasSwitched(before, metadata.image())
+                    : failed.values().stream().allMatch(error -> error.is(QueueMoves.SWITCHING));
+            if (!repeats || round == MAX_ATTEMPTS) {
+                failed.replaceAll((shard, error) -> error.is(QueueMoves.SWITCHING) ? MOVING : error);
+                return CompletableFuture.completedFuture(result);
+            }
+            List<LedQueuesResponse> changes =
+                    operation == Operation.DELETE || operation == Operation.REDRIVE ? result.value() : List.of();
+            return CompletableFuture.completedFuture(round + 1)
+                    .thenComposeAsync(next -> acrossMoves(operation, group, shards, next), retries)
+                    .thenApply(later -> new Result<>(
+                            Stream.concat(changes.stream(), later.value().stream())
+                                    .toList(),
+                            later.failedShards()));
+        });
+    }
 
-private static boolean hasSwitched(ClusterImage before, ClusterImage after) {
-boolean[] switched = {false};
-for (TopicImage topic : after.relocatedTopics()) {
-before.topic(topic.id()).ifPresent(old -> topic.relocations().difference(old.relocations(),
-(was, now) -> switched[0] |= now != null && now.home().storedAs() != old.storedAs(now.partition())));
-}
-return switched[0];
-}
+    private static boolean hasSwitched(ClusterImage before, ClusterImage after) {
+        boolean[] switched = {false};
+        for (TopicImage topic : after.relocatedTopics()) {
+            before.topic(topic.id()).ifPresent(old -> topic.relocations()
+                    .difference(
+                            old.relocations(),
+                            (was, now) -> switched[0] |=
+                                    now != null && now.home().storedAs() != old.storedAs(now.partition())));
+        }
+        return switched[0];
+    }
 
-private CompletableFuture<Result<List<LedQueuesResponse>>> attempt(
+    private CompletableFuture<Result<List<LedQueuesResponse>>> attempt(
             Operation operation, String group, List<Shard> shards, int attempt) {
         return sendToLeaders(operation, group, shards).thenCompose(responses -> {
             Map<Integer, ApiError> failed = new TreeMap<>();

@@ -56,7 +56,9 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
      * @param inbox runs a task within a later request, from any thread; it may drop the task only after the core is unloaded
      * @param nodeBytes the heap that the queues of all shards use
      */
-    public record Environment(int shardId, Suspensions suspensions,
+    public record Environment(
+            int shardId,
+            Suspensions suspensions,
             BiFunction<ClusterImage, String, QueueSettings> settings,
             QueueIo.Factory io,
             Executor inbox,
@@ -66,7 +68,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     private final Environment environment;
     private final MemoryAccount account;
     private final QueueTable queues;
-private final QueueMoves moves;
+    private final QueueMoves moves;
     private final Map<QueueId, ReplayedRows> replayed = new LinkedHashMap<>();
     private final DeadlineHeap deadlines = new DeadlineHeap();
     private final ScanSlots scans = new ScanSlots();
@@ -83,12 +85,14 @@ private final QueueMoves moves;
         this.environment = environment;
         this.account = account;
         queues = new QueueTable(account);
-moves = new QueueMoves(this, queues, environment.shardId(), environment.suspensions());
+        moves = new QueueMoves(this, queues, environment.shardId(), environment.suspensions());
     }
 
     // ---- operations, with the partition numbers that clients use
 
-public QueueMoves moves() { return moves; }
+    public QueueMoves moves() {
+        return moves;
+    }
 
     /** Locks records for a member. Returns one result per waiter. */
     public List<Acquisition> acquire(QueueDelivery.Demand demand, List<? extends QueueWaiter> waiters) {
@@ -96,15 +100,17 @@ public QueueMoves moves() { return moves; }
         List<Acquisition> results = new ArrayList<>(waiters.size());
         for (QueueWaiter waiter : waiters) {
             QueueId id = moves.storedId(waiter.queue());
-if (id == null) { results.add(Acquisition.failed(moves.unavailable(waiter.queue()), "")); continue; }
-Errors error = queues.find(id) == null ? admit(id, demand.principal(), 0) : Errors.NONE;
+            if (id == null) {
+                results.add(Acquisition.failed(moves.unavailable(waiter.queue()), ""));
+                continue;
+            }
+            Errors error = queues.find(id) == null ? admit(id, demand.principal(), 0) : Errors.NONE;
             if (error != Errors.NONE) {
                 results.add(Acquisition.failed(error, error == Errors.UNKNOWN_TOPIC_ID ? "" : MemoryAccount.EXHAUSTED));
             } else if (allowance.isSpent()) {
                 results.add(Acquisition.SKIPPED);
             } else {
-                ShareQueue queue =
-                        Objects.requireNonNullElseGet(queues.find(id), () -> create(newName(), id));
+                ShareQueue queue = Objects.requireNonNullElseGet(queues.find(id), () -> create(newName(), id));
                 results.add(queue.begin().acquire(waiter, allowance));
                 queue.settle();
             }
@@ -114,8 +120,11 @@ Errors error = queues.find(id) == null ? admit(id, demand.principal(), 0) : Erro
 
     public Errors acknowledge(QueueId id, String member, List<Acknowledgement> acknowledgements) {
         QueueId stored = moves.storedId(id);
-if (stored == null) { return Errors.NOT_LEADER_OR_FOLLOWER; }
-ShareQueue queue = queues.find(stored); if (queue == null) {
+        if (stored == null) {
+            return Errors.NOT_LEADER_OR_FOLLOWER;
+        }
+        ShareQueue queue = queues.find(stored);
+        if (queue == null) {
             return Errors.INVALID_RECORD_STATE;
         }
         Errors error = queue.begin().acknowledge(member, acknowledgements);
@@ -138,21 +147,25 @@ ShareQueue queue = queues.find(stored); if (queue == null) {
 
     public List<QueueSummary> describe(String group, Set<Uuid> topics) {
         return queues.of(group, topics).stream()
-                .filter(queue ->
-                        queue.isStarted() && moves.isHome(queue.id()))
+                .filter(queue -> queue.isStarted() && moves.isHome(queue.id()))
                 .map(ShareQueue::summary)
                 .toList();
     }
 
     /** Replaces a queue with one that starts at an offset of at least 0. */
-    public Errors reset(QueueId clientId, long startOffset) { QueueId id = moves.storedId(clientId); if (id == null) { return QueueMoves.SWITCHING; }
+    public Errors reset(QueueId clientId, long startOffset) {
+        QueueId id = moves.storedId(clientId);
+        if (id == null) {
+            return QueueMoves.SWITCHING;
+        }
         ShareQueue old = queues.find(id);
         Errors error = old == null || image.topic(id.topicId()).isEmpty() ? admit(id, "", 0) : Errors.NONE;
         if (error == Errors.NONE) {
             if (old != null) {
                 forget(old);
             }
-            ShareQueue queue = create(newName(), id).begin(); queue.startAt(startOffset);
+            ShareQueue queue = create(newName(), id).begin();
+            queue.startAt(startOffset);
             queue.settle();
         }
         return error;
@@ -175,8 +188,10 @@ ShareQueue queue = queues.find(stored); if (queue == null) {
     public long redrive(String group, Set<Uuid> topics) {
         long redriven = 0;
         for (ShareQueue queue : queues.of(group, topics)) {
-            if (moves.isActive(queue.id())) { redriven += queue.begin().redrive();
-            queue.settle(); }
+            if (moves.isActive(queue.id())) {
+                redriven += queue.begin().redrive();
+                queue.settle();
+            }
         }
         return redriven;
     }
@@ -186,13 +201,16 @@ ShareQueue queue = queues.find(stored); if (queue == null) {
         for (ShareQueue queue : queues.all()) {
             if (image.topic(queue.id().topicId()).isEmpty()) {
                 delete(queue);
-            } else if (moves.isActive(queue.id())) { queue.onMetadataChanged();
+            } else if (moves.isActive(queue.id())) {
+                queue.onMetadataChanged();
             }
         }
     }
 
     private void ifPresent(QueueId id, Consumer<ShareQueue> operation) {
-        QueueId stored = moves.storedId(id); ShareQueue queue = stored == null ? null : queues.find(stored); if (queue != null) {
+        QueueId stored = moves.storedId(id);
+        ShareQueue queue = stored == null ? null : queues.find(stored);
+        if (queue != null) {
             operation.accept(queue.begin());
             queue.settle();
         }
@@ -214,20 +232,24 @@ ShareQueue queue = queues.find(stored); if (queue == null) {
                 : Errors.POLICY_VIOLATION;
     }
 
-    String newName() { return Long.toString(nextName++); }
+    String newName() {
+        return Long.toString(nextName++);
+    }
 
-/** Creates a queue from stored rows, unless its topic is deleted. */
-void load(String name, QueueId id, ReplayedRows rows) {
-if (image.topic(id.topicId()).isPresent()) {
-ShareQueue queue = create(name, id).begin();
-queue.restore(rows);
-if (moves.isActive(id)) { queue.settle(); }
-}
-}
+    /** Creates a queue from stored rows, unless its topic is deleted. */
+    void load(String name, QueueId id, ReplayedRows rows) {
+        if (image.topic(id.topicId()).isPresent()) {
+            ShareQueue queue = create(name, id).begin();
+            queue.restore(rows);
+            if (moves.isActive(id)) {
+                queue.settle();
+            }
+        }
+    }
 
-private ShareQueue create(String name, QueueId id) {
-        ShareQueue queue = new ShareQueue(
-                this, name, id, image.topic(id.topicId()).orElseThrow());
+    private ShareQueue create(String name, QueueId id) {
+        ShareQueue queue =
+                new ShareQueue(this, name, id, image.topic(id.topicId()).orElseThrow());
         queues.add(queue);
         return queue;
     }

@@ -1,18 +1,18 @@
 package io.braid.broker.queue.core;
 
-import org.apache.kafka.common.requests.ApiError;
+import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.queue.store.QueueRecord;
+import io.braid.broker.queue.store.ReplayedRows;
+import io.braid.broker.share.QueueId;
+import io.braid.image.Relocation;
+import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
-import org.apache.kafka.common.protocol.Errors;
 import java.util.List;
-import io.braid.broker.coordinator.MemoryAccount;
-import io.braid.broker.share.QueueId;
-import io.braid.broker.queue.store.QueueRecord;
-import io.braid.image.Relocation;
-import io.braid.broker.queue.store.ReplayedRows;
 import java.util.Set;
-import io.braid.image.TopicImage;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /**
  * Moves queues into and out of one shard. A queue is stored under the number of its partition's copy, and is dormant unless
@@ -53,7 +53,8 @@ public final class QueueMoves {
     /** Replaces the queues of a copy that clients do not use. Each list holds the records of one queue. */
     public ApiError replace(Uuid topicId, int storedAs, Collection<List<QueueRecord>> state) {
         if (partitionAt(topicId, storedAs) >= 0) {
-            return new ApiError(Errors.INVALID_REQUEST, "Clients already use copy " + storedAs + " of topic " + topicId + ".");
+            return new ApiError(
+                    Errors.INVALID_REQUEST, "Clients already use copy " + storedAs + " of topic " + topicId + ".");
         }
         queues.ofCopy(topicId, storedAs).forEach(core::delete);
         for (List<QueueRecord> records : state) {
@@ -72,11 +73,14 @@ public final class QueueMoves {
 
     /** Returns whether a change to a group's queues could be lost, because one of them is being transferred. */
     public boolean isSwitching(String group, Set<Uuid> topics) {
-        return queues.of(group, topics).stream().map(ShareQueue::id).anyMatch(id -> suspensions.contains(id) || isIncoming(id));
+        return queues.of(group, topics).stream()
+                .map(ShareQueue::id)
+                .anyMatch(id -> suspensions.contains(id) || isIncoming(id));
     }
 
     private boolean isIncoming(QueueId stored) {
-        return core.image().topic(stored.topicId())
+        return core.image()
+                .topic(stored.topicId())
                 .map(topic -> topic.relocations().of(stored.partition()))
                 .flatMap(Relocation::incoming)
                 .filter(copy -> copy.storedAs() == stored.partition())
@@ -86,14 +90,16 @@ public final class QueueMoves {
     /** Returns the stored id for a client's id, or null if the partition is suspended or in another shard. */
     QueueId storedId(QueueId id) {
         TopicImage topic = core.image().topic(id.topicId()).orElse(null);
-int storedAs = topic == null ? id.partition() : topic.storedAs(id.partition());
-QueueId stored = storedAs == id.partition() ? id : new QueueId(id.group(), id.topicId(), storedAs);
-return isElsewhere(topic, id) || suspensions.contains(stored) ? null : stored;
+        int storedAs = topic == null ? id.partition() : topic.storedAs(id.partition());
+        QueueId stored = storedAs == id.partition() ? id : new QueueId(id.group(), id.topicId(), storedAs);
+        return isElsewhere(topic, id) || suspensions.contains(stored) ? null : stored;
     }
 
     /** Returns the reason why a client's id has no stored id. */
     Errors unavailable(QueueId id) {
-        return isElsewhere(core.image().topic(id.topicId()).orElse(null), id) ? Errors.NOT_LEADER_OR_FOLLOWER : SWITCHING;
+        return isElsewhere(core.image().topic(id.topicId()).orElse(null), id)
+                ? Errors.NOT_LEADER_OR_FOLLOWER
+                : SWITCHING;
     }
 
     /** Returns the id that clients use for a stored id. Its partition is -1 unless the copy is the home. */
@@ -110,14 +116,15 @@ return isElsewhere(topic, id) || suspensions.contains(stored) ? null : stored;
         return isHome(stored) && !suspensions.contains(stored);
     }
 
-    
-
     private boolean isElsewhere(TopicImage topic, QueueId id) {
         return topic != null && (id.partition() >= topic.partitionCount() || topic.shardOf(id.partition()) != shardId);
     }
 
     private int partitionAt(Uuid topicId, int storedAs) {
-        return core.image().topic(topicId).map(topic -> topic.partitionAt(storedAs)).orElse(-1);
+        return core.image()
+                .topic(topicId)
+                .map(topic -> topic.partitionAt(storedAs))
+                .orElse(-1);
     }
 
     private static ReplayedRows replay(List<QueueRecord> records) {

@@ -1,6 +1,5 @@
 package io.braid.broker.queue.core;
 
-import java.util.Objects;
 import io.braid.broker.coordinator.CoordinatorState;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.queue.store.QueueRecord;
@@ -8,6 +7,7 @@ import io.braid.broker.share.QueueId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -67,11 +67,14 @@ final class QueueTable implements CoordinatorState<QueueRecord> {
     }
 
     /** Returns all groups' queues for one copy of a partition. */
-List<ShareQueue> ofCopy(Uuid topicId, int storedAs) {
-return byGroup.keySet().stream().map(group -> find(new QueueId(group, topicId, storedAs))).filter(Objects::nonNull).toList();
-}
+    List<ShareQueue> ofCopy(Uuid topicId, int storedAs) {
+        return byGroup.keySet().stream()
+                .map(group -> find(new QueueId(group, topicId, storedAs)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
 
-List<ShareQueue> all() {
+    List<ShareQueue> all() {
         return List.copyOf(byName.values());
     }
 

@@ -74,8 +74,8 @@ final class ShareQueue {
     private long reportedUntilMs;
     private boolean closed;
 
-/** Whether no operation has run since the queue was restored. It then has no timer and no I/O. */
-private boolean dormant;
+    /** Whether no operation has run since the queue was restored. It then has no timer and no I/O. */
+    private boolean dormant;
 
     ShareQueue(QueueCore core, String name, QueueId id, TopicImage topic) {
         this.core = core;
@@ -94,7 +94,9 @@ private boolean dormant;
     void restore(ReplayedRows rows) {
         rows.of(Row.Table.POSITION).forEach(intake::restore);
         writtenCursor = intake.cursor();
-        unfinished().restore(rows); memory.charge(heapBytes()); dormant = true;
+        unfinished().restore(rows);
+        memory.charge(heapBytes());
+        dormant = true;
     }
 
     void startAt(long offset) {
@@ -203,7 +205,8 @@ private boolean dormant;
     }
 
     /** Ends an operation: starts the work that has become possible, and writes the changes that a response depends on. */
-    void settle() { dormant = false;
+    void settle() {
+        dormant = false;
         boolean active = !waiters.isEmpty() || nowMs() < activeUntilMs;
         if (active) {
             intake.fill(1);
@@ -400,7 +403,7 @@ private boolean dormant;
     }
 
     /** Returns the stored id; see {@link QueueMoves}. */
-QueueId id() {
+    QueueId id() {
         return id;
     }
 

@@ -1,8 +1,8 @@
 package io.braid.broker.queue.core;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.braid.broker.share.QueueId;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 
 /** The copies of partitions whose queues a move has suspended. Outlives the cores, because a reload must not end a suspension. Thread-safe. */

@@ -1,9 +1,9 @@
 package io.braid.broker.queue.offsets;
 
-import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ChargedRows;
 import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.queue.admin.ClusterQueues;
 import io.braid.broker.share.QueueStatus;

@@ -1,7 +1,7 @@
 package io.braid.broker.queue.read;
 
-import io.braid.broker.view.ViewBatches;
 import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.view.ViewBatches;
 import io.braid.broker.view.ViewedLog;
 import io.braid.image.TopicImage;
 import io.braid.protocol.records.BatchHeader;
@@ -37,7 +37,7 @@ final class ViewLog extends QueueLog {
     @Override
     long forEach(long fromOffset, long endOffset, int maxBytes, SourceBatch.Visitor visitor) throws IOException {
         ViewBatches batches = log.batches();
-return batches.forEach(fromOffset, endOffset, maxBytes, (batch, name, logStartOffset, open) -> {
+        return batches.forEach(fromOffset, endOffset, maxBytes, (batch, name, logStartOffset, open) -> {
             long deleted = Math.max(0, logStartOffset - BatchHeader.baseOffset(batch.bytes(), batch.at()));
             return deleted > BatchHeader.lastOffsetDelta(batch.bytes(), batch.at())
                     || visitor.visit(new SourceBatch(

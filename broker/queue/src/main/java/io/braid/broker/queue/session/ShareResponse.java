@@ -82,9 +82,7 @@ public final class ShareResponse {
                 traffic.rejected(ApiKeys.forId(request.context().apiKey()), error);
             }
             if (PartitionLeaderHints.isStale(error)) {
-                PartitionLeaderHints.of(
-                                image,
-                                id.topicId(), id.partition(), request.context())
+                PartitionLeaderHints.of(image, id.topicId(), id.partition(), request.context())
                         .ifPresent(hint -> addHint(partition, hint));
             }
         });

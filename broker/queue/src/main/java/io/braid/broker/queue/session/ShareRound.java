@@ -210,8 +210,8 @@ final class ShareRound {
             return false;
         }
         int shardId = PartitionAccess.shardOf(image, partition.queue());
-if (partition.shardId != shardId) { // the partition has moved, or is newer than the session
-partition.shardId = shardId;
+        if (partition.shardId != shardId) { // the partition has moved, or is newer than the session
+            partition.shardId = shardId;
             session.ready().addLast(partition);
             return false;
         }

@@ -1,13 +1,13 @@
 package io.braid.broker.queue.store;
 
-import java.util.ArrayList;
+import io.braid.broker.share.QueueId;
+import io.braid.protocol.message.MalformedException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.braid.protocol.message.MalformedException;
 import java.util.Map;
-import io.braid.broker.share.QueueId;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
@@ -19,8 +19,11 @@ public final class CarriedQueues {
 
     /** Encodes records other than deletions. */
     public static byte[] encode(List<QueueRecord> records) {
-        List<byte[]> fields = records.stream().flatMap(record -> Stream.of(FORMAT.key(record), FORMAT.value(record))).toList();
-        ByteBuffer out = ByteBuffer.allocate(fields.stream().mapToInt(field -> Integer.BYTES + field.length).sum());
+        List<byte[]> fields = records.stream()
+                .flatMap(record -> Stream.of(FORMAT.key(record), FORMAT.value(record)))
+                .toList();
+        ByteBuffer out = ByteBuffer.allocate(
+                fields.stream().mapToInt(field -> Integer.BYTES + field.length).sum());
         fields.forEach(field -> out.putInt(field.length).put(field));
         return out.array();
     }
@@ -31,7 +34,8 @@ public final class CarriedQueues {
         for (ByteBuffer in = ByteBuffer.wrap(state); in.hasRemaining(); ) {
             QueueRecord record = FORMAT.read(readField(in), readField(in));
             List<QueueRecord> records = byGroup.computeIfAbsent(record.id().group(), any -> new ArrayList<>());
-            records.add(new QueueRecord(new QueueId(record.id().group(), topicId, storedAs), records.isEmpty(), record.rows()));
+            records.add(new QueueRecord(
+                    new QueueId(record.id().group(), topicId, storedAs), records.isEmpty(), record.rows()));
         }
         return byGroup.values();
     }

@@ -1,8 +1,5 @@
 package io.braid.broker.queue.core;
 
-import org.apache.kafka.common.requests.ApiError;
-import io.braid.broker.queue.store.CarriedQueues;
-import io.braid.image.Relocation;
 import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +10,7 @@ import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.FutureReply;
 import io.braid.broker.queue.core.DeadLetterBatch.Destination;
+import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.QueueRecordFormat;
 import io.braid.broker.share.Acknowledgement;
@@ -26,6 +24,7 @@ import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
+import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,6 +44,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /** One queue on a modeled log. Its state passes through the stored format, and its I/O completes only when the test says so. */
 final class QueueFixture implements QueueIo {
@@ -121,9 +121,9 @@ final class QueueFixture implements QueueIo {
     final ArrayDeque<Runnable> io = new ArrayDeque<>();
     final AtomicLong nodeBytes = new AtomicLong();
     final Suspensions suspensions = new Suspensions();
-ClusterImage image = IMAGE;
-int shardId;
-long nowMs = 1_000_000;
+    ClusterImage image = IMAGE;
+    int shardId;
+    long nowMs = 1_000_000;
     int attempts = 5;
     int maxLocks = 2000;
     long startAgeMs = QueueSettings.EARLIEST;
@@ -178,7 +178,9 @@ long nowMs = 1_000_000;
         }
         memory = new CoordinatorMemory(budgetBytes, 2 * budgetBytes, false);
         core = new QueueCore(
-                new QueueCore.Environment(shardId, suspensions,
+                new QueueCore.Environment(
+                        shardId,
+                        suspensions,
                         (any, group) -> new QueueSettings(
                                 30_000,
                                 attempts,
@@ -204,44 +206,46 @@ long nowMs = 1_000_000;
     }
 
     /** Starts a move to the other of two shards, and returns the suspended state. */
-byte[] suspend() {
-int next = image.topic(TOPIC.id()).orElseThrow().relocations().nextStoredAs();
-relocate(relocation().movingTo(1 - shardId, false).begun(next, 0));
-int source = relocation().home().storedAs();
-suspensions.add(TOPIC.id(), source);
-return CarriedQueues.encode(call(c -> c.moves().export(TOPIC.id(), source)));
-}
+    byte[] suspend() {
+        int next = image.topic(TOPIC.id()).orElseThrow().relocations().nextStoredAs();
+        relocate(relocation().movingTo(1 - shardId, false).begun(next, 0));
+        int source = relocation().home().storedAs();
+        suspensions.add(TOPIC.id(), source);
+        return CarriedQueues.encode(call(c -> c.moves().export(TOPIC.id(), source)));
+    }
 
-void cancelMove() {
-relocate(relocation().cancelled());
-suspensions.remove(TOPIC.id(), relocation().home().storedAs());
-}
+    void cancelMove() {
+        relocate(relocation().cancelled());
+        suspensions.remove(TOPIC.id(), relocation().home().storedAs());
+    }
 
-/** Continues as the target shard, whose log is empty. */
-ApiError arrive(byte[] state) {
-shardId = 1 - shardId;
-stateLog.clear();
-failOver();
-return replace(relocation().incoming().orElseThrow().storedAs(), state);
-}
+    /** Continues as the target shard, whose log is empty. */
+    ApiError arrive(byte[] state) {
+        shardId = 1 - shardId;
+        stateLog.clear();
+        failOver();
+        return replace(relocation().incoming().orElseThrow().storedAs(), state);
+    }
 
-ApiError replace(int storedAs, byte[] state) {
-return call(c -> c.moves().replace(TOPIC.id(), storedAs, CarriedQueues.decode(state, TOPIC.id(), storedAs)));
-}
+    ApiError replace(int storedAs, byte[] state) {
+        return call(c -> c.moves().replace(TOPIC.id(), storedAs, CarriedQueues.decode(state, TOPIC.id(), storedAs)));
+    }
 
-void completeMove() {
-relocate(relocation().switched(0, log.size()));
-run(QueueCore::followMetadata);
-}
+    void completeMove() {
+        relocate(relocation().switched(0, log.size()));
+        run(QueueCore::followMetadata);
+    }
 
-private Relocation relocation() { return image.topic(TOPIC.id()).orElseThrow().relocation(0); }
+    private Relocation relocation() {
+        return image.topic(TOPIC.id()).orElseThrow().relocation(0);
+    }
 
-private void relocate(Relocation changed) {
-int next = image.topic(TOPIC.id()).orElseThrow().relocations().nextStoredAs() + 1;
-image = image.apply(next, List.of(new MetadataRecord.RelocationsChanged(TOPIC.id(), List.of(changed), next)));
-}
+    private void relocate(Relocation changed) {
+        int next = image.topic(TOPIC.id()).orElseThrow().relocations().nextStoredAs() + 1;
+        image = image.apply(next, List.of(new MetadataRecord.RelocationsChanged(TOPIC.id(), List.of(changed), next)));
+    }
 
-/** Writes a snapshot, and deletes the log before an earlier index. */
+    /** Writes a snapshot, and deletes the log before an earlier index. */
     void snapshot(int keptFrom) {
         core.state().keys().forEach(key -> core.state().snapshot(key, this::append));
         stateLog.subList(0, keptFrom).clear();

@@ -1,6 +1,5 @@
 package io.braid.broker.queue.core;
 
-import org.apache.kafka.common.requests.ApiError;
 import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
 import static io.braid.broker.share.Acknowledgement.Type.REJECT;
 import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
@@ -24,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -37,7 +37,8 @@ class QueueModelTest {
     private final Set<Long> busyKeys = new HashSet<>();
     private Random random;
     private QueueFixture queue;
-    private int redrivenUpTo; private boolean view;
+    private int redrivenUpTo;
+    private boolean view;
 
     static IntStream seeds() {
         return IntStream.range(0, Integer.getInteger("queue.seeds", 32));
@@ -120,7 +121,12 @@ class QueueModelTest {
         } else if (dice < 97) {
             queue.snapshot(random.nextInt(queue.stateLog.size() + 1));
         } else if (dice < 99) {
-            if (view || dice == 97) { queue.failOver(); } else { move(); } held.clear();
+            if (view || dice == 97) {
+                queue.failOver();
+            } else {
+                move();
+            }
+            held.clear();
             busyKeys.clear();
         } else if (redrives) {
             List<Long> again = queue.deadLetters.subList(redrivenUpTo, redrivenUpTo + (int) queue.redrive());
@@ -131,14 +137,20 @@ class QueueModelTest {
     }
 
     private void move() {
-byte[] state = queue.suspend();
-if (random.nextInt(4) == 0) { queue.cancelMove(); return; }
-assertThat(queue.arrive(state)).isEqualTo(ApiError.NONE);
-if (random.nextBoolean()) { queue.snapshot(queue.stateLog.size()); queue.failOver(); }
-queue.completeMove();
-}
+        byte[] state = queue.suspend();
+        if (random.nextInt(4) == 0) {
+            queue.cancelMove();
+            return;
+        }
+        assertThat(queue.arrive(state)).isEqualTo(ApiError.NONE);
+        if (random.nextBoolean()) {
+            queue.snapshot(queue.stateLog.size());
+            queue.failOver();
+        }
+        queue.completeMove();
+    }
 
-private boolean receive(Worker worker, List<Long> offsets) {
+    private boolean receive(Worker worker, List<Long> offsets) {
         long previous = -1;
         for (long offset : offsets) {
             Job job = queue.log.get((int) offset);
