@@ -44,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses moved partitions through every kind of client. With three shards on two brokers, some moves keep the leader. */
+@Tag("long")
 @Timeout(120)
 class MovedPartitionClientsTest {
     private static final int MOVES = Integer.getInteger("braid.moves", 3);
@@ -203,6 +204,7 @@ class MovedPartitionClientsTest {
     }
 
     @Test
+    @Tag("manual")
     void kcatKeepsReading(@TempDir Path dir) throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/kcat")), "kcat is not installed");
         create("kcat");
