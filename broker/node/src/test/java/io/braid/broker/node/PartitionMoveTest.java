@@ -108,6 +108,18 @@ class PartitionMoveTest {
     }
 
     @Test
+    void batchLargerThanAChunkMoves() throws Exception {
+        cluster.createTopic("large", 1, Map.of("max.message.bytes", "21000000"));
+        Properties settings = client();
+        settings.put("max.request.size", "21000000");
+        try (var producer = producer(settings)) {
+            send(producer, "large", "x".repeat(20_000_000));
+        }
+        moves.move("large", 0);
+        assertThat(read("large")).extracting(record -> record.value().length()).containsExactly(20_000_000);
+    }
+
+    @Test
     void compactionContinuesInTheNewShard() throws Exception {
         cluster.createTopic(
                 "keys", 1, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "100", "segment.ms", "100"));

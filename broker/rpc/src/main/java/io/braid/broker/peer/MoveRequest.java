@@ -3,9 +3,13 @@ package io.braid.broker.peer;
 import io.braid.image.Location;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.records.FetchedRecords;
+import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 
 /** Appends to the copy that a partition move fills, or only asks a shard's leader for the offsets of a copy. */
 public final class MoveRequest extends ReplicationMessage {
@@ -64,6 +68,17 @@ public final class MoveRequest extends ReplicationMessage {
     }
 
     @Override
+    List<FetchedRecords> payloads() {
+        return Stream.of(
+                        chunk.map(Chunk::batches),
+                        chunk.flatMap(Chunk::handover).map(Handover::state))
+                .flatMap(Optional::stream)
+                .filter(bytes -> bytes.length > 0)
+                .map(bytes -> FetchedRecords.of(List.of(new FetchedRecords.Bytes(Unpooled.wrappedBuffer(bytes)))))
+                .toList();
+    }
+
+    @Override
     protected void encode(ByteWriter out) {
         out.writeUuid(topicId);
         out.writeVarint(location.shardId());
@@ -79,7 +94,7 @@ public final class MoveRequest extends ReplicationMessage {
         out.writeVarlong(chunk.logStartOffset());
         out.writeVarlong(chunk.mirroredEnd());
         out.writeVarint(chunk.leaderEpoch());
-        out.writeBytes(chunk.batches());
+        out.writeVarint(chunk.batches().length);
         out.writeBoolean(chunk.handover().isPresent());
         chunk.handover().ifPresent(handover -> {
             out.writeList(handover.writers(), (to, writer) -> {
@@ -87,7 +102,7 @@ public final class MoveRequest extends ReplicationMessage {
                 to.writeVarlong(writer.producerId());
                 to.writeVarint(writer.producerEpoch());
             });
-            out.writeBytes(handover.state());
+            out.writeVarint(handover.state().length);
         });
     }
 
@@ -98,7 +113,7 @@ public final class MoveRequest extends ReplicationMessage {
         chunk = in.readBoolean() ? Optional.of(readChunk(in)) : Optional.empty();
     }
 
-    private static Chunk readChunk(ByteReader in) {
+    private Chunk readChunk(ByteReader in) {
         return new Chunk(
                 in.readVarlong(),
                 in.readVarlong(),
@@ -106,13 +121,18 @@ public final class MoveRequest extends ReplicationMessage {
                 in.readVarlong(),
                 in.readVarlong(),
                 in.readVarint(),
-                in.readBytes(),
+                copyPayload(in),
                 in.readBoolean() ? Optional.of(readHandover(in)) : Optional.empty());
     }
 
-    private static Handover readHandover(ByteReader in) {
+    /** Copies the bytes, because the shard may still use them after the request has timed out. */
+    private byte[] copyPayload(ByteReader in) {
+        return Utils.toArray(readPayloadBuffer(in.readVarint()));
+    }
+
+    private Handover readHandover(ByteReader in) {
         return new Handover(
                 in.readList(from -> new Writer(from.readString(), from.readVarlong(), (short) from.readVarint())),
-                in.readBytes());
+                copyPayload(in));
     }
 }

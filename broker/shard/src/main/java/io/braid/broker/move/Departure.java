@@ -11,6 +11,7 @@ import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
 import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +34,19 @@ final class Departure extends MoveTask {
     /** After a failed handover, the partition accepts writes for this many times the duration of the pause. */
     private static final int PAUSE_RATIO = 4;
 
+    private static final long NO_GAP = Long.MAX_VALUE;
+
     private final Relocation relocation;
     private final Relocation.Move move;
 
     private long copiedEnd;
     private boolean caughtUp;
-    private boolean impossible;
+    /** The step that ends an attempt that cannot succeed, or null. */
+    private MoveStep.Action abandonment;
+    /** Whether the target may have accepted a handover, and so holds transaction markers. */
+    private boolean offered;
+    /** The offset at which the latest read found a gap, or {@link #NO_GAP}. */
+    private CompletableFuture<Long> gap = CompletableFuture.completedFuture(NO_GAP);
 
     /** The state to carry over; null unless the partition is paused. */
     private CompletableFuture<byte[]> suspended;
@@ -60,6 +68,7 @@ final class Departure extends MoveTask {
         Departure next = new Departure(successor, environment, key, relocation, leaderEpoch);
         next.suspended = suspended;
         next.proposed = proposed;
+        next.abandonment = newAttempt();
         return next;
     }
 
@@ -86,15 +95,16 @@ final class Departure extends MoveTask {
             nextPauseMs = nowMs + PAUSE_RATIO * pauseLimitMs;
             pauseLimitMs = Math.min(MAX_PAUSE_MS, 2 * pauseLimitMs);
         }
-        if (!isDue(nowMs) || !host.replica().settled()) {
+        if (!isDue(nowMs) || !gap.isDone() || !host.replica().settled()) {
             return;
         }
         if (isClosed()) {
             submit(proposed);
-        } else if (impossible) {
-            submit(new MoveStep.Cancel());
-        } else if (move.sourceEpoch() != leaderEpoch) {
-            submit(new MoveStep.Begin(location(), leaderEpoch, move.target()));
+        } else if (abandonment != null || move.sourceEpoch() != leaderEpoch || isOutrun()) {
+            stop();
+            submit(abandonment != null ? abandonment : newAttempt());
+        } else if (offered && suspended == null) {
+            withdrawHandover();
         } else if (suspended != null
                 || (caughtUp && nowMs >= nextPauseMs && writers().isPresent())) {
             handOver(nowMs);
@@ -104,6 +114,26 @@ final class Departure extends MoveTask {
         } else {
             copy(Optional.empty());
         }
+    }
+
+    private MoveStep.Begin newAttempt() {
+        return new MoveStep.Begin(location(), leaderEpoch, move.target());
+    }
+
+    /** Returns whether batches were deleted before they were copied. The target would have stale producers and transactions. */
+    private boolean isOutrun() {
+        long logStart = host.replica().copies().position(row()).logStartOffset();
+        return logStart > gap.join() || (copiedEnd > 0 && logStart > copiedEnd);
+    }
+
+    /** Sends an empty chunk, which neither a throttle nor an unreadable batch can delay. */
+    private void withdrawHandover() {
+        Chunk empty = new Chunk(environment.work().nextRound(), 0, 0, 0, 0, 0, new byte[0], Optional.empty());
+        after(send(empty), (response, nowMs) -> onResponse(response, Long.MAX_VALUE, nowMs));
+    }
+
+    private CompletableFuture<MoveResponse> send(Chunk chunk) {
+        return environment.send(new MoveRequest(key.topicId(), move.target(), Optional.of(chunk)));
     }
 
     private boolean hasSwitchFailed() {
@@ -160,21 +190,36 @@ final class Departure extends MoveTask {
     /** Copies the next chunk, and adds the handover if that chunk is the last. */
     private void copy(Optional<Handover> handover) {
         int row = row();
+        long logStart = row < 0 ? 0 : host.replica().logStartOffset(row);
+        CopyPosition position = host.replica().copies().position(row);
+        if (position.logStartOffset() > Math.max(logStart, copiedEnd) || isOutrun()) {
+            after(host.committed(), (ignored, nowMs) -> poll(nowMs));
+            return;
+        }
         Allowance allowance =
                 environment.reserve(key.topicId(), partition, suspended != null).orElse(null);
         if (allowance == null) {
             return;
         }
-        long logStart = row < 0 ? 0 : host.replica().logStartOffset(row);
+
         long highWatermark = row < 0 ? 0 : host.replica().highWatermark(row);
-        CopyPosition position = host.replica().copies().position(row);
+
         long round = environment.work().nextRound();
         long from = copiedEnd;
-        CompletableFuture<byte[]> read = Math.max(from, logStart) < highWatermark
-                ? host.read(row, Math.max(from, logStart), highWatermark, allowance.maxBytes())
+        long first = Math.max(from, logStart);
+        CompletableFuture<byte[]> read = first < highWatermark
+                ? host.read(row, first, highWatermark, allowance.maxBytes())
                 : CompletableFuture.completedFuture(new byte[0]);
-        CompletableFuture<MoveResponse> sent = read.thenCompose(batches -> {
-            long end = endOffset(batches, highWatermark);
+        offered |= handover.isPresent();
+        gap = read.handle((batches, failure) ->
+                failure == null && batches.length > 0 && BatchHeader.baseOffset(ByteBuffer.wrap(batches), 0) > first
+                        ? first
+                        : NO_GAP);
+        CompletableFuture<MoveResponse> sent = gap.thenCompose(ignored -> read).thenCompose(batches -> {
+            if (batches.length == 0 && first < highWatermark) {
+                return CompletableFuture.failedFuture(new IOException("the log has no batch at offset " + first));
+            }
+            long end = endOffset(batches, first);
             Chunk chunk = new Chunk(
                     round,
                     from,
@@ -184,7 +229,7 @@ final class Departure extends MoveTask {
                     leaderEpoch + relocation.epochOffset(),
                     batches,
                     handover.filter(last -> end == position.endOffset()));
-            return environment.send(new MoveRequest(key.topicId(), move.target(), Optional.of(chunk)));
+            return send(chunk);
         });
         after(
                 sent.whenComplete((response, failure) ->
@@ -202,8 +247,8 @@ final class Departure extends MoveTask {
     }
 
     private void onResponse(MoveResponse response, long highWatermark, long nowMs) {
-        if (response.error() == Errors.INVALID_TXN_STATE) {
-            impossible = true;
+        if (response.error() == Errors.INVALID_TXN_STATE && !isOutrun()) {
+            abandonment = new MoveStep.Cancel();
             LOG.error(
                     "event=partition_move_cancelled topic={} partition={} reason=\"a transaction has lost its marker\"",
                     topicName(),
@@ -214,6 +259,7 @@ final class Departure extends MoveTask {
             backOff("shard " + move.target().shardId() + " responded with " + response.error(), nowMs);
             return;
         }
+        offered = response.readyEpoch() != MoveResponse.NOT_READY;
         copiedEnd = response.endOffset();
         caughtUp = copiedEnd >= highWatermark;
         if (!caughtUp) {
@@ -221,7 +267,10 @@ final class Departure extends MoveTask {
         }
         host.appendPending(nowMs);
         CopyPosition own = host.replica().copies().position(row());
-        if (suspended != null && own.endOffset() == copiedEnd && own.logStartOffset() <= response.logStartOffset()) {
+        if (suspended != null
+                && !isOutrun()
+                && own.endOffset() == copiedEnd
+                && own.logStartOffset() <= response.logStartOffset()) {
             if (response.readyEpoch() == MoveResponse.NOT_READY) {
                 backOff("the target has not joined all open transactions", nowMs);
                 return;

@@ -28,7 +28,7 @@ public interface MoveHost {
     /** Returns a future that completes when all current entries are committed. */
     CompletableFuture<Void> committed();
 
-    /** Reads complete batches of a partition: at least one, unless the range has none. */
+    /** Reads complete batches of a partition: at least one, unless their deletion has begun. */
     CompletableFuture<byte[]> read(int row, long fromOffset, long endOffset, int maxBytes);
 
     /** Appends a copy, and completes when it has a result. */

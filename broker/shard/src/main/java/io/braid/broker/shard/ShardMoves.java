@@ -191,6 +191,11 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
     }
 
     @Override
+    public boolean isInTransit(int row) {
+        return mayAffect(row) && (mover.isIncoming(key(row)) || mover.isUndecided(key(row)));
+    }
+
+    @Override
     public int epochOffset(int row) {
         return log.partitions().partition(row) < PartitionKey.FIRST_MOVED ? 0 : mover.epochOffset(key(row));
     }

@@ -183,7 +183,7 @@ final class ShardRetention {
             if (row < 0) {
                 continue;
             }
-            long offset = Math.min(one.newLogStart(), replica.lastStableOffset(row));
+            long offset = Math.min(one.newLogStart(), replica.retentionLimit(row));
             if (offset < one.newLogStart()) {
                 checks.revisit(new Uuid(one.topicIdMsb(), one.topicIdLsb()), one.partition());
             }

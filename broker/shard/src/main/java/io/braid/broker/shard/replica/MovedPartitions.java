@@ -11,6 +11,11 @@ public interface MovedPartitions {
         return true;
     }
 
+    /** Returns whether a move is filling a row's partition or switching away from it. */
+    default boolean isInTransit(int row) {
+        return false;
+    }
+
     /** Returns the difference between the leader epoch of a row's partition and that of the shard. */
     default int epochOffset(int row) {
         return 0;

@@ -263,6 +263,11 @@ public final class ShardReplica {
         moved = partitions;
     }
 
+    /** Returns the offset up to which retention may delete. The copies of a move must keep equal log start offsets. */
+    public long retentionLimit(int row) {
+        return moved.isInTransit(row) ? 0 : lastStableOffset(row);
+    }
+
     /** See {@link MovedPartitions#isWritable}. */
     public boolean isWritable(Uuid topicId, int partition) {
         return moved.isWritable(topicId, partition);
