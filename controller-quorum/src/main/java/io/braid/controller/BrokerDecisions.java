@@ -87,14 +87,17 @@ final class BrokerDecisions {
         if (broker.isEmpty()) {
             return rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + id + " is not registered");
         }
+        List<MetadataRecord> records = new ArrayList<>(
+                UnusedShards.removals(image, shard -> shard.replicas().contains(id)));
         long replicas =
-                image.shards().stream().filter(s -> s.replicas().contains(id)).count();
+                image.shards().stream().filter(s -> s.replicas().contains(id)).count() - records.size();
         if (!broker.get().fenced() || replicas > 0) {
             return rejected(
                     Errors.INVALID_REQUEST,
                     "broker " + id + (replicas > 0 ? " holds replicas of " + replicas + " shards" : " is running"));
         }
-        return new Decision(List.of(new MetadataRecord.BrokerUnregistered(id)), CommandResult.done(0));
+        records.add(new MetadataRecord.BrokerUnregistered(id));
+        return new Decision(records, CommandResult.done(0));
     }
 
     static Decision cordon(Command.CordonBroker command, ClusterImage image) {

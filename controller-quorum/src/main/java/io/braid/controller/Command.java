@@ -88,6 +88,9 @@ public sealed interface Command {
         public short sinceMetadataVersion() {
             short since = MetadataVersion.MIN;
             for (NewTopic topic : topics) {
+                if (!topic.assignment().isEmpty()) {
+                    since = (short) Math.max(since, MetadataVersion.PARTITION_MOVES);
+                }
                 for (Map.Entry<String, String> setting : topic.configs().entrySet()) {
                     since = (short) Math.max(since, SettingLevels.since(setting.getKey(), setting.getValue()));
                 }
@@ -130,9 +133,22 @@ public sealed interface Command {
     record LedShard(int shardId, int leaderEpoch) {}
 
     /** Adds partitions. The result has one item per topic, in order. */
-    record CreatePartitions(List<NewPartitions> topics, boolean validateOnly) implements Command {
+    record CreatePartitions(List<NewPartitions> topics, PoolPolicy policy, boolean validateOnly) implements Command {
         public CreatePartitions {
             topics = List.copyOf(topics);
+        }
+
+        public CreatePartitions(List<NewPartitions> topics, boolean validateOnly) {
+            this(topics, PoolPolicy.DEFAULT, validateOnly);
+        }
+
+        @Override
+        public short sinceMetadataVersion() {
+            return policy.equals(PoolPolicy.DEFAULT)
+                            && topics.stream()
+                                    .allMatch(topic -> topic.assignment().isEmpty())
+                    ? MetadataVersion.MIN
+                    : MetadataVersion.PARTITION_MOVES;
         }
     }
 
@@ -372,9 +388,25 @@ public sealed interface Command {
     }
 
     /** Changes the locations of partitions. Each step succeeds or fails separately. */
-    record MovePartitions(List<MoveStep> steps) implements Command {
+    record MovePartitions(List<MoveStep> steps, PoolPolicy policy) implements Command {
         public MovePartitions {
             steps = List.copyOf(steps);
+        }
+
+        public MovePartitions(List<MoveStep> steps) {
+            this(steps, PoolPolicy.DEFAULT);
+        }
+
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.PARTITION_MOVES;
+        }
+    }
+
+    /** Removes pinned shards, except those that are in use. {@link CommandResult#value} is the number removed. */
+    record RemoveShards(List<Integer> shardIds) implements Command {
+        public RemoveShards {
+            shardIds = List.copyOf(shardIds);
         }
 
         @Override
@@ -410,6 +442,14 @@ public sealed interface Command {
         }
     }
 
-    /** The new total partition count of a topic. */
-    record NewPartitions(String topic, int partitionCount) {}
+    /** The new total partition count of a topic, and optionally the replicas of each new partition. */
+    record NewPartitions(String topic, int partitionCount, List<List<Integer>> assignment) {
+        public NewPartitions {
+            assignment = List.copyOf(assignment);
+        }
+
+        public NewPartitions(String topic, int partitionCount) {
+            this(topic, partitionCount, List.of());
+        }
+    }
 }

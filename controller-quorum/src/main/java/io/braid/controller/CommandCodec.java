@@ -92,6 +92,8 @@ public final class CommandCodec {
             .add(
                     7,
                     CreateTopics.class,
+                    c -> c.topics().stream()
+                            .allMatch(topic -> topic.assignment().isEmpty()),
                     (out, c) -> {
                         out.writeVarint(c.policy().shardsPerPool());
                         out.writeVarint(c.policy().minBrokers());
@@ -103,6 +105,7 @@ public final class CommandCodec {
                         boolean validateOnly = in.readBoolean();
                         return new CreateTopics(in.readList(CommandCodec::readTopic), policy, validateOnly);
                     })
+            .add(7, CreateTopics.class, MoveCodecs::writeCreate, MoveCodecs::readCreate)
             .add(
                     8,
                     DeleteTopics.class,
@@ -114,6 +117,7 @@ public final class CommandCodec {
             .add(
                     9,
                     CreatePartitions.class,
+                    c -> c.sinceMetadataVersion() < MetadataVersion.PARTITION_MOVES,
                     (out, c) -> {
                         out.writeBoolean(c.validateOnly());
                         out.writeList(c.topics(), (to, topic) -> {
@@ -127,6 +131,7 @@ public final class CommandCodec {
                                 in.readList(from -> new NewPartitions(from.readString(), from.readSignedInt())),
                                 validateOnly);
                     })
+            .add(9, CreatePartitions.class, MoveCodecs::writeGrow, MoveCodecs::readGrow)
             .add(
                     10,
                     AlterConfigs.class,
@@ -298,11 +303,12 @@ public final class CommandCodec {
                     },
                     in -> new Command.RecoverShard(
                             in.readVarint(), in.readVarint(), in.readVarint(), in.readList(ByteReader::readVarlong)))
+            .add(26, Command.MovePartitions.class, MoveCodecs::writeMove, MoveCodecs::readMove)
             .add(
-                    26,
-                    Command.MovePartitions.class,
-                    (out, c) -> out.writeList(c.steps(), MoveCodecs::writeStep),
-                    in -> new Command.MovePartitions(in.readList(MoveCodecs::readStep)));
+                    27,
+                    Command.RemoveShards.class,
+                    (out, c) -> out.writeList(c.shardIds(), ByteWriter::writeVarint),
+                    in -> new Command.RemoveShards(in.readList(ByteReader::readVarint)));
 
     private CommandCodec() {}
 
@@ -392,7 +398,7 @@ public final class CommandCodec {
         return new InSyncReplica(in.readVarint(), in.readVarlong());
     }
 
-    private static void writeTopic(ByteWriter out, NewTopic topic) {
+    static void writeTopic(ByteWriter out, NewTopic topic) {
         out.writeUuid(topic.id());
         out.writeString(topic.name());
         out.writeSigned(topic.partitionCount());
@@ -402,7 +408,7 @@ public final class CommandCodec {
         FieldCodecs.writeConfigs(out, topic.configs());
     }
 
-    private static NewTopic readTopic(ByteReader in) {
+    static NewTopic readTopic(ByteReader in) {
         return new NewTopic(
                 in.readUuid(),
                 in.readString(),

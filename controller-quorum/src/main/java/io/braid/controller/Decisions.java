@@ -87,6 +87,9 @@ final class Decisions {
         if (command instanceof Command.MovePartitions move) {
             return PartitionMoves.decide(move, image);
         }
+        if (command instanceof Command.RemoveShards remove) {
+            return UnusedShards.remove(remove, image);
+        }
         if (command instanceof Command.CordonBroker cordon) {
             return BrokerDecisions.cordon(cordon, image);
         }

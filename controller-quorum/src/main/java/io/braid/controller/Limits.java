@@ -10,6 +10,8 @@ public final class Limits {
     public static final int MAX_RELOCATIONS = 100_000;
     /** The number of a partition's leftovers that blocks further moves. */
     public static final int MAX_LEFTOVERS = 256;
+    /** The maximum number of steps in an operator's command to move partitions. */
+    public static final int MAX_MOVE_STEPS = 2_000;
     /** The maximum number of config keys on one resource. */
     public static final int MAX_CONFIG_KEYS = 1_000;
     /** The maximum length of a config value, in characters. */

@@ -63,7 +63,7 @@ public final class MetadataBudget {
                         .anyMatch(type -> type == ClusterImage.TOPIC_RESOURCE
                                 || type == ClusterImage.PREFIX_RULE_RESOURCE
                                 || type == ClusterImage.GROUP_RESOURCE)
-                : !(command instanceof Command.AlterAcls);
+                : !(command instanceof Command.AlterAcls || command instanceof Command.MovePartitions);
     }
 
     /** Estimates the most bytes that a command can add, without reading the state. */
@@ -71,11 +71,20 @@ public final class MetadataBudget {
         if (command instanceof Command.CreateTopics create) {
             return create.topics().stream()
                     .filter(topic -> !topic.internal())
-                    .mapToLong(topic -> Footprint.ofTopic(topic.name(), topic.configs()) + Footprint.ofShapes(1))
+                    .mapToLong(topic -> Footprint.ofTopic(topic.name(), topic.configs())
+                            + Footprint.ofShapes(1)
+                            + Footprint.ofRelocations(topic.assignment().size()))
                     .sum();
         } else if (command instanceof Command.CreatePartitions grow) {
             return Footprint.ofPlacements(grow.topics().size())
-                    + Footprint.ofShapes(grow.topics().size());
+                    + Footprint.ofShapes(grow.topics().size())
+                    + grow.topics().stream()
+                            .mapToLong(topic ->
+                                    Footprint.ofRelocations(topic.assignment().size()))
+                            .sum();
+        } else if (command instanceof Command.MovePartitions move) {
+            // The later steps always pass, so a move can complete in a full cluster.
+            return move.steps().stream().filter(MoveStep::isRequest).count() * Footprint.ofMove();
         } else if (command instanceof Command.AlterConfigs alter) {
             return alter.changes().stream().mapToLong(MetadataBudget::estimate).sum();
         } else if (command instanceof Command.Mirror mirror) {

@@ -10,7 +10,7 @@ import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 import java.util.Optional;
 
-/** The binary formats of partition moves, as described in docs/internals/on-disk-format.md. */
+/** The binary formats of partition moves and explicit assignments, as described in docs/internals/on-disk-format.md. */
 final class MoveCodecs {
     private static final Formats<MoveStep.Action> ACTIONS = new Formats<MoveStep.Action>("move step")
             .add(
@@ -50,25 +50,84 @@ final class MoveCodecs {
                     7,
                     MoveStep.Release.class,
                     (out, a) -> writeLocation(out, a.leftover()),
-                    in -> new MoveStep.Release(readLocation(in)));
+                    in -> new MoveStep.Release(readLocation(in)))
+            .add(
+                    8,
+                    MoveStep.ToReplicationFactor.class,
+                    (out, a) -> out.writeSigned(a.factor()),
+                    in -> new MoveStep.ToReplicationFactor(in.readSignedInt()));
 
     private MoveCodecs() {}
 
-    static void writeStep(ByteWriter out, MoveStep step) {
+    static void writeMove(ByteWriter out, Command.MovePartitions command) {
+        out.writeList(command.steps(), MoveCodecs::writeStep);
+        writePolicy(out, command.policy());
+    }
+
+    static Command.MovePartitions readMove(ByteReader in) {
+        return new Command.MovePartitions(in.readList(MoveCodecs::readStep), readPolicy(in));
+    }
+
+    static void writeCreate(ByteWriter out, Command.CreateTopics command) {
+        out.writeList(command.topics(), (to, topic) -> {
+            CommandCodec.writeTopic(to, topic);
+            to.writeList(topic.assignment(), MoveCodecs::writeReplicas);
+        });
+        writePolicy(out, command.policy());
+        out.writeBoolean(command.validateOnly());
+    }
+
+    static Command.CreateTopics readCreate(ByteReader in) {
+        return new Command.CreateTopics(
+                in.readList(
+                        from -> CommandCodec.readTopic(from).withAssignment(from.readList(MoveCodecs::readReplicas))),
+                readPolicy(in),
+                in.readBoolean());
+    }
+
+    static void writeGrow(ByteWriter out, Command.CreatePartitions command) {
+        out.writeList(command.topics(), (to, topic) -> {
+            to.writeString(topic.topic());
+            to.writeSigned(topic.partitionCount());
+            to.writeList(topic.assignment(), MoveCodecs::writeReplicas);
+        });
+        writePolicy(out, command.policy());
+        out.writeBoolean(command.validateOnly());
+    }
+
+    static Command.CreatePartitions readGrow(ByteReader in) {
+        return new Command.CreatePartitions(
+                in.readList(from -> new Command.NewPartitions(
+                        from.readString(), from.readSignedInt(), from.readList(MoveCodecs::readReplicas))),
+                readPolicy(in),
+                in.readBoolean());
+    }
+
+    private static void writePolicy(ByteWriter out, PoolPolicy policy) {
+        out.writeVarint(policy.shardsPerPool());
+        out.writeVarint(policy.minBrokers());
+        out.writeVarint(policy.maxPinnedShards());
+    }
+
+    private static PoolPolicy readPolicy(ByteReader in) {
+        return new PoolPolicy(in.readVarint(), in.readVarint(), in.readVarint());
+    }
+
+    private static void writeStep(ByteWriter out, MoveStep step) {
         out.writeUuid(step.topicId());
         out.writeSigned(step.partition());
         ACTIONS.write(out, step.action());
     }
 
-    static MoveStep readStep(ByteReader in) {
+    private static MoveStep readStep(ByteReader in) {
         return new MoveStep(in.readUuid(), in.readSignedInt(), ACTIONS.read(in));
     }
 
-    static void writeReplicas(ByteWriter out, List<Integer> replicas) {
+    private static void writeReplicas(ByteWriter out, List<Integer> replicas) {
         out.writeList(replicas, (to, id) -> to.writeSigned(id));
     }
 
-    static List<Integer> readReplicas(ByteReader in) {
+    private static List<Integer> readReplicas(ByteReader in) {
         return in.readList(ByteReader::readSignedInt);
     }
 

@@ -7,6 +7,11 @@ import org.apache.kafka.common.Uuid;
 /** A change to the location of one partition. See {@link io.braid.image.Relocation}. */
 public record MoveStep(Uuid topicId, int partition, Action action) {
 
+    /** Returns whether the step requests a move, rather than advancing or cancelling one. */
+    public boolean isRequest() {
+        return action instanceof ToShard || action instanceof ToReplicas || action instanceof ToReplicationFactor;
+    }
+
     public sealed interface Action {}
 
     /** Requests a move to a shard, in place of any other move. */
@@ -18,6 +23,9 @@ public record MoveStep(Uuid topicId, int partition, Action action) {
             replicas = List.copyOf(replicas);
         }
     }
+
+    /** Requests a move to a shared pool with this replication factor, unless the partition already has that factor. */
+    public record ToReplicationFactor(int factor) implements Action {}
 
     public record Cancel() implements Action {}
 

@@ -1,6 +1,7 @@
 package io.braid.controller;
 
 import io.braid.image.Configs;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.Uuid;
  * @param compacted whether the effective cleanup policy includes compaction; together with {@code internal},
  *     determines the pool class
  * @param configs the topic-level configs, which the broker has validated
+ * @param assignment the replicas of each partition, or empty if the controller places them
  */
 public record NewTopic(
         Uuid id,
@@ -24,7 +26,8 @@ public record NewTopic(
         int replicationFactor,
         boolean internal,
         boolean compacted,
-        Configs configs) {
+        Configs configs,
+        List<List<Integer>> assignment) {
     /** Selects the cluster's default. */
     public static final int DEFAULT_COUNT = -1;
 
@@ -32,14 +35,30 @@ public record NewTopic(
         Objects.requireNonNull(id);
         Objects.requireNonNull(name);
         Objects.requireNonNull(configs);
+        assignment = List.copyOf(assignment);
+    }
+
+    public NewTopic(
+            Uuid id,
+            String name,
+            int partitionCount,
+            int replicationFactor,
+            boolean internal,
+            boolean compacted,
+            Configs configs) {
+        this(id, name, partitionCount, replicationFactor, internal, compacted, configs, List.of());
+    }
+
+    public NewTopic withAssignment(List<List<Integer>> lists) {
+        return new NewTopic(id, name, partitionCount, replicationFactor, internal, compacted, configs, lists);
     }
 
     NewTopic withId(Uuid newId) {
-        return new NewTopic(newId, name, partitionCount, replicationFactor, internal, compacted, configs);
+        return new NewTopic(newId, name, partitionCount, replicationFactor, internal, compacted, configs, assignment);
     }
 
     NewTopic withPartitions(int count) {
-        return new NewTopic(id, name, count, replicationFactor, internal, compacted, configs);
+        return new NewTopic(id, name, count, replicationFactor, internal, compacted, configs, assignment);
     }
 
     /** Creates an ordinary topic, which is compacted if its own configs enable compaction. */

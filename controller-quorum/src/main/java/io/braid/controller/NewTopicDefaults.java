@@ -56,6 +56,7 @@ public record NewTopicDefaults(int partitions, int replicationFactor) {
                         : topic.replicationFactor(),
                 topic.internal(),
                 topic.compacted(),
-                topic.configs());
+                topic.configs(),
+                topic.assignment());
     }
 }

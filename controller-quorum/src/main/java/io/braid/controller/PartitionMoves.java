@@ -4,7 +4,9 @@ import io.braid.controller.CommandResult.Item;
 import io.braid.image.ClusterImage;
 import io.braid.image.Location;
 import io.braid.image.MetadataRecord;
+import io.braid.image.Placement;
 import io.braid.image.PoolClass;
+import io.braid.image.PoolImage;
 import io.braid.image.Relocation;
 import io.braid.image.Relocation.Move;
 import io.braid.image.Relocations;
@@ -18,21 +20,24 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /** Decides one MovePartitions command. Each step sees the effects of the earlier ones. */
 final class PartitionMoves {
     private final ClusterImage image;
+    private final PoolAllocator pools;
     private final List<TopicImage> views;
     private final List<MetadataRecord> records = new ArrayList<>();
     private final Map<Uuid, TopicImage> changed = new LinkedHashMap<>();
 
-    private PartitionMoves(ClusterImage image) {
+    private PartitionMoves(ClusterImage image, PoolPolicy policy) {
+        this.pools = new PoolAllocator(image, policy, records);
         this.image = image;
         this.views = image.views();
     }
 
     static Decision decide(Command.MovePartitions command, ClusterImage image) {
-        PartitionMoves moves = new PartitionMoves(image);
+        PartitionMoves moves = new PartitionMoves(image, command.policy());
         List<Item> items = new ArrayList<>();
         command.steps().forEach(step -> items.add(moves.apply(step)));
         moves.changed.values().forEach(moves::addRecord);
@@ -95,7 +100,7 @@ final class PartitionMoves {
                 throw Errors.POLICY_VIOLATION.exception("an operator has assigned the partition");
             }
         }
-        int target = target(topic, action);
+        int target = target(topic, now, action);
         if (target == now.home().shardId()) {
             put(topic, now.cancelled());
         } else if (now.move()
@@ -105,16 +110,45 @@ final class PartitionMoves {
         }
     }
 
-    private int target(TopicImage topic, MoveStep.Action action) {
-        if (!(action instanceof MoveStep.ToShard to)) {
-            throw Errors.INVALID_REPLICA_ASSIGNMENT.exception("specify a shard");
+    private int target(TopicImage topic, Relocation now, MoveStep.Action action) {
+        ShardImage home = image.shard(now.home().shardId()).orElseThrow();
+        if (action instanceof MoveStep.ToReplicas to) {
+            if (to.replicas().equals(home.target())) {
+                return home.id();
+            }
+            pools.pinned().check(List.of(to.replicas()), home.replicas());
+            return pools.pinned().shardFor(to.replicas());
         }
+        if (action instanceof MoveStep.ToReplicationFactor to) {
+            return to.factor() == home.target().size() ? home.id() : sharedShard(topic, now.partition(), to.factor());
+        }
+        return namedShard(topic, (MoveStep.ToShard) action);
+    }
+
+    private int sharedShard(TopicImage topic, int partition, int factor) {
+        if (factor < 1) {
+            throw Errors.INVALID_REPLICATION_FACTOR.exception(
+                    "the replication factor must be at least 1, not " + factor);
+        }
+        Optional<ApiError> problem = pools.check(poolClassOf(topic), factor);
+        if (problem.isPresent()) {
+            throw problem.get().exception();
+        }
+        PoolImage pool = pools.obtain(poolClassOf(topic), factor);
+        int first = TopicCreation.firstShard(topic.id(), 0, pool.shardCount());
+        return new Placement(0, pool.id(), first, 1, pool.shardCount()).shardOf(partition);
+    }
+
+    private PoolClass poolClassOf(TopicImage topic) {
+        return image.pool(topic.placements().last().poolId()).orElseThrow().poolClass();
+    }
+
+    private int namedShard(TopicImage topic, MoveStep.ToShard to) {
         ShardImage shard = image.shard(to.shardId())
                 .orElseThrow(
                         () -> Errors.INVALID_REPLICA_ASSIGNMENT.exception("shard " + to.shardId() + " does not exist"));
         PoolClass offered = image.pool(shard.poolId()).orElseThrow().poolClass();
-        PoolClass needed =
-                image.pool(topic.placements().last().poolId()).orElseThrow().poolClass();
+        PoolClass needed = poolClassOf(topic);
         if (offered != needed && (offered != PoolClass.PINNED || to.automatic())) {
             throw Errors.INVALID_REPLICA_ASSIGNMENT.exception("shard " + shard.id() + " is in a pool of class "
                     + offered + ", but topic " + topic.name() + " needs " + needed);
@@ -126,6 +160,7 @@ final class PartitionMoves {
         requireAttempt(
                 requireMove(now).target().equals(begin.replaced()) && now.home().equals(begin.source()));
         requireLeader(now.home(), begin.sourceEpoch());
+        requireNewReplicasInSync(now);
         int storedAs = topic.relocations().nextStoredAs();
         if (now.leftovers().size() >= 2 * Limits.MAX_LEFTOVERS
                 || topic.relocations().leftoverCount() >= 2 * Limits.MAX_RELOCATIONS
@@ -149,6 +184,18 @@ final class PartitionMoves {
         }
         Relocation switched = now.switched(finish.targetEpoch(), finish.endOffset());
         put(topic, viewed ? switched : switched.withoutViews());
+    }
+
+    /** As in Kafka, a reassignment waits for the brokers that it adds. */
+    private void requireNewReplicasInSync(Relocation now) {
+        ShardImage home = image.shard(now.home().shardId()).orElseThrow();
+        Optional<ShardImage> target = image.shard(now.destination()).filter(shard -> shard.poolId() != home.poolId());
+        for (int broker : target.map(ShardImage::settledReplicas).orElse(List.of())) {
+            if (!home.replicas().contains(broker) && !target.get().isr().contains(broker)) {
+                throw Errors.NOT_ENOUGH_REPLICAS.exception(
+                        "broker " + broker + " is not in the ISR of shard " + now.destination());
+            }
+        }
     }
 
     private static void requireMovable(TopicImage topic) {

@@ -32,7 +32,7 @@ final class PoolDecisions {
             return rejected(
                     Errors.INVALID_REPLICATION_FACTOR,
                     "pool " + pool.id() + " has replication factor " + pool.replicationFactor()
-                            + ", which cannot be decreased");
+                            + ", which cannot be decreased; to change one topic, use braid topics move");
         }
         if (factor > pool.replicationFactor() && factor > running.size()) {
             return rejected(

@@ -45,7 +45,7 @@ public final class PoolGrowth {
         }
         int each = preferred.isEmpty() ? 0 : Math.max(1, pool.shardCount() / preferred.cardinality());
         long count = pool.shardCount() + (long) each * added.size();
-        if (pool.poolClass() == PoolClass.DEDICATED
+        if (pool.poolClass() == PoolClass.PINNED
                 || running.size() < pool.replicationFactor()
                 || count > ShardImage.MAX_PER_POOL) {
             return pool;

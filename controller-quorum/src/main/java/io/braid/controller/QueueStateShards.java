@@ -2,12 +2,18 @@ package io.braid.controller;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
+import io.braid.image.Placement;
+import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.internals.Topic;
 
-/** Decides the partitions of {@code __share_group_state}: exactly one in each shard of every pool. Pure. */
+/** Decides the partitions of {@code __share_group_state}: one in each shard of every pool. The partition of a removed
+ * shard becomes a spare, which stays empty in the topic's first shard until a new pinned shard reuses it. Pure. */
 final class QueueStateShards {
     private static final String NAME = Topic.SHARE_GROUP_STATE_TOPIC_NAME;
 
@@ -18,7 +24,7 @@ final class QueueStateShards {
         return image.metadataVersion() >= MetadataVersion.SHARE_GROUPS && name.equals(NAME);
     }
 
-    /** Extends a decision with the state partitions for the shards that it creates. */
+    /** Extends a decision with the state partitions for the shards that it creates or removes. */
     static Decision follow(Decision decision, ClusterImage image) {
         Optional<MetadataRecord> change =
                 isStateTopic(NAME, image) ? addPartitions(decision, image) : deleteUnusedTopic(decision, image);
@@ -31,17 +37,38 @@ final class QueueStateShards {
     }
 
     private static Optional<MetadataRecord> addPartitions(Decision decision, ClusterImage image) {
-        if (decision.records().stream().noneMatch(record -> ViewShards.addsShard(record, image))) {
+        if (decision.records().stream()
+                .noneMatch(record ->
+                        ViewShards.addsShard(record, image) || record instanceof MetadataRecord.PoolRemoved)) {
             return Optional.empty();
         }
         ClusterImage then = image.apply(image.version(), decision.records());
         return then.topic(NAME).flatMap(topic -> {
-            ViewShards.Cover all = ViewShards.Cover.of(topic).with(then.pools());
-            return all.partitionCount() == topic.partitionCount()
+            ViewShards.Cover all = withSparesReused(topic, then).with(then.pools());
+            return all.placements().equals(topic.placements())
                     ? Optional.empty()
                     : Optional.of(
                             new MetadataRecord.PartitionsAdded(topic.id(), all.partitionCount(), all.placements()));
         });
+    }
+
+    private static ViewShards.Cover withSparesReused(TopicImage topic, ClusterImage image) {
+        Set<Integer> covered = topic.poolIds();
+        Iterator<Integer> waiting = PinnedShards.in(image).stream()
+                .map(ShardImage::poolId)
+                .filter(pool -> !covered.contains(pool))
+                .iterator();
+        List<Placement> placements = new ArrayList<>(topic.placements());
+        int firstPool = placements.get(0).poolId(); // a shared pool, because one precedes the first pinned pool
+        for (int i = 1; i < placements.size(); i++) {
+            Placement old = placements.get(i);
+            boolean spare = old.poolId() == firstPool && old.first() == 0;
+            if (spare || image.pool(old.poolId()).isEmpty()) {
+                placements.set(
+                        i, new Placement(old.fromPartition(), waiting.hasNext() ? waiting.next() : firstPool, 0, 1, 1));
+            }
+        }
+        return new ViewShards.Cover(topic.partitionCount(), placements);
     }
 
     /**

@@ -215,7 +215,12 @@ public final class RecordCodec {
                         out.writeVarint(r.nextStoredAs());
                     },
                     in -> new MetadataRecord.RelocationsChanged(
-                            in.readUuid(), in.readList(MoveCodecs::readRelocation), in.readVarint()));
+                            in.readUuid(), in.readList(MoveCodecs::readRelocation), in.readVarint()))
+            .add(
+                    25,
+                    MetadataRecord.PoolRemoved.class,
+                    (out, r) -> out.writeVarint(r.poolId()),
+                    in -> new MetadataRecord.PoolRemoved(in.readVarint()));
 
     private RecordCodec() {}
 

@@ -5,6 +5,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
+import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
@@ -71,7 +72,9 @@ public final class RestoredMetadata {
         int factor = Math.min(pool.wantedReplicationFactor(), brokers.size());
         records.add(new MetadataRecord.PoolChanged(
                 pool.id(), factor, pool.wantedReplicationFactor(), pool.uncleanElection()));
-        List<List<Integer>> placement = ReplicaPlacement.evenly(brokers, factor, pool.shardCount());
+        List<List<Integer>> placement = pool.poolClass() == PoolClass.PINNED
+                ? List.of(pinnedReplicas(source, pool, brokers, factor))
+                : ReplicaPlacement.evenly(brokers, factor, pool.shardCount());
         for (int index = 0; index < pool.shardCount(); index++) {
             ShardImage old = source.shard(ShardImage.id(pool.id(), index)).orElseThrow();
             List<Integer> replicas = placement.get(index);
@@ -84,6 +87,17 @@ public final class RestoredMetadata {
                     old.version() + 1,
                     replicas.get(0))));
         }
+    }
+
+    /** A pinned shard keeps its replica list if the new cluster has those broker ids. */
+    private static List<Integer> pinnedReplicas(
+            ClusterImage source, PoolImage pool, List<BrokerImage> brokers, int factor) {
+        List<Integer> old =
+                source.shard(ShardImage.id(pool.id(), 0)).orElseThrow().target();
+        return old.size() == factor
+                        && brokers.stream().map(BrokerImage::id).toList().containsAll(old)
+                ? old
+                : ReplicaPlacement.replicas(brokers, factor, pool.id());
     }
 
     /** Returns the lowest producer id that this cluster has issued. Lower ids come from the source of a restore. */

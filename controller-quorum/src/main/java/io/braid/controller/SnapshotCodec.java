@@ -16,6 +16,7 @@ import io.braid.image.MetadataRecord.PoolCreated;
 import io.braid.image.MetadataRecord.ProducerIdsAllocated;
 import io.braid.image.MetadataRecord.ShardChanged;
 import io.braid.image.MetadataRecord.TopicCreated;
+import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
@@ -132,6 +133,9 @@ public final class SnapshotCodec {
             image.pools().stream()
                     .filter(pool -> pool.uncleanElection() || pool.wantedReplicationFactor() > pool.replicationFactor())
                     .forEach(pool -> record(PoolChanged.of(pool)));
+            if (image.wasRemoved(ShardImage.id(image.nextPoolId() - 1, 0))) {
+                record(new MetadataRecord.PoolRemoved(image.nextPoolId() - 1));
+            }
             if (!image.controllers().isEmpty()) {
                 record(new ControllersChanged(image.controllers()));
             }

@@ -1,7 +1,6 @@
 package io.braid.controller;
 
 import io.braid.controller.CommandResult.Item;
-import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
@@ -9,26 +8,27 @@ import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
+import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicLimits;
 import io.braid.image.TopicMirror;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /**
  * Decides one CreateTopics command: validates names and counts, and chooses each topic's pool, creating it if
@@ -40,13 +40,10 @@ final class TopicCreation {
     /** Whether {@code metadata.version} enables even placement. Below that level, the old algorithm still applies. */
     private final boolean even;
 
-    private final List<BrokerImage> running;
-    /** The brokers that may receive replicas, including fenced ones. */
-    private final List<BrokerImage> registered;
+    private final PoolAllocator allocator;
 
     private final List<MetadataRecord> records = new ArrayList<>();
-    /** The pools that this command created or grew. */
-    private final Map<Integer, PoolImage> changedPools = new TreeMap<>();
+
     /** The names of the topics that this command created, keyed by the name with '.' replaced by '_'. */
     private final Map<String, String> namesTaken = new HashMap<>();
 
@@ -69,11 +66,7 @@ final class TopicCreation {
         this.views = new ArrayList<>(image.views());
         this.limits = image.topicLimits();
         this.even = image.metadataVersion() >= MetadataVersion.EVEN_PLACEMENT;
-        this.running =
-                image.brokers().stream().filter(BrokerImage::acceptsReplicas).toList();
-        this.registered = even
-                ? image.brokers().stream().filter(broker -> !broker.cordoned()).toList()
-                : running;
+        this.allocator = new PoolAllocator(image, command.policy(), records);
     }
 
     Decision decide() {
@@ -112,6 +105,14 @@ final class TopicCreation {
     }
 
     private Item create(NewTopic requested) {
+        if (!requested.assignment().isEmpty()
+                && (QueueStateShards.isStateTopic(requested.name(), image)
+                        || requested.configs().containsKey(TopicImage.VIEW_OF))) {
+            return failed(
+                    requested,
+                    Errors.INVALID_REPLICA_ASSIGNMENT,
+                    "this topic has one partition for each shard that it covers; omit the assignment");
+        }
         if (QueueStateShards.isStateTopic(requested.name(), image)) {
             return createQueueState(requested);
         }
@@ -130,28 +131,36 @@ final class TopicCreation {
             return rejected.get();
         }
         PoolClass poolClass = compacted ? PoolClass.INTERNAL_AND_COMPACTED : PoolClass.ORDINARY;
-        Optional<PoolImage> existing = findPool(poolClass, topic);
-        if (existing.isEmpty()) {
-            rejected = checkReplication(topic);
-            if (rejected.isPresent()) {
-                return rejected.get();
-            }
+        int factor = placementFactor(topic, poolClass);
+        Optional<ApiError> problem = checkAssignment(topic).or(() -> allocator.check(poolClass, factor));
+        if (problem.isPresent()) {
+            return failed(topic, problem.get().error(), problem.get().message());
         }
-        PoolImage pool = existing.map(this::grown).orElseGet(() -> createPool(poolClass, wantedReplication(topic)));
-        pool = withWantedReplicas(pool, topic);
+        PoolImage pool = allocator.obtain(poolClass, factor);
         return created(topic, place(topic, pool), pool);
     }
 
-    /** Lets the pool of a topic with the default replication factor gain replicas when brokers join. */
-    private PoolImage withWantedReplicas(PoolImage pool, NewTopic topic) {
-        if (!even || !isDefault(topic) || pool.wantedReplicationFactor() >= NewTopicDefaults.MAX_DEFAULT_REPLICAS) {
-            return pool;
-        }
-        PoolImage changed =
-                pool.with(pool.replicationFactor(), NewTopicDefaults.MAX_DEFAULT_REPLICAS, pool.uncleanElection());
-        changedPools.put(pool.id(), changed);
-        records.add(MetadataRecord.PoolChanged.of(changed));
-        return changed;
+    /** An explicit assignment overrides the entire placement, so any existing pool of the class will do. */
+    private int placementFactor(NewTopic topic, PoolClass poolClass) {
+        return topic.assignment().isEmpty()
+                ? topic.replicationFactor()
+                : allocator.all().stream()
+                        .filter(pool -> pool.poolClass() == poolClass)
+                        .mapToInt(PoolImage::replicationFactor)
+                        .max()
+                        .orElse(topic.replicationFactor());
+    }
+
+    private Optional<ApiError> checkAssignment(NewTopic topic) {
+        return topic.assignment().isEmpty()
+                ? Optional.empty()
+                : allocator.pinned().checkNew(topic.assignment(), topic.partitionCount(), 0);
+    }
+
+    private Optional<Item> checkReplication(NewTopic topic) {
+        return allocator
+                .checkReplication(topic.replicationFactor())
+                .map(problem -> failed(topic, problem.error(), problem.message()));
     }
 
     private Item created(NewTopic topic, Placements at, PoolImage pool) {
@@ -161,11 +170,17 @@ final class TopicCreation {
         TopicImage created = new TopicImage(
                         topic.id(), topic.name(), topic.partitionCount(), topic.internal(), at, topic.configs())
                 .withMirror(mirror);
+        int factor = pool.replicationFactor();
+        if (!topic.assignment().isEmpty()) {
+            factor = topic.assignment().get(0).size();
+            created = created.withRelocations(Relocations.NONE.with(
+                    allocator.pinned().place(0, topic.assignment()), Relocations.NONE.nextStoredAs()));
+        }
         if (created.isView()) {
             views.add(created);
         }
         records.add(new MetadataRecord.TopicCreated(created));
-        return new Item(Errors.NONE, "", topic.name(), topic.id(), topic.partitionCount(), pool.replicationFactor());
+        return new Item(Errors.NONE, "", topic.name(), topic.id(), topic.partitionCount(), factor);
     }
 
     /** Creates the queue state topic in all shards, whatever counts are requested. Its first partitions are in pool 0, if that exists. */
@@ -177,14 +192,14 @@ final class TopicCreation {
         if (requested.configs().containsKey(TopicImage.VIEW_OF)) {
             return failed(requested, Errors.INVALID_CONFIG, "an internal topic cannot be a view");
         }
-        if (allPools().isEmpty()) {
+        if (allocator.all().isEmpty()) {
             rejected = checkCounts(requested.withPartitions(1)).or(() -> checkReplication(requested));
             if (rejected.isPresent()) {
                 return rejected.get();
             }
-            withWantedReplicas(createPool(PoolClass.ORDINARY, wantedReplication(requested)), requested);
+            allocator.obtain(PoolClass.ORDINARY, requested.replicationFactor());
         }
-        List<PoolImage> pools = allPools();
+        List<PoolImage> pools = allocator.all();
         ViewShards.Cover cover = ViewShards.Cover.NONE.with(pools);
         return created(
                 requested.withPartitions(cover.partitionCount()), Placements.of(cover.placements()), pools.get(0));
@@ -204,8 +219,8 @@ final class TopicCreation {
             if (rejected.isPresent()) {
                 return rejected.get();
             }
-            PoolImage pool = createPool(PoolClass.ORDINARY, wantedReplication(one));
-            pools = List.of(selective ? withWantedReplicas(pool, one) : pool);
+            PoolImage pool = allocator.create(PoolClass.ORDINARY, one.replicationFactor());
+            pools = List.of(selective ? allocator.withWantedReplicas(pool, one.replicationFactor()) : pool);
         }
         ViewShards.Cover cover = ViewShards.Cover.NONE.with(pools);
         NewTopic view = requested.withPartitions(cover.partitionCount());
@@ -219,19 +234,25 @@ final class TopicCreation {
      */
     private List<PoolImage> poolsFor(NewTopic view) {
         String prefix = view.configs().get(TopicImage.VIEW_OF);
-        NewTopic byDefault = NewTopic.of(view.id(), view.name(), 1, NewTopic.DEFAULT_COUNT, Map.of());
-        int defaultPool =
-                findPool(PoolClass.ORDINARY, byDefault).map(PoolImage::id).orElse(-1);
+
+        int defaultPool = allocator
+                .find(PoolClass.ORDINARY, NewTopic.DEFAULT_COUNT)
+                .map(PoolImage::id)
+                .orElse(-1);
+        Set<Integer> used = new HashSet<>(Set.of(defaultPool));
+        Set<TopicImage> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (TopicImage shape : image.topicShapes(prefix)) {
+            if (seen.add(shape) && !shape.isView() && !shape.internal()) {
+                used.addAll(shape.poolIds());
+            }
+        }
         List<PoolImage> pools = ordinaryPools().stream()
-                .filter(pool -> pool.id() == defaultPool
-                        || image.firstTopicWithShape(
-                                        prefix,
-                                        topic -> !topic.isView()
-                                                && !topic.internal()
-                                                && ViewShards.poolsOf(topic).contains(pool.id()))
-                                .isPresent())
+                .filter(pool -> used.contains(pool.id()))
                 .toList();
-        return pools.isEmpty() ? findPool(PoolClass.ORDINARY, view).stream().toList() : pools;
+        return pools.isEmpty()
+                ? allocator.find(PoolClass.ORDINARY, view.replicationFactor()).stream()
+                        .toList()
+                : pools;
     }
 
     /** Rejects a view that would cover a compacted topic.  */
@@ -252,14 +273,7 @@ final class TopicCreation {
     }
 
     private List<PoolImage> ordinaryPools() {
-        return allPools().stream().filter(ViewShards::mayHold).toList();
-    }
-
-    private List<PoolImage> allPools() {
-        Map<Integer, PoolImage> all = new TreeMap<>();
-        image.pools().forEach(pool -> all.put(pool.id(), pool));
-        all.putAll(changedPools);
-        return List.copyOf(all.values());
+        return allocator.all().stream().filter(ViewShards::mayHold).toList();
     }
 
     /** Rejects a compacted topic under a view's prefix, because the view would silently omit it. */
@@ -315,116 +329,6 @@ final class TopicCreation {
     private Optional<Item> checkLimits(NewTopic topic) {
         return limits.violation(topic.name(), 1, topic.partitionCount())
                 .map(problem -> failed(topic, Errors.POLICY_VIOLATION, problem));
-    }
-
-    private Optional<Item> checkReplication(NewTopic topic) {
-        int wanted = wantedReplication(topic);
-        if (even && running.isEmpty() && wanted <= registered.size()) {
-            return Optional.of(failed(
-                    topic,
-                    Errors.INVALID_REPLICATION_FACTOR,
-                    "All brokers that may take replicas are currently fenced."));
-        }
-        if (running.isEmpty() || wanted > registered.size()) {
-            return Optional.of(failed(
-                    topic,
-                    Errors.INVALID_REPLICATION_FACTOR,
-                    "Unable to replicate the partition " + wanted + " time(s): The target replication factor of "
-                            + wanted + " cannot be reached because only " + registered.size()
-                            + " broker(s) are registered."));
-        }
-        if (wanted > 1 && running.size() < command.policy().minBrokers()) {
-            return Optional.of(failed(
-                    topic,
-                    Errors.INVALID_REPLICATION_FACTOR,
-                    "a replicated pool requires " + command.policy().minBrokers()
-                            + " brokers (min.brokers.for.pool), but only " + running.size() + " are running"));
-        }
-        return Optional.empty();
-    }
-
-    private static boolean isDefault(NewTopic topic) {
-        return topic.replicationFactor() == NewTopic.DEFAULT_COUNT;
-    }
-
-    private int wantedReplication(NewTopic topic) {
-        return isDefault(topic)
-                ? Math.max(1, Math.min(NewTopicDefaults.MAX_DEFAULT_REPLICAS, registered.size()))
-                : topic.replicationFactor();
-    }
-
-    private Optional<PoolImage> findPool(PoolClass poolClass, NewTopic topic) {
-        for (PoolImage pool : image.pools()) {
-            PoolImage now = changedPools.getOrDefault(pool.id(), pool);
-            if (fits(now, poolClass, topic)) {
-                return Optional.of(now);
-            }
-        }
-        return changedPools.values().stream()
-                .filter(pool -> fits(pool, poolClass, topic))
-                .findFirst();
-    }
-
-    /** Returns whether a pool suits a topic. For the default replication factor, a high enough target suffices. */
-    private boolean fits(PoolImage pool, PoolClass poolClass, NewTopic topic) {
-        return pool.poolClass() == poolClass
-                && (isDefault(topic)
-                        ? !even || pool.wantedReplicationFactor() >= wantedReplication(topic)
-                        : pool.replicationFactor() == topic.replicationFactor());
-    }
-
-    /**
-     * Creates a pool. The first ordinary pool has id 0, and the first pool for internal and compacted topics has id 1.
-     * Further pools get the next free id.
-     */
-    private PoolImage createPool(PoolClass poolClass, int replicationFactor) {
-        int id = poolClass == PoolClass.ORDINARY ? 0 : 1;
-        while (image.pool(id).isPresent() || changedPools.containsKey(id)) {
-            id = Math.max(2, id + 1);
-        }
-        List<BrokerImage> brokers = brokersFor(replicationFactor);
-        int shards = command.policy().shards(brokers.size());
-        records.add(new MetadataRecord.PoolCreated(id, poolClass, replicationFactor, true));
-        if (even) {
-            Set<Integer> up = running.stream().map(BrokerImage::id).collect(Collectors.toSet());
-            int index = 0;
-            for (List<Integer> replicas : ReplicaPlacement.evenly(brokers, replicationFactor, shards)) {
-                List<Integer> inSync = replicas.stream().filter(up::contains).toList();
-                records.add(new MetadataRecord.ShardChanged(PoolGrowth.newShard(id, index++, replicas, inSync)));
-            }
-        } else {
-            for (int index = 0; index < shards; index++) {
-                List<Integer> replicas = ReplicaPlacement.replicas(brokers, replicationFactor, index);
-                records.add(new MetadataRecord.ShardChanged(PoolGrowth.newShard(id, index, replicas)));
-            }
-        }
-        PoolImage pool = new PoolImage(id, poolClass, replicationFactor, true, shards);
-        changedPools.put(id, pool);
-        return pool;
-    }
-
-    /**
-     * Returns the running brokers. If they are too few, adds just enough of the most recently registered fenced
-     * brokers, so that every shard still has a running replica.
-     */
-    private List<BrokerImage> brokersFor(int replicationFactor) {
-        if (replicationFactor <= running.size()) {
-            return running;
-        }
-        return Stream.concat(
-                        running.stream(),
-                        registered.stream()
-                                .filter(BrokerImage::fenced)
-                                .sorted(Comparator.comparingLong(BrokerImage::epoch)
-                                        .reversed()))
-                .limit(replicationFactor)
-                .sorted(Comparator.comparingInt(BrokerImage::id))
-                .toList();
-    }
-
-    /** Extends the pool with shards for brokers that have none. */
-    private PoolImage grown(PoolImage pool) {
-        return changedPools.computeIfAbsent(pool.id(), id -> PoolGrowth.grow(pool, image, running, records));
     }
 
     private Placements place(NewTopic topic, PoolImage pool) {

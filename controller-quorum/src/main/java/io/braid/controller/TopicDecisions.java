@@ -1,12 +1,12 @@
 package io.braid.controller;
 
 import io.braid.controller.CommandResult.Item;
-import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.PoolImage;
+import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicLimits;
@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /** Decides changes to existing topics. */
 final class TopicDecisions {
@@ -60,13 +61,15 @@ final class TopicDecisions {
                 items.add(Item.failed("", each.id(), Errors.UNKNOWN_TOPIC_ID, "no topic has the id " + each.id()));
             } else if (topic.get().isMirrored()) {
                 items.add(MirrorDecisions.rejectIfMirrored(topic.get()).orElseThrow());
-            } else if (topic.get().isView() || !hasSameLeaders(topic.get(), each.shards(), image)) {
+            } else if (topic.get().isView()
+                    || topic.get().relocations().activeCount() > 0
+                    || !hasSameLeaders(topic.get(), each.shards(), image)) {
                 items.add(
                         Item.failed(
                                 topic.get().name(),
                                 each.id(),
                                 Errors.NOT_LEADER_OR_FOLLOWER,
-                                "the topic is a view, or the leader of one of its shards has changed since it was found empty"));
+                                "the topic is a view or is moving, or the leader of one of its shards has changed since it was found empty"));
             } else {
                 records.add(new MetadataRecord.TopicDeleted(each.id()));
                 items.add(Item.done(topic.get().name(), each.id()));
@@ -90,10 +93,9 @@ final class TopicDecisions {
         List<MetadataRecord> records = new ArrayList<>();
         List<Item> items = new ArrayList<>();
         Set<String> seen = new HashSet<>();
-        Map<Integer, PoolImage> pools = new HashMap<>();
+        PoolAllocator pools = new PoolAllocator(image, command.policy(), records);
         TopicLimits limits = image.topicLimits();
-        List<BrokerImage> running =
-                image.brokers().stream().filter(BrokerImage::acceptsReplicas).toList();
+
         for (Command.NewPartitions each : command.topics()) {
             Optional<TopicImage> topic = image.topic(each.topic());
             if (topic.isEmpty()) {
@@ -121,15 +123,46 @@ final class TopicDecisions {
                 items.add(rejected.get());
                 continue;
             }
-            limits = limits.used(old.name(), 0, more);
-            PoolImage pool = pools.computeIfAbsent(
-                    old.placements().last().poolId(),
-                    id -> PoolGrowth.grow(image.pool(id).orElseThrow(), image, running, records));
-            Placements placements = grown(old, pool);
-            records.add(new MetadataRecord.PartitionsAdded(old.id(), each.partitionCount(), placements));
-            items.add(new Item(Errors.NONE, "", old.name(), old.id(), each.partitionCount(), pool.replicationFactor()));
+            Item item = addPartitions(old, each, image, pools, records);
+            limits = item.ok() ? limits.used(old.name(), 0, more) : limits;
+            items.add(item);
         }
         return new Decision(records, CommandResult.of(items));
+    }
+
+    /** As in Kafka, new partitions get the replication factor of partition 0. */
+    private static Item addPartitions(
+            TopicImage old,
+            Command.NewPartitions wanted,
+            ClusterImage image,
+            PoolAllocator pools,
+            List<MetadataRecord> records) {
+        PoolImage last = image.pool(old.placements().last().poolId()).orElseThrow();
+        int factor = old.relocations().isEmpty() ? last.replicationFactor() : image.replicationFactor(old, 0);
+        int count = wanted.partitionCount();
+        boolean explicit = !wanted.assignment().isEmpty();
+        Optional<ApiError> problem = explicit
+                ? pools.pinned()
+                        .checkNew(
+                                wanted.assignment(),
+                                count - old.partitionCount(),
+                                old.relocations().size())
+                : pools.check(last.poolClass(), factor);
+        if (problem.isPresent()) {
+            return Item.failed(
+                    old.name(), old.id(), problem.get().error(), problem.get().message());
+        }
+        if (explicit) {
+            List<Relocation> placed = pools.pinned().place(old.partitionCount(), wanted.assignment());
+            records.add(new MetadataRecord.PartitionsAdded(old.id(), count, old.placements()));
+            records.add(new MetadataRecord.RelocationsChanged(
+                    old.id(), placed, old.relocations().nextStoredAs()));
+        } else {
+            PoolImage pool =
+                    factor == last.replicationFactor() ? pools.grown(last) : pools.obtain(last.poolClass(), factor);
+            records.add(new MetadataRecord.PartitionsAdded(old.id(), count, grown(old, pool)));
+        }
+        return new Item(Errors.NONE, "", old.name(), old.id(), count, factor);
     }
 
     private static Optional<Item> checkCount(TopicImage topic, int count) {
@@ -155,12 +188,12 @@ final class TopicDecisions {
     }
 
     /**
-     * Returns the placements for a topic that gains partitions. If the pool has grown since the topic's last placement,
+     * Returns the placements for a topic that gains partitions. If the pool has changed since the topic's last placement,
      * appends a placement that spans the entire pool.
      */
     private static Placements grown(TopicImage topic, PoolImage pool) {
         Placement last = topic.placements().last();
-        if (last.modulus() == pool.shardCount()) {
+        if (last.poolId() == pool.id() && last.modulus() == pool.shardCount()) {
             return topic.placements();
         }
         int first = TopicCreation.firstShard(topic.id(), topic.partitionCount(), pool.shardCount());

@@ -14,10 +14,8 @@ import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Decides the partitions of views: one for each shard of each pool that a view covers. A view covers a pool from the moment the pool has a topic under its
@@ -50,13 +48,13 @@ final class ViewShards {
 
         /**
          * Returns the number of the pool's shards that the view has partitions for; they are always the lowest-indexed
-         * ones. Each placement reaches the end of the pool as it was at the time, so the latest one's modulus is that
+         * ones. Each placement reaches the end of the pool as it was at the time, so the highest modulus is that
          * number.
          */
         private int shardsOf(int poolId) {
             int covered = 0;
             for (Placement placement : placements) {
-                covered = placement.poolId() == poolId ? placement.modulus() : covered;
+                covered = placement.poolId() == poolId ? Math.max(covered, placement.modulus()) : covered;
             }
             return covered;
         }
@@ -84,7 +82,7 @@ final class ViewShards {
                 if (topic.isView()) {
                     views.add(topic);
                 } else if (areSelective(image) && !topic.internal()) {
-                    poolsOf(topic).forEach(pool -> add(placedByPool, pool, topic));
+                    topic.poolIds().forEach(pool -> add(placedByPool, pool, topic));
                 }
             } else if (record instanceof MetadataRecord.RelocationsChanged moved) {
                 TopicImage topic = image.topic(moved.topicId()).orElseThrow();
@@ -119,14 +117,6 @@ final class ViewShards {
             }
         }
         return new Decision(records, decision.result());
-    }
-
-    /** Returns the pools that may hold a topic's records. */
-    static Set<Integer> poolsOf(TopicImage topic) {
-        Set<Integer> pools = new HashSet<>();
-        topic.placements().forEach(placement -> pools.add(placement.poolId()));
-        topic.relocations().forEachShard(shard -> pools.add(ShardImage.poolId(shard)));
-        return pools;
     }
 
     private static void add(Map<Integer, List<TopicImage>> placedByPool, int pool, TopicImage topic) {

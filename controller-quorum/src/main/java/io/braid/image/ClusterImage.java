@@ -279,6 +279,22 @@ public final class ClusterImage {
         return id >= 0 && id < pools.length ? Optional.ofNullable(pools[id]) : Optional.empty();
     }
 
+    /** Returns the id for another pool. Ids are never reused, so the files of a removed shard match no later shard. */
+    public int nextPoolId() {
+        return Math.max(PoolImage.FIRST_SEQUENTIAL_ID, pools.length);
+    }
+
+    /** Returns whether a shard has been removed. Any other shard that is missing may be newer than this image. */
+    public boolean wasRemoved(int shardId) {
+        int pool = ShardImage.poolId(shardId);
+        return pool >= PoolImage.FIRST_SEQUENTIAL_ID && pool < pools.length && pools[pool] == null;
+    }
+
+    /** Returns the replication factor of a partition once any move has completed. */
+    public int replicationFactor(TopicImage topic, int partition) {
+        return pools[ShardImage.poolId(topic.relocation(partition).destination())].replicationFactor();
+    }
+
     /** Returns all pools in id order. */
     public List<PoolImage> pools() {
         return Arrays.stream(pools).filter(Objects::nonNull).toList();
@@ -451,11 +467,11 @@ public final class ClusterImage {
         private final ShardList[] pools;
         private final int size;
 
-        AllShards(ShardList[] pools) {
-            this.pools = pools;
+        AllShards(ShardList[] byId) {
+            this.pools = Arrays.stream(byId).filter(Objects::nonNull).toArray(ShardList[]::new);
             int count = 0;
             for (ShardList pool : pools) {
-                count += pool == null ? 0 : pool.size();
+                count += pool.size();
             }
             this.size = count;
         }
@@ -464,10 +480,10 @@ public final class ClusterImage {
         public ShardImage get(int index) {
             int left = index;
             for (ShardList pool : pools) {
-                if (pool != null && left < pool.size()) {
+                if (left < pool.size()) {
                     return pool.get(left);
                 }
-                left -= pool == null ? 0 : pool.size();
+                left -= pool.size();
             }
             throw new IndexOutOfBoundsException(index);
         }

@@ -59,6 +59,11 @@ public final class Footprint {
         return count == 0 ? 0 : RELOCATED_TOPIC + (long) RELOCATION * count;
     }
 
+    /** Returns the most that the request for a move adds. */
+    public static long ofMove() {
+        return SHAPE + ofRelocations(1) + LEFTOVER;
+    }
+
     static long of(TopicImage topic) {
         return ofTopic(topic.name(), topic.configs())
                 + ofPlacements(topic.placements().size() - 1)

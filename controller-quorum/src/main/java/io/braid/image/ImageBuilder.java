@@ -174,6 +174,17 @@ public final class ImageBuilder {
         shards[pool.id()] = ShardList.EMPTY;
     }
 
+    void removePool(int id) {
+        require(id >= PoolImage.FIRST_SEQUENTIAL_ID && id < ShardImage.MAX_POOLS, "removable pool", id);
+        pools = Arrays.copyOf(pools, Math.max(pools.length, id + 1));
+        shards = Arrays.copyOf(shards, pools.length);
+        pools[id] = null;
+        shards[id] = null;
+        if (id < changed.length) {
+            changed[id] = null;
+        }
+    }
+
     void changePool(int id, int replicationFactor, int wantedReplicationFactor, boolean uncleanElection) {
         require(id >= 0 && id < pools.length && pools[id] != null, "pool", id);
         if (pools == from.pools) {
@@ -268,7 +279,10 @@ public final class ImageBuilder {
 
     void growTopic(Uuid id, int newCount, Placements placements) {
         TopicImage topic = requireTopic(id);
-        require(newCount > topic.partitionCount(), "partition increase for topic", topic.name());
+        require(
+                newCount > topic.partitionCount() || (newCount == topic.partitionCount() && topic.isQueueState()),
+                "partition increase for topic",
+                topic.name());
         replace(topic, topic.withPartitions(newCount, placements));
         partitionCount += newCount - topic.partitionCount();
         topicLimits = topicLimits.used(topic.name(), 0, newCount - topic.partitionCount());

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
  * @param topicsDeleted the deleted topics, in their old state
  * @param topicsChanged the topics with new partitions, configs, relocations or mirror state, in their new state
  * @param shardsChanged the new and changed shards, in their new state
+ * @param shardsRemoved whether any shard was removed
  * @param brokersChanged the ids of added, changed and removed brokers
  * @param configsChanged whether any non-topic config changed
  */
@@ -23,6 +24,7 @@ public record ImageChanges(
         List<TopicImage> topicsDeleted,
         List<TopicImage> topicsChanged,
         List<ShardImage> shardsChanged,
+        boolean shardsRemoved,
         List<Integer> brokersChanged,
         boolean configsChanged) {
 
@@ -52,6 +54,9 @@ public record ImageChanges(
                 topicsIn(old, deleted),
                 topicsIn(now, changed),
                 changedShards(before, after),
+                before.pools != after.pools
+                        && before.pools().stream()
+                                .anyMatch(pool -> after.pool(pool.id()).isEmpty()),
                 changedBrokers(before, after),
                 configs[0]);
     }

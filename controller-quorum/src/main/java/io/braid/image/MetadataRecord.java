@@ -105,6 +105,14 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /** A pinned pool and its shard were removed. In a snapshot, the record preserves the highest id ever used. */
+    record PoolRemoved(int poolId) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.removePool(poolId);
+        }
+    }
+
     /** The desired controllers, sorted by node id. */
     record ControllersChanged(List<ControllerImage> controllers) implements MetadataRecord {
         public ControllersChanged {
@@ -139,7 +147,7 @@ public sealed interface MetadataRecord {
         }
     }
 
-    /** A topic gained partitions. Its existing partitions do not move. */
+    /** A topic gained partitions. Existing partitions do not move, except unused ones of the queue state. */
     record PartitionsAdded(Uuid topicId, int partitionCount, List<Placement> placements) implements MetadataRecord {
         public PartitionsAdded {
             placements = List.copyOf(placements);

@@ -5,10 +5,9 @@ public enum PoolClass {
     ORDINARY((byte) 0),
     /** Internal and compacted topics. If they shared shards with busy topics, every segment would need rewriting. */
     INTERNAL_AND_COMPACTED((byte) 1),
-    /** A pool reserved for one topic. */
-    DEDICATED((byte) 2),
+
     /** One shard whose replicas an operator has chosen. Only explicit assignments place partitions in it. */
-    PINNED((byte) 3);
+    PINNED((byte) 2);
 
     private final byte id;
 

@@ -1,7 +1,7 @@
 package io.braid.image;
 
 /**
- * A pool of shards, indexed from 0 to {@code shardCount - 1}. Shards are only ever appended.
+ * A pool of shards, indexed from 0 to {@code shardCount - 1}. Shards are only ever appended, but an entire pinned pool can be removed.
  *
  * @param replicationFactor the replication factor of each shard
  * @param rackAware whether the replicas of a shard are spread across the available racks
@@ -18,6 +18,9 @@ public record PoolImage(
         int shardCount,
         int wantedReplicationFactor,
         boolean uncleanElection) {
+    /** Pools from this id on are numbered in order of creation. Lower ids are reserved for the first shared pools. */
+    public static final int FIRST_SEQUENTIAL_ID = 2;
+
     /** Creates a pool at its target replication factor, with unclean elections disabled. */
     public PoolImage(int id, PoolClass poolClass, int replicationFactor, boolean rackAware, int shardCount) {
         this(id, poolClass, replicationFactor, rackAware, shardCount, replicationFactor, false);

@@ -209,6 +209,23 @@ public final class TopicImage {
         return List.copyOf(ids);
     }
 
+    /** Returns the sorted ids of the pools that may hold its records. Ignores placements that exceptions override. */
+    public Set<Integer> poolIds() {
+        Set<Integer> ids = new TreeSet<>();
+        relocations.forEachShard(shard -> ids.add(ShardImage.poolId(shard)));
+        for (int i = 0; i < placements.size(); i++) {
+            int end = i + 1 < placements.size() ? placements.get(i + 1).fromPartition() : partitionCount;
+            int partition = placements.get(i).fromPartition();
+            while (partition < end && relocations.get(partition) != null) {
+                partition++;
+            }
+            if (partition < end) {
+                ids.add(placements.get(i).poolId());
+            }
+        }
+        return ids;
+    }
+
     TopicImage withIdentity(long newIdMsb, long newIdLsb, String newName) {
         return new TopicImage(
                 newIdMsb, newIdLsb, newName, partitionCount, internal, placements, configs, mirror, relocations);

@@ -5,6 +5,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.LeaderBalance;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.PoolGrowth;
+import io.braid.controller.UnusedShards;
 import io.braid.image.ClusterImage;
 import io.braid.quorum.message.QuorumInfo;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class LeaderDuties {
     private final QuorumNode node;
     private final ControllerConfig config;
     private final Executor thread;
+    private UnusedShards unusedShards;
     private boolean busy;
     private boolean votersChange;
     private long membershipNs;
@@ -53,6 +55,7 @@ final class LeaderDuties {
         dueLastTime = Set.of();
         leftLastTime = Set.of();
         membershipNs = nowNs;
+        unusedShards = new UnusedShards(nowNs);
         spaceNs = nowNs + SPACE_NS;
         balanceNs = nowNs + config.balanceInterval().toNanos();
     }
@@ -75,6 +78,9 @@ final class LeaderDuties {
             }
             if (!busy) {
                 PoolGrowth.due(image).ifPresent(this::grow);
+            }
+            if (!busy) {
+                unusedShards.due(image, nowNs).ifPresent(this::submit);
             }
         } else if (!config.balanceInterval().isZero() && nowNs - balanceNs >= 0) {
             balanceNs = nowNs + config.balanceInterval().toNanos();

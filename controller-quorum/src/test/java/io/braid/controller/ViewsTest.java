@@ -171,7 +171,7 @@ class ViewsTest {
 
     private List<Integer> shardsInPoolOf(String topic) {
         return image().shards().stream()
-                .filter(shard -> ViewShards.poolsOf(topic(topic)).contains(shard.poolId()))
+                .filter(shard -> topic(topic).poolIds().contains(shard.poolId()))
                 .map(ShardImage::id)
                 .toList();
     }

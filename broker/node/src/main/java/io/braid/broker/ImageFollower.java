@@ -70,7 +70,9 @@ final class ImageFollower implements AutoCloseable {
             first.accept(after);
             ImageChanges changes = after.changesSince(before);
             // A broker's incarnation and ISR eligibility affect every shard that has a replica on it.
-            if (!changes.shardsChanged().isEmpty() || !changes.brokersChanged().isEmpty()) {
+            if (!changes.shardsChanged().isEmpty()
+                    || changes.shardsRemoved()
+                    || !changes.brokersChanged().isEmpty()) {
                 shards.apply(after);
             }
             deleteTopics(changes.topicsDeleted());

@@ -314,6 +314,7 @@ final class NodeHandlers implements AutoCloseable {
                         config.node().nodeId(),
                         metadata,
                         authorizer,
+                        AdminHandlers.poolPolicy(config),
                         shards::statuses,
                         (image, topic) -> topicSettings.of(image, topic).minInsyncReplicas(),
                         quorum::info,

@@ -7,6 +7,7 @@ import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.GroupConfigs;
 import io.braid.broker.config.LoggerLevels;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.QuorumKeys;
 import io.braid.broker.config.RuleKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.handler.GatewayView;
@@ -67,6 +68,14 @@ public record AdminHandlers(
      */
     private static final int INIT_PRODUCER_ID_VERSIONS = 6;
 
+    /** Returns the node's settings for new pools. */
+    public static PoolPolicy poolPolicy(NodeConfig node) {
+        return new PoolPolicy(
+                node.quorum().shardsPerPool(),
+                node.quorum().minBrokersForPool(),
+                node.values().get(QuorumKeys.MAX_PINNED_SHARDS));
+    }
+
     /** Registers a handler for each metadata and admin API. */
     public void addTo(HandlerTable.Builder table) {
         int nodeId = node.node().nodeId();
@@ -76,8 +85,7 @@ public record AdminHandlers(
         ResourceConfigs configs = new ResourceConfigs(
                 nodeId, topicConfigs, new BrokerConfigs(values), new GroupConfigs(values), LoggerLevels.ofProcess());
         ConfigAlterer alterer = new ConfigAlterer(metadata, authorizer, configs);
-        PoolPolicy policy =
-                new PoolPolicy(node.quorum().shardsPerPool(), node.quorum().minBrokersForPool());
+        PoolPolicy policy = poolPolicy(node);
         TopicCreator creator = new TopicCreator(nodeId, metadata, topicConfigs, TopicDefaults.of(node), policy);
         NodeConfig.Topics topics = node.topics();
         AccessConfig access = AccessConfig.of(values);
@@ -110,14 +118,14 @@ public record AdminHandlers(
                         new DeleteTopicsHandler(metadata, authorizer, topics.deleteEnabled(), background))
                 .kafka(
                         ApiKeys.CREATE_PARTITIONS,
-                        new CreatePartitionsHandler(metadata, authorizer, topics.maxPartitions(), background))
+                        new CreatePartitionsHandler(metadata, authorizer, topics.maxPartitions(), policy, background))
                 .kafka(ApiKeys.DESCRIBE_CONFIGS, new DescribeConfigsHandler(metadata, authorizer, configs))
                 .kafka(ApiKeys.INCREMENTAL_ALTER_CONFIGS, new IncrementalAlterConfigsHandler(alterer))
                 .kafka(ApiKeys.ALTER_CONFIGS, new AlterConfigsHandler(alterer))
                 .kafka(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(metadata, authorizer, background))
                 .kafka(
                         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-                        new AlterPartitionReassignmentsHandler(metadata, authorizer))
+                        new AlterPartitionReassignmentsHandler(metadata, authorizer, policy, background))
                 .kafka(
                         ApiKeys.LIST_PARTITION_REASSIGNMENTS,
                         new ListPartitionReassignmentsHandler(metadata, authorizer, background))

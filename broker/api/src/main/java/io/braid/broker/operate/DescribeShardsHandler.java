@@ -8,9 +8,6 @@ import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
 import io.braid.image.ClusterImage;
-import io.braid.image.Placement;
-import io.braid.image.ShardImage;
-import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -68,27 +65,18 @@ public final class DescribeShardsHandler implements RespondingHandler<DescribeSh
                 return CompletableFuture.completedFuture(new DescribeShardsResponse(
                         Errors.UNKNOWN_TOPIC_OR_PARTITION, "topic " + request.topic() + " does not exist"));
             }
-            pools.addAll(poolsOf(image.topic(request.topic()).orElseThrow()));
+            pools.addAll(image.topic(request.topic()).orElseThrow().poolIds());
         }
         List<PoolTopics> topics = pools.isEmpty() ? List.of() : topics(caller, image, pools);
         return CompletableFuture.completedFuture(new DescribeShardsResponse(
                 gateways.contains(caller.listener()) ? "" : caller.listener(), image, topics));
     }
 
-    private static Set<Integer> poolsOf(TopicImage topic) {
-        Set<Integer> pools = new HashSet<>();
-        for (Placement placement : topic.placements()) {
-            pools.add(placement.poolId());
-        }
-        topic.relocations().forEachShard(id -> pools.add(ShardImage.poolId(id)));
-        return pools;
-    }
-
     private List<PoolTopics> topics(Caller caller, ClusterImage image, Set<Integer> wanted) {
         Map<Integer, Integer> counts = new TreeMap<>();
         Map<Integer, TreeSet<String>> names = new TreeMap<>();
         image.forEachTopic(topic -> {
-            Set<Integer> pools = poolsOf(topic);
+            Set<Integer> pools = topic.poolIds();
             pools.retainAll(wanted);
             for (int pool : pools) {
                 counts.merge(pool, 1, Integer::sum);

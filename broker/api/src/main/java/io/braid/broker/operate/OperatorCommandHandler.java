@@ -7,6 +7,9 @@ import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
+import io.braid.controller.Limits;
+import io.braid.controller.MoveStep;
+import io.braid.controller.PoolPolicy;
 import io.braid.protocol.message.MalformedException;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
@@ -18,11 +21,12 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles SubmitCommand from an operator by forwarding it to the controllers under a request id of this broker. Only
- * commands for shard placement are accepted, because Kafka has APIs for everything else.
+ * commands for placement are accepted, because Kafka has APIs for everything else.
  */
 public final class OperatorCommandHandler implements RespondingHandler<SubmitCommandRequest, SubmitCommandResponse> {
     private static final Set<Class<? extends Command>> ACCEPTED = Set.of(
             Command.MoveShards.class,
+            Command.MovePartitions.class,
             Command.CordonBroker.class,
             Command.AlterPool.class,
             Command.ElectLeaders.class,
@@ -30,8 +34,10 @@ public final class OperatorCommandHandler implements RespondingHandler<SubmitCom
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
+    private final PoolPolicy policy;
 
-    public OperatorCommandHandler(MetadataSource metadata, Authorizer authorizer) {
+    public OperatorCommandHandler(MetadataSource metadata, Authorizer authorizer, PoolPolicy policy) {
+        this.policy = policy;
         this.metadata = metadata;
         this.authorizer = authorizer;
     }
@@ -52,6 +58,16 @@ public final class OperatorCommandHandler implements RespondingHandler<SubmitCom
         if (!ACCEPTED.contains(command.getClass())) {
             return CompletableFuture.completedFuture(respond(CommandResult.failed(
                     Errors.INVALID_REQUEST, command.getClass().getSimpleName() + " is not an operator command")));
+        }
+        if (command instanceof Command.MovePartitions move) {
+            if (move.steps().size() > Limits.MAX_MOVE_STEPS
+                    || !move.steps().stream()
+                            .allMatch(step -> step.isRequest() || step.action() instanceof MoveStep.Cancel)) {
+                return CompletableFuture.completedFuture(respond(CommandResult.failed(
+                        Errors.INVALID_REQUEST,
+                        "an operator command can only request or cancel moves, at most " + Limits.MAX_MOVE_STEPS)));
+            }
+            command = new Command.MovePartitions(move.steps(), policy);
         }
         return metadata.submit(command).thenApply(OperatorCommandHandler::respond);
     }

@@ -7,6 +7,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.ShardStatus;
+import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.quorum.message.QuorumInfo;
@@ -32,6 +33,7 @@ public record OperatorHandlers(
         int nodeId,
         MetadataSource metadata,
         Authorizer authorizer,
+        PoolPolicy pools,
         Supplier<CompletableFuture<List<ShardStatus>>> shards,
         ToIntBiFunction<ClusterImage, TopicImage> minInSync,
         Supplier<CompletableFuture<QuorumInfo>> quorum,
@@ -48,7 +50,7 @@ public record OperatorHandlers(
                 OperatorApis.RESTART_CHECK,
                 new RestartCheckHandler(metadata, authorizer, minInSync, quorum, background));
         add(table, OperatorApis.DESCRIBE_HEALTH, new DescribeHealthHandler(metadata, authorizer, health, background));
-        add(table, OperatorApis.SUBMIT_COMMAND, new OperatorCommandHandler(metadata, authorizer));
+        add(table, OperatorApis.SUBMIT_COMMAND, new OperatorCommandHandler(metadata, authorizer, pools));
         table.kafka(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(metadata, authorizer))
                 .kafka(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(metadata, authorizer));
     }

@@ -2,16 +2,25 @@ package io.braid.broker.topic;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.config.TopicKeys;
 import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.CommandItems;
+import io.braid.broker.handler.Deadline;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ResponseMemory;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.Limits;
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.MoveStep;
+import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
@@ -23,19 +32,28 @@ import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * Handles AlterPartitionReassignments. A partition has the replicas of its shard and cannot move individually. A
- * request succeeds if its replicas equal the shard's current or target replicas; otherwise the error names the shard
- * and the command that moves it. Cancellation is also rejected, because it would affect other partitions.
+ * Handles AlterPartitionReassignments by moving each partition to a shard with the requested replicas. Responds once this
+ * broker's metadata image has the moves.
  */
 public final class AlterPartitionReassignmentsHandler
         implements ChargingHandler<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData> {
 
+    /** The estimated heap usage of a step and its error message. */
+    private static final int STEP_BYTES = 300;
+
+    private record Pending(MoveStep step, ReassignablePartitionResponse result) {}
+
     private final MetadataSource metadata;
     private final Authorizer authorizer;
+    private final PoolPolicy policy;
+    private final Executor background;
 
-    public AlterPartitionReassignmentsHandler(MetadataSource metadata, Authorizer authorizer) {
+    public AlterPartitionReassignmentsHandler(
+            MetadataSource metadata, Authorizer authorizer, PoolPolicy policy, Executor background) {
         this.metadata = metadata;
         this.authorizer = authorizer;
+        this.policy = policy;
+        this.background = background;
     }
 
     @Override
@@ -48,17 +66,49 @@ public final class AlterPartitionReassignmentsHandler
         AlterPartitionReassignmentsResponseData response = new AlterPartitionReassignmentsResponseData()
                 .setErrorMessage(null)
                 .setAllowReplicationFactorChange(request.allowReplicationFactorChange());
+        List<Pending> pending = new ArrayList<>();
         request.topics().forEach(topic -> {
             Optional<TopicImage> known = image.topic(topic.name());
-            response.responses()
-                    .add(new ReassignableTopicResponse()
-                            .setName(topic.name())
-                            .setPartitions(topic.partitions().stream()
-                                    .map(partition -> result(partition, outcome(image, topic.name(), known, partition)))
-                                    .map(result -> memory.charge(result, version))
-                                    .toList()));
+            ReassignableTopicResponse results = new ReassignableTopicResponse().setName(topic.name());
+            response.responses().add(results);
+            for (ReassignablePartition target : topic.partitions()) {
+                var result = new ReassignablePartitionResponse().setPartitionIndex(target.partitionIndex());
+                unknown(topic.name(), known, target.partitionIndex())
+                        .or(() -> outcome(image, known.orElseThrow(), target, request.allowReplicationFactorChange()))
+                        .ifPresentOrElse(outcome -> complete(result, outcome), () -> {
+                            memory.charge(STEP_BYTES);
+                            pending.add(new Pending(step(known.orElseThrow(), target), result));
+                        });
+                results.partitions().add(memory.charge(result, version));
+            }
         });
-        return CompletableFuture.completedFuture(response);
+        return Deadline.within(request.timeoutMs(), submit(pending)).thenApply(done -> response);
+    }
+
+    private static MoveStep step(TopicImage topic, ReassignablePartition target) {
+        return new MoveStep(
+                topic.id(),
+                target.partitionIndex(),
+                target.replicas() == null ? new MoveStep.Cancel() : new MoveStep.ToReplicas(target.replicas()));
+    }
+
+    /** Submits one command at a time, and fills in the results. */
+    private CompletableFuture<Void> submit(List<Pending> pending) {
+        if (pending.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<MoveStep> steps =
+                pending.stream().limit(Limits.MAX_MOVE_STEPS).map(Pending::step).toList();
+        return metadata.submit(new Command.MovePartitions(steps, policy))
+                .thenComposeAsync(
+                        result -> {
+                            List<CommandResult.Item> items = CommandItems.of(result, steps.size());
+                            for (int i = 0; i < items.size(); i++) {
+                                complete(pending.get(i).result(), CommandItems.errorOf(items.get(i)));
+                            }
+                            return submit(pending.subList(steps.size(), pending.size()));
+                        },
+                        background);
     }
 
     @Override
@@ -70,47 +120,59 @@ public final class AlterPartitionReassignmentsHandler
                 .data();
     }
 
-    private static ApiError outcome(
-            ClusterImage image, String name, Optional<TopicImage> topic, ReassignablePartition target) {
-        int partition = target.partitionIndex();
+    private static Optional<ApiError> unknown(String name, Optional<TopicImage> topic, int partition) {
         if (topic.isEmpty()) {
-            return new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION, "Unable to find a topic named " + name + ".");
+            return error(Errors.UNKNOWN_TOPIC_OR_PARTITION, "Unable to find a topic named " + name + ".");
         }
-        if (partition < 0 || partition >= topic.get().partitionCount()) {
-            return new ApiError(
-                    Errors.UNKNOWN_TOPIC_OR_PARTITION, "Unable to find partition " + name + ":" + partition + ".");
-        }
+        return partition < 0 || partition >= topic.get().partitionCount()
+                ? error(Errors.UNKNOWN_TOPIC_OR_PARTITION, "Unable to find partition " + name + ":" + partition + ".")
+                : Optional.empty();
+    }
+
+    /** Returns the outcome, or empty if the controller must decide. */
+    private static Optional<ApiError> outcome(
+            ClusterImage image, TopicImage topic, ReassignablePartition target, boolean mayChangeFactor) {
+        int partition = target.partitionIndex();
         List<Integer> replicas = target.replicas();
-        ShardImage shard = image.shardOf(topic.get(), partition);
-        if (replicas == null) {
-            return shard.moving()
-                    ? cannotReassign(image, topic.get(), partition)
-                    : new ApiError(Errors.NO_REASSIGNMENT_IN_PROGRESS, Errors.NO_REASSIGNMENT_IN_PROGRESS.message());
-        }
-        return ReplicaAssignments.malformed(image, replicas)
-                .orElseGet(() -> replicas.equals(shard.target())
-                        ? ApiError.NONE
-                        : cannotReassign(image, topic.get(), partition));
-    }
-
-    private static ApiError cannotReassign(ClusterImage image, TopicImage topic, int partition) {
         ShardImage shard = image.shardOf(topic, partition);
-        // Kafka's tool sets its throttle before this request, and leaves it after a rejection.
-        boolean throttled = !image.settings(topic)
-                .getOrDefault(TopicKeys.FOLLOWER_THROTTLED_REPLICAS.name(), "")
-                .isBlank();
-        return new ApiError(
-                Errors.INVALID_REPLICA_ASSIGNMENT,
-                topic.name() + "-" + partition + " belongs to shard " + shard.id() + " of pool " + shard.poolId()
-                        + " and cannot be reassigned individually; move the shard instead (braid shards move "
-                        + shard.id() + ")."
-                        + (throttled ? " The topic's throttle would apply to that move; --verify removes it." : ""));
+        boolean enabled = image.metadataVersion() >= MetadataVersion.PARTITION_MOVES;
+        boolean moving = topic.relocation(partition).move().isPresent();
+        if (replicas == null) {
+            if (shard.moving() && !moving) {
+                return error(
+                        Errors.INVALID_REPLICA_ASSIGNMENT,
+                        "The partition is moving with all of shard " + shard.id()
+                                + "; to cancel, move the shard back (braid shards move " + shard.id() + ").");
+            }
+            return enabled ? Optional.empty() : error(Errors.NO_REASSIGNMENT_IN_PROGRESS, null);
+        }
+        Optional<ApiError> malformed = ReplicaAssignments.malformed(image, replicas);
+        if (malformed.isPresent()) {
+            return malformed;
+        }
+        int factor = image.replicationFactor(topic, partition);
+        if (!mayChangeFactor && replicas.size() != factor) {
+            return error(
+                    Errors.INVALID_REPLICATION_FACTOR,
+                    "The replication factor is changed from " + factor + " to " + replicas.size());
+        }
+        if (!moving && replicas.equals(shard.target())) {
+            return Optional.of(ApiError.NONE);
+        }
+        return enabled
+                ? Optional.empty()
+                : error(
+                        Errors.INVALID_REPLICA_ASSIGNMENT,
+                        "The partition belongs to shard " + shard.id() + ". " + ReplicaAssignments.PLACED_BY_SHARD);
     }
 
-    private static ReassignablePartitionResponse result(ReassignablePartition partition, ApiError error) {
-        return new ReassignablePartitionResponse()
-                .setPartitionIndex(partition.partitionIndex())
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.isFailure() ? error.messageWithFallback() : null);
+    private static Optional<ApiError> error(Errors error, String message) {
+        return Optional.of(new ApiError(error, message));
+    }
+
+    private static void complete(ReassignablePartitionResponse result, ApiError outcome) {
+        // The request names topics, so a topic that was deleted meanwhile must not be reported by id.
+        Errors error = outcome.is(Errors.UNKNOWN_TOPIC_ID) ? Errors.UNKNOWN_TOPIC_OR_PARTITION : outcome.error();
+        result.setErrorCode(error.code()).setErrorMessage(outcome.isFailure() ? outcome.messageWithFallback() : null);
     }
 }

@@ -8,6 +8,8 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -35,6 +37,7 @@ public final class CreatePartitionsHandler
     private final MetadataSource metadata;
     private final Authorizer authorizer;
     private final int maxPartitions;
+    private final PoolPolicy policy;
     private final Executor background;
 
     /**
@@ -42,7 +45,8 @@ public final class CreatePartitionsHandler
      * @param background builds the responses
      */
     public CreatePartitionsHandler(
-            MetadataSource metadata, Authorizer authorizer, int maxPartitions, Executor background) {
+            MetadataSource metadata, Authorizer authorizer, int maxPartitions, PoolPolicy policy, Executor background) {
+        this.policy = policy;
         this.metadata = metadata;
         this.authorizer = authorizer;
         this.maxPartitions = maxPartitions;
@@ -68,14 +72,15 @@ public final class CreatePartitionsHandler
                     : validate(caller, image, topic);
             rejection.ifPresentOrElse(
                     error -> rejected.put(topic.name(), error),
-                    () -> valid.add(new Command.NewPartitions(topic.name(), topic.count())));
+                    () -> valid.add(new Command.NewPartitions(topic.name(), topic.count(), pinnedLists(image, topic))));
         }
         if (valid.isEmpty()) {
             return CompletableFuture.completedFuture(response(rejected, valid, List.of()));
         }
+        PoolPolicy pools = image.metadataVersion() >= MetadataVersion.PARTITION_MOVES ? policy : PoolPolicy.DEFAULT;
         return Deadline.within(
                         request.timeoutMs(),
-                        metadata.submit(new Command.CreatePartitions(valid, request.validateOnly())))
+                        metadata.submit(new Command.CreatePartitions(valid, pools, request.validateOnly())))
                 .thenApplyAsync(result -> response(rejected, valid, CommandItems.of(result, valid.size())), background);
     }
 
@@ -84,6 +89,14 @@ public final class CreatePartitionsHandler
         CreatePartitionsResponseData response = new CreatePartitionsResponseData();
         request.topics().forEach(topic -> response.results().add(result(topic.name(), new ApiError(error, null))));
         return response;
+    }
+
+    private static List<List<Integer>> pinnedLists(ClusterImage image, CreatePartitionsTopic topic) {
+        return topic.assignments() == null || !ReplicaAssignments.arePinned(image)
+                ? List.of()
+                : topic.assignments().stream()
+                        .map(CreatePartitionsAssignment::brokerIds)
+                        .toList();
     }
 
     private Optional<ApiError> validate(Caller caller, ClusterImage image, CreatePartitionsTopic topic) {
@@ -130,8 +143,10 @@ public final class CreatePartitionsHandler
         }
         int poolId = image.shardOf(topic, topic.partitionCount() - 1).poolId();
         for (CreatePartitionsAssignment assignment : assignments) {
-            Optional<ApiError> wrong = ReplicaAssignments.malformed(image, assignment.brokerIds())
+            Optional<ApiError> wrong = ReplicaAssignments.mismatched(
+                            image, assignment.brokerIds(), image.replicationFactor(topic, 0))
                     .or(() -> image.pool(poolId)
+                            .filter(pool -> !ReplicaAssignments.arePinned(image))
                             .flatMap(pool -> ReplicaAssignments.misplaced(image, pool, assignment.brokerIds())));
             if (wrong.isPresent()) {
                 return wrong;

@@ -15,6 +15,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.PoolClass;
 import io.braid.image.PrefixRules;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -120,16 +121,26 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
         }
         TopicDefaults defaults = creator.defaults(image, topic.name());
         return creator.plan(
-                image,
-                dynamic,
-                topic.name(),
-                NewViewCheck.isView(topic) ? 1 : partitions == -1 ? defaults.partitionsIn(image) : partitions,
-                replicas == -1 ? defaults.replicationFactor() : replicas,
-                NewTopicCheck.overrides(topic));
+                        image,
+                        dynamic,
+                        topic.name(),
+                        NewViewCheck.isView(topic) ? 1 : partitions == -1 ? defaults.partitionsIn(image) : partitions,
+                        replicas == -1 ? defaults.replicationFactor() : replicas,
+                        NewTopicCheck.overrides(topic))
+                .withAssignment(pinnedLists(image, topic));
+    }
+
+    private static List<List<Integer>> pinnedLists(ClusterImage image, CreatableTopic topic) {
+        return topic.assignments().isEmpty() || !ReplicaAssignments.arePinned(image)
+                ? List.of()
+                : topic.assignments().stream()
+                        .sorted(Comparator.comparingInt(CreatableReplicaAssignment::partitionIndex))
+                        .map(CreatableReplicaAssignment::brokerIds)
+                        .toList();
     }
 
     private static Optional<ApiError> misplaced(ClusterImage image, CreatableTopic topic, NewTopic planned) {
-        if (topic.assignments().isEmpty()) {
+        if (topic.assignments().isEmpty() || ReplicaAssignments.arePinned(image)) {
             return Optional.empty();
         }
         PoolClass pool =

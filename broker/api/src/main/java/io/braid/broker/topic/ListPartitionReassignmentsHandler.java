@@ -6,6 +6,7 @@ import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.image.ClusterImage;
+import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData.ListPartitionReassignmentsTopics;
@@ -22,13 +24,15 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.On
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Handles ListPartitionReassignments: lists the partitions of moving shards, with the replicas being added and removed.
+ * Handles ListPartitionReassignments: lists the partitions that move alone or with their shards.
  */
 public final class ListPartitionReassignmentsHandler
         implements ChargingHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
 
     /** The estimated heap usage of a partition's response entry, whose lists are shared with the metadata. */
     private static final int ROW_BYTES = 40;
+    /** The same for a partition that moves alone, which has separate lists. */
+    private static final int MOVE_BYTES = 220;
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -58,27 +62,43 @@ public final class ListPartitionReassignmentsHandler
     private static ListPartitionReassignmentsResponseData list(
             ListPartitionReassignmentsRequestData request, ClusterImage image, ResponseMemory memory) {
         List<OngoingTopicReassignment> topics = new ArrayList<>();
-        if (image.shards().stream().anyMatch(ShardImage::moving)) {
-            if (request.topics() == null) {
-                image.forEachTopic(
-                        topic -> add(image, topic, IntStream.range(0, topic.partitionCount()), topics, memory));
-            } else {
-                for (ListPartitionReassignmentsTopics requested : request.topics()) {
-                    image.topic(requested.name())
-                            .ifPresent(topic -> add(
-                                    image,
-                                    topic,
-                                    requested.partitionIndexes().stream()
-                                            .mapToInt(Integer::intValue)
-                                            .filter(p -> p >= 0 && p < topic.partitionCount()),
-                                    topics,
-                                    memory));
+        if (request.topics() == null && image.shards().stream().noneMatch(ShardImage::moving)) {
+            for (TopicImage topic : image.relocatedTopics()) {
+                if (topic.relocations().activeCount() > 0) {
+                    add(
+                            image,
+                            topic,
+                            topic.relocations().sorted().stream().mapToInt(Relocation::partition),
+                            topics,
+                            memory);
                 }
+            }
+        } else if (request.topics() == null) {
+            image.forEachTopic(topic -> add(image, topic, IntStream.range(0, topic.partitionCount()), topics, memory));
+        } else {
+            for (ListPartitionReassignmentsTopics requested : request.topics()) {
+                image.topic(requested.name())
+                        .ifPresent(topic -> add(
+                                image,
+                                topic,
+                                requested.partitionIndexes().stream()
+                                        .mapToInt(Integer::intValue)
+                                        .filter(p -> p >= 0 && p < topic.partitionCount()),
+                                topics,
+                                memory));
             }
         }
         return new ListPartitionReassignmentsResponseData()
                 .setErrorMessage(null)
                 .setTopics(topics);
+    }
+
+    private static OngoingPartitionReassignment between(List<Integer> from, List<Integer> to) {
+        List<Integer> removing = from.stream().filter(id -> !to.contains(id)).toList();
+        return new OngoingPartitionReassignment()
+                .setReplicas(Stream.concat(to.stream(), removing.stream()).toList())
+                .setAddingReplicas(to.stream().filter(id -> !from.contains(id)).toList())
+                .setRemovingReplicas(removing);
     }
 
     private static void add(
@@ -90,7 +110,16 @@ public final class ListPartitionReassignmentsHandler
         List<OngoingPartitionReassignment> moving = new ArrayList<>();
         partitions.forEach(partition -> {
             ShardImage shard = image.shardOf(topic, partition);
-            if (shard.moving()) {
+            Relocation relocation = topic.relocations().get(partition);
+            if (relocation != null && relocation.move().isPresent()) {
+                memory.charge(MOVE_BYTES);
+                moving.add(between(
+                                shard.settledReplicas(),
+                                image.shard(relocation.destination())
+                                        .orElseThrow()
+                                        .target())
+                        .setPartitionIndex(partition));
+            } else if (shard.moving()) {
                 memory.charge(ROW_BYTES);
                 moving.add(new OngoingPartitionReassignment()
                         .setPartitionIndex(partition)

@@ -146,15 +146,7 @@ final class NewTopicCheck {
                     Errors.INVALID_REPLICA_ASSIGNMENT,
                     "Found multiple manual partition assignments for partition " + assignment.partitionIndex());
         }
-        int size = assignment.brokerIds().size();
-        return ReplicaAssignments.malformed(image, assignment.brokerIds())
-                .or(() -> size == replicas
-                        ? Optional.empty()
-                        : error(
-                                Errors.INVALID_REPLICA_ASSIGNMENT,
-                                "The manual partition assignment includes a partition with " + size
-                                        + " replica(s), but this is not consistent with previous partitions, which"
-                                        + " have " + replicas + " replica(s)."));
+        return ReplicaAssignments.mismatched(image, assignment.brokerIds(), replicas);
     }
 
     private static Optional<ApiError> error(Errors error, String message) {

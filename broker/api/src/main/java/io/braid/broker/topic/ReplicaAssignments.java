@@ -1,5 +1,6 @@
 package io.braid.broker.topic;
 
+import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.PoolClass;
@@ -13,17 +14,31 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
- * Validates manual replica assignments. A partition has the replicas of its shard, so an assignment is accepted only if
- * it matches what the partition would get anyway. That is always the case with one broker, and otherwise if all shards
- * of the pool have the same replicas in the same order. Other assignments are rejected with an explanation.
+ * Validates manual replica assignments. If the cluster does not {@linkplain #arePinned pin} them, an assignment is
+ * accepted only if it matches the replicas that the partition would get anyway.
  */
 final class ReplicaAssignments {
-
     static final String PLACED_BY_SHARD =
-            "A partition has the replicas of its shard and cannot be assigned individually; omit the"
-                    + " assignment, and move entire shards instead (braid shards move).";
+            "Assigning a partition individually requires metadata.version " + MetadataVersion.PARTITION_MOVES
+                    + "; run braid features upgrade, or move entire shards (braid shards move).";
 
     private ReplicaAssignments() {}
+
+    /** Returns whether new partitions with assignments get pinned shards. With one broker, every shard matches. */
+    static boolean arePinned(ClusterImage image) {
+        return image.metadataVersion() >= MetadataVersion.PARTITION_MOVES
+                && image.brokers().size() > 1;
+    }
+
+    /** Returns Kafka's error for a malformed replica list, or for one whose size differs from the replication factor. */
+    static Optional<ApiError> mismatched(ClusterImage image, List<Integer> replicas, int factor) {
+        return malformed(image, replicas)
+                .or(() -> replicas.size() == factor
+                        ? Optional.empty()
+                        : invalid("The manual partition assignment includes a partition with " + replicas.size()
+                                + " replica(s), but this is not consistent with previous partitions, which have "
+                                + factor + " replica(s)."));
+    }
 
     /** Returns Kafka's error for a malformed replica list, or empty if it is well formed. */
     static Optional<ApiError> malformed(ClusterImage image, List<Integer> replicas) {

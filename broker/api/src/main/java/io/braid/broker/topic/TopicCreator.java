@@ -161,6 +161,9 @@ public final class TopicCreator {
         for (Map.Entry<String, String> config : topic.configs().entrySet()) {
             size += 8 + 3 * (config.getKey().length() + config.getValue().length());
         }
+        for (List<Integer> replicas : topic.assignment()) {
+            size += 2 + 5 * replicas.size();
+        }
         return size;
     }
 }

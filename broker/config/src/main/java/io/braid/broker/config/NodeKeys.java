@@ -513,6 +513,7 @@ public final class NodeKeys {
                     QuorumKeys.BROKER_SESSION_TIMEOUT_MS,
                     QuorumKeys.SHARDS_PER_POOL,
                     QuorumKeys.MIN_BROKERS_FOR_POOL,
+                    QuorumKeys.MAX_PINNED_SHARDS,
                     QuorumKeys.AUTO_LEADER_REBALANCE,
                     QuorumKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS,
                     QuorumKeys.RAFT_TLS_KEY,

@@ -75,6 +75,13 @@ public final class QuorumKeys {
             "brokers",
             "The number of running brokers required to create a pool with more than one replica. Until"
                     + " then, requests to create a topic in that pool are rejected.");
+    public static final ConfigKey<Integer> MAX_PINNED_SHARDS = key(
+            "max.pinned.shards",
+            integer(0, 10_000),
+            "256",
+            "shards",
+            "The maximum number of shards in the cluster for explicit replica assignments, which need one for each"
+                    + " distinct replica list. The broker that receives the request applies its value.");
     public static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE = key(
             "auto.leader.rebalance.enable",
             bool(),

@@ -5,6 +5,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,9 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     private final Factory<C, R, Q> factory;
     private final Map<Integer, CoordinatorPartition<C, R, Q>> led = new ConcurrentHashMap<>();
     private final CoordinatorTimer timer;
+    /** The shard of each led partition. It changes when a pinned shard of the queue state is created or removed. */
+    private final Map<Integer, Integer> shardIds = new HashMap<>();
+
     private Uuid topicId = Uuid.ZERO_UUID;
 
     /** @param timer closed together with this object */
@@ -83,11 +87,14 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         }
         for (int p = 0; topic.isPresent() && p < topic.get().partitionCount(); p++) {
             ShardImage shard = now.shardOf(topic.get(), p);
-            if (shard.leader() != nodeId) {
+            if (shard.leader() != nodeId || shardIds.getOrDefault(p, shard.id()) != shard.id()) {
                 drop(p);
-            } else if (!led.containsKey(p)) { // keep the loaded state if only the leader epoch changed
+            }
+            if (shard.leader() == nodeId
+                    && !led.containsKey(p)) { // keep the loaded state if only the leader epoch changed
                 CoordinatorPartition<C, R, Q> created = factory.create(topic.get(), p);
                 led.put(p, created);
+                shardIds.put(p, shard.id());
                 created.start();
             }
         }

@@ -68,7 +68,7 @@ public final class RestartCheck {
                 return; // It spans all pools, but has state only for their other topics.
             }
             int min = minInSync.applyAsInt(topic);
-            topic.placements().forEach(placement -> greatest.merge(placement.poolId(), min, Math::max));
+            topic.poolIds().forEach(pool -> greatest.merge(pool, min, Math::max));
             topic.relocations().forEachShard(id -> greatest.merge(ShardImage.poolId(id), min, Math::max));
         });
         return greatest;

@@ -6,10 +6,12 @@ import io.braid.image.ShardImage;
 import io.braid.log.copy.SnapshotInstall;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +87,28 @@ final class AssignedShards {
                 drop(shard);
             }
         }
+        Stream.concat(assignments.keySet().stream(), shards.ids().stream())
+                .filter(image::wasRemoved)
+                .distinct()
+                .toList()
+                .forEach(id -> remove(image, id));
+    }
+
+    /** Treats a removed shard as one that has moved away and has no replicas left. */
+    private void remove(ClusterImage image, int id) {
+        ShardAssignment before = assignments.get(id);
+        ShardImage removed = new ShardImage(
+                id,
+                List.of(),
+                List.of(),
+                ShardImage.NO_LEADER,
+                before == null ? 0 : before.leaderEpoch() + 1,
+                before == null ? 0 : before.version() + 1,
+                ShardImage.NO_LEADER);
+        if (before != null) {
+            assign(image, before, ShardAssignment.of(image, removed));
+        }
+        drop(removed);
     }
 
     /** Deletes the local data of a shard that has moved away, possibly while this broker was down. */

@@ -6,6 +6,7 @@ import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.transaction.TransactionJoins;
+import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -154,7 +155,7 @@ final class OpenShards {
 
     /** Returns the thread of a shard, which need not be on this broker. */
     ShardThread threadOf(int shardId) {
-        return threads.get(Math.floorMod(shardId, threads.size()));
+        return threads.get(Math.floorMod(ShardImage.poolId(shardId) + ShardImage.index(shardId), threads.size()));
     }
 
     /** Returns the shard's host, or null if its log is not open. */

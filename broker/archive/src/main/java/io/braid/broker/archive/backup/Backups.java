@@ -18,13 +18,13 @@ import io.braid.broker.shard.Shards;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.Api;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -72,6 +72,7 @@ public final class Backups implements AutoCloseable {
     private final Node node;
     private final BackupParticipant participant;
     private final BackupSchedule schedule;
+    private final RemovedArchives removed = new RemovedArchives();
     private final ExecutorService writer = thread("braid-backup");
     private final ExecutorService lister = thread("braid-backup-list");
     private final ExecutorService verifier = thread("braid-backup-verify");
@@ -169,8 +170,9 @@ public final class Backups implements AutoCloseable {
         BackupExpiry expiry =
                 new BackupExpiry(store(), image.clusterId(), node.settings().backupRetentionMs(), keepsNewest);
         try {
-            schedule.onExpired(
-                    expiry.run(image.shards().stream().map(ShardImage::id).toList(), nowMs), nowMs);
+            List<Integer> shardIds = new ArrayList<>(removed.sweep(store(), image, nowMs));
+            image.shards().forEach(shard -> shardIds.add(shard.id()));
+            schedule.onExpired(expiry.run(shardIds, nowMs), nowMs);
         } catch (StoreException | RuntimeException e) {
             LOG.warn("event=backup_expiry_failed reason=\"{}\"", reason(e));
             schedule.onExpiryFailed(reason(e), nowMs);

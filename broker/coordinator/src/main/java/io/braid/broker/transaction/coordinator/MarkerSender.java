@@ -45,11 +45,12 @@ final class MarkerSender {
         Map<Integer, List<Recipient>> byLeader = new TreeMap<>();
         for (Participant one : request.participants()) {
             Optional<ShardImage> shard = shardOf(one, now);
-            if (shard.isEmpty()) {
+            if (shard.isEmpty() && (one.kind() != Participant.Kind.SHARD || now.wasRemoved(one.id()))) {
                 // The participant was deleted with its topic, so there is nothing to complete.
                 responses.accept(new MarkerResults(
                         request.transactionalId(), request.end().stamp(), List.of(one), List.of()));
-            } else if (shard.get().leader() == ShardImage.NO_LEADER) {
+            } else if (shard.isEmpty() || shard.get().leader() == ShardImage.NO_LEADER) {
+                // An unknown shard is newer than this broker's image.
                 leaderless.add(one);
             } else {
                 byLeader.computeIfAbsent(shard.get().leader(), id -> new ArrayList<>())

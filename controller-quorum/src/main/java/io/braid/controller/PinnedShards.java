@@ -1,0 +1,132 @@
+package io.braid.controller;
+
+import io.braid.image.BrokerImage;
+import io.braid.image.ClusterImage;
+import io.braid.image.PoolClass;
+import io.braid.image.Relocation;
+import io.braid.image.ShardImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** Finds or creates the shards for the explicit replica lists of one command. Equal lists share a shard. */
+final class PinnedShards {
+    /** Pool ids are never reused. The highest ones are reserved for shared pools. */
+    private static final int POOL_ID_LIMIT = ShardImage.MAX_POOLS - 1024;
+
+    private final ClusterImage image;
+    private final PoolAllocator pools;
+    private final int limit;
+    private final Map<List<Integer>, Integer> byReplicas = new HashMap<>();
+    private int count;
+
+    PinnedShards(ClusterImage image, PoolAllocator pools, int limit) {
+        this.image = image;
+        this.pools = pools;
+        this.limit = limit;
+        for (ShardImage shard : in(image)) {
+            byReplicas.putIfAbsent(shard.target(), shard.id());
+            count++;
+        }
+    }
+
+    static List<ShardImage> in(ClusterImage image) {
+        return image.pools().stream()
+                .filter(pool -> pool.poolClass() == PoolClass.PINNED)
+                .map(pool -> image.shard(ShardImage.id(pool.id(), 0)).orElseThrow())
+                .toList();
+    }
+
+    /**
+     * Checks that each list can get a shard.
+     *
+     * @param current the brokers that already hold the partition, and therefore may be cordoned
+     * @throws ApiException if a list is invalid, or the lists need too many shards
+     */
+    void check(List<List<Integer>> lists, List<Integer> current) {
+        Set<List<Integer>> distinct = new LinkedHashSet<>(lists);
+        distinct.forEach(replicas -> checkReplicas(replicas, current));
+        long more = distinct.stream()
+                .filter(replicas -> !byReplicas.containsKey(replicas))
+                .count();
+        if (more > 0 && count + more > limit) {
+            throw Errors.POLICY_VIOLATION.exception("each distinct replica list needs a pinned shard, and "
+                    + (count + more) + " would exceed " + PoolPolicy.MAX_PINNED_SETTING + "=" + limit
+                    + "; use fewer distinct lists, or raise the limit");
+        }
+        if (more > 0 && pools.nextId() + more > POOL_ID_LIMIT) {
+            throw Errors.POLICY_VIOLATION.exception(
+                    "the cluster has used all ids for pinned shards; use the replica list of an existing one");
+        }
+    }
+
+    private void checkReplicas(List<Integer> replicas, List<Integer> current) {
+        Set<Integer> seen = new HashSet<>();
+        boolean running = false;
+        for (int id : replicas) {
+            BrokerImage broker = image.broker(id).orElseThrow(() -> invalid("broker " + id + " is not registered"));
+            if (!seen.add(id)) {
+                throw invalid("broker " + id + " appears twice in a replica list");
+            }
+            if (broker.cordoned() && !current.contains(id)) {
+                throw invalid("broker " + id + " is cordoned");
+            }
+            running |= !broker.fenced();
+        }
+        if (!running) {
+            throw invalid("none of the brokers " + replicas + " is running");
+        }
+    }
+
+    /**
+     * Returns the rejection of the replica lists for new partitions, if any.
+     *
+     * @param existing the number of exceptions that the topic has
+     */
+    Optional<ApiError> checkNew(List<List<Integer>> lists, int partitions, int existing) {
+        if (lists.size() != partitions) {
+            return Optional.of(new ApiError(
+                    Errors.INVALID_REPLICA_ASSIGNMENT,
+                    partitions + " new partitions need as many replica lists, not " + lists.size()));
+        }
+        if (existing + partitions > Limits.MAX_RELOCATIONS) {
+            return Optional.of(new ApiError(
+                    Errors.POLICY_VIOLATION,
+                    "a topic can have at most " + Limits.MAX_RELOCATIONS
+                            + " individually placed partitions; omit the assignment"));
+        }
+        try {
+            check(lists, List.of());
+            return Optional.empty();
+        } catch (ApiException rejection) {
+            return Optional.of(ApiError.fromThrowable(rejection));
+        }
+    }
+
+    /** Returns the shard for a list that has passed the check. */
+    int shardFor(List<Integer> replicas) {
+        return byReplicas.computeIfAbsent(replicas, unused -> {
+            count++;
+            return pools.createPinned(replicas);
+        });
+    }
+
+    /** Places new partitions, whose lists have passed the check. */
+    List<Relocation> place(int firstPartition, List<List<Integer>> lists) {
+        List<Relocation> placed = new ArrayList<>();
+        lists.forEach(replicas -> placed.add(Relocation.at(firstPartition + placed.size(), shardFor(replicas))));
+        return placed;
+    }
+
+    private static ApiException invalid(String message) {
+        return Errors.INVALID_REPLICA_ASSIGNMENT.exception(message);
+    }
+}

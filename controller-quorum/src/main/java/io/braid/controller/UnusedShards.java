@@ -1,0 +1,69 @@
+package io.braid.controller;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.ShardImage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Removes the pinned shards that no partition and no view uses. The active controller owns an instance, which waits
+ * before a removal because the same replica list is often needed again soon.
+ */
+public final class UnusedShards {
+    static final long GRACE_NS = 60_000_000_000L;
+    private static final long CHECK_NS = 2_000_000_000L;
+
+    private final Map<Integer, Long> unusedSinceNs = new HashMap<>();
+    private long checkAtNs;
+
+    public UnusedShards(long nowNs) {
+        checkAtNs = nowNs;
+    }
+
+    /** Returns a removal if one is due. A leaderless shard does not wait, because it raises alerts and blocks backups. */
+    public Optional<Command.RemoveShards> due(ClusterImage image, long nowNs) {
+        if (nowNs - checkAtNs < 0) {
+            return Optional.empty();
+        }
+        checkAtNs = nowNs + CHECK_NS;
+        Map<Integer, ShardImage> unused = in(image);
+        unusedSinceNs.keySet().retainAll(unused.keySet());
+        unused.keySet().forEach(id -> unusedSinceNs.putIfAbsent(id, nowNs));
+        List<Integer> due = unused.values().stream()
+                .filter(shard ->
+                        shard.leader() == ShardImage.NO_LEADER || nowNs - unusedSinceNs.get(shard.id()) >= GRACE_NS)
+                .map(ShardImage::id)
+                .toList();
+        return due.isEmpty() ? Optional.empty() : Optional.of(new Command.RemoveShards(due));
+    }
+
+    static Decision remove(Command.RemoveShards command, ClusterImage image) {
+        Set<Integer> ids = Set.copyOf(command.shardIds());
+        List<MetadataRecord> records = removals(image, shard -> ids.contains(shard.id()));
+        return new Decision(records, CommandResult.done(records.size()));
+    }
+
+    /** Returns a record for each unused shard that is selected. */
+    static List<MetadataRecord> removals(ClusterImage image, Predicate<ShardImage> selected) {
+        return in(image).values().stream()
+                .filter(selected)
+                .<MetadataRecord>map(shard -> new MetadataRecord.PoolRemoved(shard.poolId()))
+                .toList();
+    }
+
+    private static Map<Integer, ShardImage> in(ClusterImage image) {
+        Map<Integer, ShardImage> unused = new TreeMap<>();
+        PinnedShards.in(image).forEach(shard -> unused.put(shard.id(), shard));
+        if (!unused.isEmpty()) {
+            image.relocatedTopics().forEach(topic -> topic.relocations().forEachShard(unused::remove));
+            image.views().forEach(view -> view.poolIds().forEach(pool -> unused.remove(ShardImage.id(pool, 0))));
+        }
+        return unused;
+    }
+}
