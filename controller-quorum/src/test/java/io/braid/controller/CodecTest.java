@@ -12,6 +12,7 @@ import io.braid.image.Endpoint;
 import io.braid.image.FeatureRange;
 import io.braid.image.HostPattern;
 import io.braid.image.HostPermissions;
+import io.braid.image.Location;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
@@ -20,6 +21,8 @@ import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.PoolClass;
 import io.braid.image.Promotion;
+import io.braid.image.Relocation;
+import io.braid.image.Relocations;
 import io.braid.image.ResourceName;
 import io.braid.image.SecretSettings;
 import io.braid.image.ShardImage;
@@ -65,6 +68,16 @@ class CodecTest {
     private static final MirrorSource SOURCE = new MirrorSource("h", SecretSettings.of(Map.of("k", "v")), "c");
     private static final String SOURCE_HEX = "0168" + "01016b0176" + "0163";
 
+    private static final Relocation RELOCATION = new Relocation(
+            1,
+            new Location(2, 3),
+            4,
+            5,
+            Optional.of(new Relocation.Move(new Location(6, -1), -1, true)),
+            List.of(new Relocation.Leftover(new Location(7, 1), 8)));
+    private static final String RELOCATION_HEX = "01" + "0206" + "0405" + "0106010101" + "01070208";
+    private static final PoolPolicy POLICY = new PoolPolicy(1, 2, 3);
+
     static Stream<Arguments> records() {
         TopicImage topic = new TopicImage(
                 ID,
@@ -84,6 +97,15 @@ class CodecTest {
                 List.of(new FeatureRange("f", (short) 1, (short) 2)),
                 true);
         return Stream.of(
+                Arguments.of(
+                        new MetadataRecord.RelocationsChanged(ID, List.of(RELOCATION), 9),
+                        "1800" + ID_HEX + "01" + RELOCATION_HEX + "0900"),
+                Arguments.of(new MetadataRecord.PoolRemoved(2), "19000200"),
+                Arguments.of(
+                        new MetadataRecord.TopicCreated(
+                                new TopicImage(ID, "t", 2, false, topic.placements(), Configs.EMPTY)
+                                        .withRelocations(Relocations.NONE.with(List.of(RELOCATION), 9))),
+                        "0902" + ID_HEX + "01740200" + "010000050110" + "0000" + "01" + RELOCATION_HEX + "0900"),
                 Arguments.of(new MetadataRecord.ClusterCreated("abc", (short) 1), "01000361626301" + "00"),
                 Arguments.of(new MetadataRecord.MetadataVersionRaised((short) 2), "020002" + "00"),
                 Arguments.of(
@@ -170,8 +192,33 @@ class CodecTest {
         return Arguments.of(new Command.Mirror(ID, change), "1800" + ID_HEX + hex + "00" + "00");
     }
 
+    private static Arguments step(MoveStep.Action action, String hex) {
+        return Arguments.of(
+                new Command.MovePartitions(List.of(new MoveStep(ID, 1, action)), POLICY),
+                "1a0001" + ID_HEX + "02" + hex + "00" + "01020300");
+    }
+
     static Stream<Arguments> commands() {
         return Stream.of(
+                step(new MoveStep.ToShard(5, true), "01000501"),
+                step(new MoveStep.ToReplicas(List.of(1, 2)), "0200020204"),
+                step(new MoveStep.Cancel(), "0300"),
+                step(new MoveStep.Begin(new Location(1, 2), 3, new Location(4, -1)), "04000104060401"),
+                step(new MoveStep.Switch(new Location(1, 2), 3, 300), "0500010406ac02"),
+                step(new MoveStep.ForgetViews(), "0600"),
+                step(new MoveStep.Release(new Location(1, 2)), "07000104"),
+                step(new MoveStep.ToReplicationFactor(3), "080006"),
+                Arguments.of(new Command.RemoveShards(List.of(5)), "1b00010500"),
+                Arguments.of(
+                        new Command.CreateTopics(
+                                List.of(NewTopic.of(ID, "t", 1, 1, Map.of()).withAssignment(List.of(List.of(2)))),
+                                POLICY,
+                                false),
+                        "070101" + ID_HEX + "01740202000000" + "010104" + "0102030000"),
+                Arguments.of(
+                        new Command.CreatePartitions(
+                                List.of(new Command.NewPartitions("t", 2, List.of(List.of(2)))), POLICY, true),
+                        "090101" + "017404" + "010104" + "0102030100"),
                 Arguments.of(new Command.CreateCluster("abc", (short) 1), "0100036162630100"),
                 Arguments.of(new Command.RaiseMetadataVersion((short) 2), "02000200"),
                 Arguments.of(

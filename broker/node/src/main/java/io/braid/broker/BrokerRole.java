@@ -186,6 +186,7 @@ final class BrokerRole implements AutoCloseable {
                 handlers.queues().service());
         moves.addTo(peerHandlers);
         shards.onMoves(moves);
+        handlers.useMoves(moves);
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);
         handlers.backups().addTo(peerHandlers);

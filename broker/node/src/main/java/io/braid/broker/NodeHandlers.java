@@ -42,6 +42,7 @@ import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.metrics.TelemetryMetrics;
 import io.braid.broker.mirror.Mirroring;
 import io.braid.broker.mirror.feed.FeedHandlers;
+import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.offset.DeleteRecordsHandler;
 import io.braid.broker.offset.DescribeProducersHandler;
 import io.braid.broker.offset.ListOffsetsHandler;
@@ -132,6 +133,9 @@ final class NodeHandlers implements AutoCloseable {
     private final StoredLimits stored;
     private final Mirroring mirroring;
     private final Backups backups;
+    /** Set before the listeners open. */
+    private volatile MoveEnvironment moves;
+
     private final StorageHandler storage;
     private final AuditedAuthorizer auditedAuthorizer;
 
@@ -316,6 +320,7 @@ final class NodeHandlers implements AutoCloseable {
                         authorizer,
                         AdminHandlers.poolPolicy(config),
                         shards::statuses,
+                        request -> moves.send(request),
                         (image, topic) -> topicSettings.of(image, topic).minInsyncReplicas(),
                         quorum::info,
                         health::issues,
@@ -431,6 +436,10 @@ final class NodeHandlers implements AutoCloseable {
 
     Backups backups() {
         return backups;
+    }
+
+    void useMoves(MoveEnvironment environment) {
+        moves = environment;
     }
 
     Mirroring mirroring() {

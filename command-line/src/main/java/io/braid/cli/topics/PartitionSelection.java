@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /** The partitions that arguments of the form {@code TOPIC} or {@code TOPIC:N,N...} select. Immutable. */
@@ -44,6 +45,13 @@ public final class PartitionSelection {
                 numbers.computeIfAbsent(parts[0], topic -> new TreeSet<>()).add(Integer.valueOf(number));
             }
         }
+    }
+
+    /** Returns the selected partitions of a topic, including any that it lacks. */
+    int[] numbersOf(String topic, int partitionCount) {
+        return entireTopics.contains(topic)
+                ? IntStream.range(0, partitionCount).toArray()
+                : numbers.get(topic).stream().mapToInt(Integer::intValue).toArray();
     }
 
     /** Returns the selected topics, sorted. */

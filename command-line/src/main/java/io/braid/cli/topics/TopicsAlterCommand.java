@@ -45,7 +45,8 @@ final class TopicsAlterCommand implements Callable<Integer> {
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
-            description = "Increase the replication factor to N. Applies to all topics in the topic's pool.")
+            description = "Increase the replication factor to N. Applies to all topics in the topic's pool; 'braid"
+                    + " topics move' changes only one topic.")
     private Optional<Integer> replicationFactor = Optional.empty();
 
     @Option(

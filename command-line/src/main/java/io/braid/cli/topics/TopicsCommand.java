@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** The {@code braid topics} command group. */
 @Command(
         name = "topics",
-        description = "Create, list, describe, alter, trim and delete topics.",
+        description = "Create, list, describe, alter, move, trim and delete topics.",
         synopsisSubcommandLabel = "COMMAND")
 public final class TopicsCommand {
     private TopicsCommand() {}
@@ -20,6 +20,8 @@ public final class TopicsCommand {
                 .addSubcommand(new TopicsUsageCommand(console))
                 .addSubcommand(new TopicsDeleteCommand(console))
                 .addSubcommand(new TopicsAlterCommand(console))
+                .addSubcommand(new TopicsMoveCommand(console))
+                .addSubcommand(new TopicsMovesCommand(console))
                 .addSubcommand(new TopicsTrimCommand(console));
     }
 }

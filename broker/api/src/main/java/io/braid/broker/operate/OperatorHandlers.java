@@ -7,6 +7,8 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.ShardStatus;
+import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.peer.MoveResponse;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -23,6 +26,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Creates and registers the handlers for operator requests.
  *
  * @param shards returns the status of this broker's shards
+ * @param copies queries the leader of a copy of a partition
  * @param minInSync returns min.insync.replicas of a topic
  * @param quorum queries the active controller
  * @param health returns the problems that this broker finds in its metrics
@@ -35,6 +39,7 @@ public record OperatorHandlers(
         Authorizer authorizer,
         PoolPolicy pools,
         Supplier<CompletableFuture<List<ShardStatus>>> shards,
+        Function<MoveRequest, CompletableFuture<MoveResponse>> copies,
         ToIntBiFunction<ClusterImage, TopicImage> minInSync,
         Supplier<CompletableFuture<QuorumInfo>> quorum,
         Supplier<List<HealthIssue>> health,
@@ -44,6 +49,7 @@ public record OperatorHandlers(
     /** Adds the APIs of {@link OperatorApis} and the related Kafka APIs. */
     public void addTo(HandlerTable.Builder table) {
         add(table, OperatorApis.DESCRIBE_SHARDS, new DescribeShardsHandler(metadata, authorizer, gateways, background));
+        add(table, OperatorApis.DESCRIBE_MOVES, new DescribeMovesHandler(metadata, authorizer, copies, background));
         add(table, OperatorApis.SHARD_STATS, new ShardStatsHandler(nodeId, authorizer, shards));
         add(
                 table,

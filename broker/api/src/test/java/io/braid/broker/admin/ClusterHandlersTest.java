@@ -266,17 +266,22 @@ class ClusterHandlersTest {
         }
 
         @Test
-        void rejectsReassignmentAndNamesTheShard() {
-            TopicImage topic = cluster.create("a", 2);
-            cluster.create("slow", 1, Map.of("follower.replication.throttled.replicas", "0:2"));
+        void listsReassignmentUntilItIsCancelled() {
+            cluster.create("a", 2);
             cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9093);
 
-            ReassignablePartitionResponse rejected = alter(1, "a", 1, List.of(2));
-            assertThat(error(rejected)).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
-            assertThat(rejected.errorMessage())
-                    .contains("shard " + topic.shardOf(1))
-                    .doesNotContain("throttle");
-            assertThat(alter(1, "slow", 0, List.of(2)).errorMessage()).contains("--verify removes it");
+            assertThat(error(alter(1, "a", 1, List.of(2)))).isEqualTo(Errors.NONE);
+            ListPartitionReassignmentsResponseData listed =
+                    cluster.send(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, new ListPartitionReassignmentsRequestData());
+            assertThat(listed.topics().get(0).partitions()).singleElement().satisfies(partition -> {
+                assertThat(partition.partitionIndex()).isEqualTo(1);
+                assertThat(partition.replicas()).containsExactly(2, 1);
+                assertThat(partition.addingReplicas()).containsExactly(2);
+                assertThat(partition.removingReplicas()).containsExactly(1);
+            });
+
+            assertThat(error(alter(1, "a", 1, null))).isEqualTo(Errors.NONE);
+            listsNothingWithoutMoves();
         }
 
         @Test

@@ -41,6 +41,7 @@ final class VendorRequests {
             Map.entry(
                     OperatorApis.ALTER_MIRROR,
                     "varint:action string:link present:source string:source present:settings strings:setting present:prefixes strings:prefix present:rate varint:rate string:prefix boolean:prefixed"),
+            Map.entry(OperatorApis.DESCRIBE_MOVES, "string:topic"),
             Map.entry(OperatorApis.RESTART_CHECK, "varint:broker_id"),
             Map.entry(OperatorApis.SUBMIT_COMMAND, "command:proposal"),
             Map.entry(WatchApi.KEY, "int64:version int32:max_wait_ms strings:topic strings:topic"),

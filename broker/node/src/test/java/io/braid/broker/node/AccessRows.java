@@ -28,6 +28,7 @@ import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.DescribeMirrorsRequest;
+import io.braid.broker.operator.DescribeMovesRequest;
 import io.braid.broker.operator.DescribeQueuesRequest;
 import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.ListQueuesRequest;
@@ -664,6 +665,7 @@ final class AccessRows {
         add(OperatorApis.LIST_BACKUPS, names -> new BackupRequest(OperatorApis.LIST_BACKUPS, ""), cluster(DESCRIBE));
         add(OperatorApis.VERIFY_BACKUP, names -> new BackupRequest(OperatorApis.VERIFY_BACKUP, ""), cluster(ALTER));
         add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
+        add(OperatorApis.DESCRIBE_MOVES, names -> new DescribeMovesRequest(""), cluster(DESCRIBE));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
         add(
                 OperatorApis.DESCRIBE_STORAGE,

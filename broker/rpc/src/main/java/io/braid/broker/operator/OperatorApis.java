@@ -15,6 +15,7 @@ public final class OperatorApis {
     public static final short DESCRIBE_HEALTH = 10_043;
     public static final short DESCRIBE_STORAGE = 10_110;
     public static final short UPLOAD_SHARDS = 10_111;
+    public static final short DESCRIBE_MOVES = 10_117;
     public static final short DESCRIBE_MIRRORS = 10_044;
     public static final short ALTER_MIRROR = 10_045;
     public static final short MIRROR_TOPICS = 10_046;
@@ -49,6 +50,13 @@ public final class OperatorApis {
                         DescribeShardsResponse::new,
                         "DescribeShards")
                 .vendor(SHARD_STATS, v0, v0, ShardStatsRequest::new, ShardStatsResponse::new, "ShardStats")
+                .vendor(
+                        DESCRIBE_MOVES,
+                        v0,
+                        v0,
+                        () -> new DescribeMovesRequest(""),
+                        DescribeMovesResponse::new,
+                        "DescribeMoves")
                 .vendor(RESTART_CHECK, v0, v0, RestartCheckRequest::new, RestartCheckResponse::new, "RestartCheck")
                 .vendor(
                         DESCRIBE_HEALTH,

@@ -1,0 +1,49 @@
+package io.braid.broker.archive.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.ShardImage;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.remote.ShardKeys;
+import io.braid.log.store.MemoryStore;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RemovedArchivesTest {
+    @Test
+    void deletesOnlyUnpinnedArchivesOfRemovedShards() throws StoreException {
+        ClusterImage image = ClusterImage.EMPTY.apply(
+                1,
+                List.of(
+                        new MetadataRecord.ClusterCreated("c", MetadataVersion.LATEST),
+                        new MetadataRecord.PoolRemoved(2),
+                        new MetadataRecord.PoolRemoved(3)));
+        ObjectName name = new ObjectName(1, 2);
+        MemoryStore store = new MemoryStore();
+        String pin = keys(3).pin("point", name);
+        for (String key : List.of(
+                keys(0).segment(name), keys(2).segment(name), keys(3).segment(name), pin, keys(4).segment(name))) {
+            store.put(key, ObjectStore.Content.of(new byte[0]));
+        }
+        RemovedArchives removed = new RemovedArchives();
+
+        assertThat(removed.sweep(store, image, 0)).hasSize(2);
+        assertThat(removed.sweep(store, image, BackupExpiry.FAILED_AFTER_MS)).containsExactly(keys(3).shard());
+        store.delete(List.of(pin));
+        assertThat(removed.sweep(store, image, BackupExpiry.FAILED_AFTER_MS)).isEmpty();
+
+        List<String> left = new ArrayList<>();
+        store.list("c/", object -> left.add(object.key()));
+        assertThat(left).containsExactlyInAnyOrder(keys(0).segment(name), keys(4).segment(name));
+    }
+
+    private static ShardKeys keys(int pool) {
+        return new ShardKeys("c", ShardImage.id(pool, 0));
+    }
+}

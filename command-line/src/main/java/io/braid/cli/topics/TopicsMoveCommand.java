@@ -1,0 +1,148 @@
+package io.braid.cli.topics;
+
+import io.braid.broker.operator.DescribeMovesRequest;
+import io.braid.broker.operator.DescribeMovesResponse;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import io.braid.controller.Command.MovePartitions;
+import io.braid.controller.CommandResult;
+import io.braid.controller.Limits;
+import io.braid.controller.MoveStep;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "move",
+        description = {
+            "Move partitions to another shard, or change one topic's replication factor.",
+            "A move copies the partition while clients keep using it, and continues across restarts and failures."
+                    + " It does not affect other partitions."
+        },
+        sortOptions = false)
+final class TopicsMoveCommand extends OperatorCommand {
+    private static final long WATCH_MS = 1_000;
+
+    @Parameters(paramLabel = "TOPIC[:N,N...]", arity = "1..*", description = "The topics, or some of their partitions.")
+    private List<String> arguments = new ArrayList<>();
+
+    @Option(names = "--shard", paramLabel = "SHARD", description = "The target shard, as shown by 'braid shards list'.")
+    private Optional<Integer> shard = Optional.empty();
+
+    @Option(
+            names = "--to",
+            paramLabel = "ID",
+            split = ",",
+            description = "The target brokers, with the preferred leader first. Balancing leaves the partitions there.")
+    private List<Integer> to = new ArrayList<>();
+
+    @Option(
+            names = "--replication-factor",
+            paramLabel = "N",
+            description = "Spread the partitions across shards that have N replicas.")
+    private Optional<Integer> factor = Optional.empty();
+
+    @Option(names = "--cancel", description = "Cancel the moves of these partitions.")
+    private boolean cancel;
+
+    @Option(names = "--wait", description = "Wait until the topics have no moves left, and print the progress.")
+    private boolean wait;
+
+    private PartitionSelection selection;
+    private MoveStep.Action action;
+
+    TopicsMoveCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void check() {
+        selection = new PartitionSelection(arguments);
+        if (selection.topics().contains("")) {
+            throw CliException.usage("a topic name must not be empty");
+        }
+        List<MoveStep.Action> actions = new ArrayList<>();
+        shard.ifPresent(id -> actions.add(new MoveStep.ToShard(id, false)));
+        factor.ifPresent(count -> actions.add(new MoveStep.ToReplicationFactor(count)));
+        if (!to.isEmpty()) {
+            actions.add(new MoveStep.ToReplicas(to));
+        }
+        if (cancel) {
+            actions.add(new MoveStep.Cancel());
+        }
+        if (actions.size() != 1) {
+            throw CliException.usage("specify one of --shard, --to, --replication-factor and --cancel");
+        }
+        action = actions.get(0);
+    }
+
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        boolean accepted = true;
+        for (String topic : selection.topics()) {
+            accepted &= submit(client, topic);
+        }
+        if (wait && accepted) {
+            for (String topic : selection.topics()) {
+                watch(client, topic);
+            }
+        }
+        return accepted ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    /** Prints each distinct error once, and returns whether there was none. */
+    private boolean submit(OperatorClient client, String name) throws IOException, InterruptedException {
+        DescribeMovesResponse topic = TopicsMovesCommand.describe(client, name);
+        int[] partitions = selection.numbersOf(name, topic.partitionCount());
+        if (!cancel && partitions.length > Limits.MAX_RELOCATIONS) {
+            problem("at most " + Limits.MAX_RELOCATIONS + " partitions of topic " + name
+                    + " can move individually; use braid shards move or braid topics alter");
+            return false;
+        }
+        Set<String> errors = new HashSet<>();
+        int accepted = 0;
+        for (int from = 0; from < partitions.length; from += Limits.MAX_MOVE_STEPS) {
+            List<MoveStep> steps = Arrays.stream(partitions, from, partitions.length)
+                    .limit(Limits.MAX_MOVE_STEPS)
+                    .mapToObj(partition -> new MoveStep(topic.topicId(), partition, action))
+                    .toList();
+            List<CommandResult.Item> items =
+                    client.submit(new MovePartitions(steps)).items();
+            for (int i = 0; i < items.size(); i++) {
+                CommandResult.Item item = items.get(i);
+                if (item.ok()) {
+                    accepted++;
+                } else if (item.error() != Errors.NO_REASSIGNMENT_IN_PROGRESS && errors.add(item.message())) {
+                    problem(name + ":" + steps.get(i).partition() + ": " + item.message());
+                }
+            }
+        }
+        print(Fields.of("topic", name, "partitions", partitions.length, cancel ? "cancelled" : "accepted", accepted));
+        return errors.isEmpty();
+    }
+
+    private void watch(OperatorClient client, String topic) throws IOException, InterruptedException {
+        while (true) {
+            DescribeMovesResponse moves = client.send(new DescribeMovesRequest(topic), DescribeMovesResponse.class);
+            if (moves.total() == 0) {
+                return;
+            }
+            TopicsMovesCommand.printMoves(this, moves);
+            flush();
+            TimeUnit.MILLISECONDS.sleep(WATCH_MS);
+        }
+    }
+}

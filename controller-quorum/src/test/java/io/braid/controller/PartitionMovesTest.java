@@ -1,0 +1,301 @@
+package io.braid.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.controller.CommandResult.Item;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.Location;
+import io.braid.image.Relocation;
+import io.braid.image.TopicImage;
+import io.braid.log.index.PartitionKey;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every command here also passes through its codec, and every image through a snapshot. */
+class PartitionMovesTest {
+    private static final PoolPolicy POLICY = new PoolPolicy(4, 1, 3);
+    private static final String STATE = Topic.SHARE_GROUP_STATE_TOPIC_NAME;
+
+    private final Brokers brokers = new Brokers(3);
+
+    @BeforeEach
+    void createTopic() {
+        create(newTopic("t", 2, Map.of()));
+    }
+
+    @Test
+    void moveEndsWithNewHomeAndHigherEpoch() {
+        Location old = relocation().home();
+        ClusterImage before = image();
+        move(new MoveStep.ToShard(otherShard(), false));
+        assertThat(image().changesSince(before).topicsChanged()).containsExactly(topic("t"));
+        MoveStep.Begin begin = begin();
+        assertThat(move(begin, begin)).containsExactly(Errors.NONE, Errors.INVALID_UPDATE_VERSION);
+        assertThat(move(finish(), finish(), new MoveStep.Release(old)))
+                .containsExactly(Errors.NONE, Errors.NO_REASSIGNMENT_IN_PROGRESS, Errors.NONE);
+
+        assertThat(relocation().home()).isEqualTo(new Location(otherShard(), PartitionKey.FIRST_MOVED));
+        assertThat(relocation().epochOffset()).isEqualTo(1);
+        assertThat(relocation().isActive()).isFalse();
+        assertThat(image().relocatedTopics()).containsExactly(topic("t"));
+        delete("t");
+        assertThat(image().relocatedTopics()).isEmpty();
+        assertThat(image().footprint()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void electionFencesSwitch(boolean atSource) {
+        move(new MoveStep.ToShard(otherShard(), false));
+        move(begin());
+        MoveStep.Switch stale = finish();
+        brokers.fence(brokers.shard(atSource ? relocation().home().shardId() : otherShard())
+                .leader());
+        assertThat(move(stale)).containsExactly(Errors.FENCED_LEADER_EPOCH);
+    }
+
+    @Test
+    void viewCancelsAutomaticMove() {
+        move(new MoveStep.ToShard(otherShard(), true));
+        move(begin());
+        createView();
+        assertThat(move(finish(), new MoveStep.ToShard(otherShard(), true))).containsOnly(Errors.POLICY_VIOLATION);
+        assertThat(relocation().move()).isEmpty();
+        assertThat(relocation().home().storedAs()).isZero();
+    }
+
+    @Test
+    void viewCoversTargetAndKeepsItsShard() {
+        createView();
+        move(new MoveStep.ToReplicas(List.of(3)));
+        int pinned = relocation().destination();
+        assertThat(topic("view").shardIds()).contains(pinned);
+        move(begin());
+        assertThat(move(finish(), new MoveStep.ForgetViews())).containsExactly(Errors.NONE, Errors.POLICY_VIOLATION);
+        assertThat(relocation().leftovers()).singleElement().matches(Relocation.Leftover::isViewed);
+        delete("view");
+        createView();
+        delete("t");
+        assertThat(remove(pinned)).isFalse();
+        delete("view");
+        assertThat(remove(pinned)).isTrue();
+    }
+
+    @Test
+    void equalListsShareShardUpToTheLimit() {
+        assigned("a", List.of(List.of(2, 1), List.of(3, 1), List.of(2, 1)));
+        assertThat(topic("a").shardOf(2)).isEqualTo(topic("a").shardOf(0));
+        assertThat(image().shardOf(topic("a"), 1).replicas()).containsExactly(3, 1);
+        assertThat(topic("a").poolIds()).containsExactly(2, 3);
+
+        ClusterImage before = image();
+        assertThat(assigned("b", List.of(List.of(1), List.of(2))).message()).contains("max.pinned.shards=3");
+        assertThat(image()).isSameAs(before);
+        apply(new Command.CreatePartitions(
+                List.of(new Command.NewPartitions("t", 3, List.of(List.of(3, 1)))), POLICY, false));
+        assertThat(topic("t").shardOf(2)).isEqualTo(topic("a").shardOf(1));
+    }
+
+    @Test
+    void rejectsInvalidTargets() {
+        brokers.fence(3);
+        apply(new Command.CordonBroker(2, true));
+        assertThat(move(
+                        new MoveStep.ToShard(99, false),
+                        new MoveStep.ToShard(-1, false),
+                        new MoveStep.ToReplicas(List.of()),
+                        new MoveStep.ToReplicas(List.of(1, 1)),
+                        new MoveStep.ToReplicas(List.of(-9)),
+                        new MoveStep.ToReplicas(List.of(3))))
+                .containsOnly(Errors.INVALID_REPLICA_ASSIGNMENT);
+        assertThat(move(new MoveStep.ToReplicationFactor(-1), new MoveStep.ToReplicationFactor(4)))
+                .containsOnly(Errors.INVALID_REPLICATION_FACTOR);
+        assertThat(assigned("a", List.of(List.of(2))).message()).contains("cordoned");
+        assertThat(image().relocatedTopics()).isEmpty();
+    }
+
+    @Test
+    void moveWaitsForAddedBroker() {
+        brokers.join(4);
+        brokers.fence(4);
+        move(new MoveStep.ToReplicas(List.of(4, 1)));
+        assertThat(move(begin())).containsExactly(Errors.NOT_ENOUGH_REPLICAS);
+        brokers.join(4);
+        brokers.inSync(relocation().destination(), 1, 4);
+        assertThat(move(begin())).containsExactly(Errors.NONE);
+    }
+
+    @Test
+    void addedPartitionsFollowChangedReplicationFactor() {
+        move(new MoveStep.ToReplicationFactor(3));
+        apply(new Command.CreatePartitions(List.of(new Command.NewPartitions("t", 3)), false));
+        assertThat(Stream.of(0, 1, 2).map(partition -> image().replicationFactor(topic("t"), partition)))
+                .containsExactly(3, 2, 3);
+    }
+
+    @Test
+    void removedShardLeavesItsQueueStatePartitionButNotItsId() {
+        create(new NewTopic(Uuid.randomUuid(), STATE, -1, -1, true, true, Configs.EMPTY));
+        move(new MoveStep.ToReplicas(List.of(1)));
+        int first = relocation().destination();
+        assertThat(remove(first)).isFalse();
+        move(new MoveStep.Cancel());
+        UnusedShards unused = new UnusedShards(0);
+        assertThat(unused.due(image(), 0)).isEmpty();
+        ClusterImage before = image();
+        apply(unused.due(image(), UnusedShards.GRACE_NS).orElseThrow());
+        assertThat(image().changesSince(before).shardsRemoved()).isTrue();
+        assertThat(topic(STATE).shardIds()).containsExactly(0, 1, 2, 3);
+
+        move(new MoveStep.ToReplicas(List.of(1)));
+        assertThat(relocation().destination())
+                .isGreaterThan(first)
+                .isEqualTo(topic(STATE).shardOf(4));
+        assertThat(before.wasRemoved(relocation().destination())).isFalse();
+        assertThat(topic(STATE).partitionCount()).isEqualTo(5);
+    }
+
+    @Test
+    void onlyUsedShardBlocksBrokerRemoval() {
+        brokers.join(4);
+        move(new MoveStep.ToReplicas(List.of(4)));
+        brokers.fence(4);
+        assertThat(apply(new Command.UnregisterBroker(4)).ok()).isFalse();
+        delete("t");
+        assertThat(apply(new Command.UnregisterBroker(4)).ok()).isTrue();
+        assertThat(image().shards()).hasSize(4);
+    }
+
+    @Test
+    void restoreKeepsListsWhoseBrokersExist() {
+        assigned("a", List.of(List.of(2, 1), List.of(3, 1)));
+        ClusterImage restored = RestoredMetadata.of(image(), "r", new TreeMap<>(Map.of(1, "", 2, "")))
+                .image();
+        assertThat(restored.shardOf(topic("a"), 0).replicas()).containsExactly(2, 1);
+        assertThat(restored.shardOf(topic("a"), 1).replicas()).containsExactlyInAnyOrder(1, 2);
+    }
+
+    @Test
+    void fullBudgetRejectsOnlyRequests() {
+        MoveStep.Action request = new MoveStep.ToShard(otherShard(), false);
+        assertThat(isAdmittedWhenFull(request)).isFalse();
+        move(request);
+        move(begin());
+        assertThat(List.of(begin(), finish(), new MoveStep.Cancel())).allMatch(this::isAdmittedWhenFull);
+    }
+
+    @Test
+    void endlessAttemptsCancelTheMove() {
+        move(new MoveStep.ToShard(otherShard(), false));
+        for (int i = 0; i < 3 * Limits.MAX_LEFTOVERS && relocation().move().isPresent(); i++) {
+            brokers.controller().apply(command(begin()));
+        }
+        assertThat(relocation().move()).isEmpty();
+        assertThat(move(new MoveStep.ToShard(otherShard(), false))).containsExactly(Errors.POLICY_VIOLATION);
+    }
+
+    private boolean isAdmittedWhenFull(MoveStep.Action action) {
+        return new MetadataBudget(() -> 0)
+                .admit(
+                        proposal(command(action)),
+                        new MetadataState(image(), RequestTable.EMPTY),
+                        () -> CompletableFuture.completedFuture(CommandResult.done(0)))
+                .join()
+                .ok();
+    }
+
+    private ClusterImage image() {
+        return brokers.controller().image();
+    }
+
+    private TopicImage topic(String name) {
+        return image().topic(name).orElseThrow();
+    }
+
+    private Relocation relocation() {
+        return topic("t").relocation(0);
+    }
+
+    private int otherShard() {
+        return topic("t").shardOf(1);
+    }
+
+    private MoveStep.Begin begin() {
+        Location home = relocation().home();
+        return new MoveStep.Begin(
+                home,
+                brokers.shard(home.shardId()).leaderEpoch(),
+                relocation().move().orElseThrow().target());
+    }
+
+    private MoveStep.Switch finish() {
+        Location target = relocation().incoming().orElseThrow();
+        return new MoveStep.Switch(target, brokers.shard(target.shardId()).leaderEpoch(), 10);
+    }
+
+    private Command command(MoveStep.Action... actions) {
+        return new Command.MovePartitions(
+                Stream.of(actions)
+                        .map(action -> new MoveStep(topic("t").id(), 0, action))
+                        .toList(),
+                POLICY);
+    }
+
+    private List<Errors> move(MoveStep.Action... actions) {
+        return apply(command(actions)).items().stream().map(Item::error).toList();
+    }
+
+    private static NewTopic newTopic(String name, int partitions, Map<String, String> configs) {
+        return NewTopic.of(new Uuid(7, name.hashCode()), name, partitions, 2, configs);
+    }
+
+    private Item assigned(String name, List<List<Integer>> lists) {
+        return create(newTopic(name, lists.size(), Map.of()).withAssignment(lists));
+    }
+
+    private void createView() {
+        create(newTopic("view", 1, Map.of(TopicImage.VIEW_OF, "t")));
+    }
+
+    private Item create(NewTopic topic) {
+        return apply(new Command.CreateTopics(List.of(topic), POLICY, false))
+                .items()
+                .get(0);
+    }
+
+    private void delete(String name) {
+        apply(new Command.DeleteTopics(List.of(Command.TopicRef.named(name))));
+    }
+
+    private boolean remove(int shardId) {
+        apply(new Command.RemoveShards(List.of(shardId)));
+        return image().wasRemoved(shardId);
+    }
+
+    private static Proposal proposal(Command command) {
+        return new Proposal(new RequestId(Uuid.ONE_UUID, 0, 0), command);
+    }
+
+    private CommandResult apply(Command command) {
+        SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder(image());
+        CommandResult result = brokers.controller()
+                .apply(CommandCodec.decode(CommandCodec.encode(proposal(command)))
+                        .command());
+        SnapshotCodec.encode(image(), decoder::accept);
+        ClusterImage decoded = decoder.finish().image();
+        assertThat(decoded).isEqualTo(image());
+        assertThat(decoded.relocatedTopics()).isEqualTo(image().relocatedTopics());
+        return result;
+    }
+}
