@@ -166,14 +166,16 @@ class CreateTopicsHandlerTest {
     }
 
     @Test
-    void rejectsAssignmentThatDiffersFromShardReplicas() {
+    void placesPartitionsOnAssignedBrokers() {
         cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9092);
         cluster.create("other", 1);
 
-        CreatableTopicResult rejected =
-                create(7, topic("a", -1, t -> assign(t, 0, 2))).find("a");
-        assertThat(rejected.errorCode()).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT.code());
-        assertThat(rejected.errorMessage()).contains("shard");
+        create(7, topic("b", -1, t -> {
+            assign(t, 1, 1);
+            assign(t, 0, 2);
+        }));
+        assertThat(cluster.image().shardOf(cluster.topic("b"), 0).replicas()).containsExactly(2);
+        assertThat(cluster.image().shardOf(cluster.topic("b"), 1).replicas()).containsExactly(1);
         CreatableTopicResult uneven = create(7, topic("a", -1, t -> {
                     assign(t, 0, 1);
                     assign(t, 1, 1, 2);

@@ -180,7 +180,7 @@ class TopicChangesHandlerTest {
         }
 
         @Test
-        void acceptsAssignmentsThatMatchShardReplicas() {
+        void placesPartitionsOnAssignedBrokers() {
             cluster.create("a", 1);
 
             assertThat(outcome(3, false, grow("a", 3, "1"))).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
@@ -188,7 +188,9 @@ class TopicChangesHandlerTest {
             assertThat(outcome(3, false, grow("a", 2, ""))).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
             assertThat(outcome(3, false, grow("a", 3, "1", "1"))).isEqualTo(Errors.NONE);
             cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9092);
-            assertThat(outcome(3, false, grow("a", 4, "2"))).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+            assertThat(outcome(3, false, grow("a", 4, "2"))).isEqualTo(Errors.NONE);
+            assertThat(cluster.image().shardOf(cluster.topic("a"), 3).replicas())
+                    .containsExactly(2);
         }
 
         @Test

@@ -60,7 +60,7 @@ class MetadataVersion10Test {
                 .toList();
     }
 
-    private static List<String> read(TestNode node, String topic, int partitions) {
+    static List<String> read(TestNode node, String topic, int partitions) {
         List<TopicPartition> all = IntStream.range(0, partitions)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
