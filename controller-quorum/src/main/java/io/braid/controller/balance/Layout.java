@@ -6,6 +6,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,9 +18,9 @@ import java.util.TreeMap;
  */
 final class Layout {
     private final Map<Integer, ShardLoad> loads;
-    private final Map<Integer, List<Integer>> original = new TreeMap<>();
-    private final Map<Integer, List<Integer>> replicas = new TreeMap<>();
-    private final Map<Integer, String> racks = new TreeMap<>();
+    private final Map<Integer, List<Integer>> original = new LinkedHashMap<>();
+    private final Map<Integer, List<Integer>> replicas = new LinkedHashMap<>();
+    private final Map<Integer, String> racks = new LinkedHashMap<>();
     private final Set<Integer> fixed = new HashSet<>();
     private final List<Integer> eligibleBrokers;
 
@@ -80,7 +81,7 @@ final class Layout {
         Set<String> distinct = new HashSet<>();
         for (int broker : replicas.get(shard)) {
             int at = broker == from ? to : broker;
-            distinct.add(racks.getOrDefault(at, "broker " + at));
+            distinct.add(racks.containsKey(at) ? racks.get(at) : "broker " + at);
         }
         return distinct.size();
     }

@@ -1,6 +1,6 @@
 /**
- * Plans shard moves that balance the brokers or drain one. Pure: computes moves from an image and shard loads. Start
- * with {@link io.braid.controller.balance.Balancer}, which works on a {@link io.braid.controller.balance.Layout} that
- * one thread owns.
+ * Plans moves from an image and the loads of shards. Pure. {@link io.braid.controller.balance.Balancer} computes complete
+ * plans for operators' commands, and {@link io.braid.controller.balance.AutoBalancer} chooses a few moves per round for the
+ * active controller. Both work on a {@link io.braid.controller.balance.Layout} that one thread owns.
  */
 package io.braid.controller.balance;
