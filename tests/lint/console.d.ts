@@ -44,6 +44,13 @@ declare namespace Api {
     scanned?: number;
   }
 
+  interface Balancer {
+    mode: string;
+    state: string;
+    notes: string[];
+    brokers: { broker: number; trafficBytesPerSecond: number; bytes: number; diskPercent: number }[];
+    decisions: { time: number; action: string; reason: string; outcome: string }[];
+  }
   interface StorageTotals {
     objects: number;
     storedBytes: number;

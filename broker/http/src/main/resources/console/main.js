@@ -17,6 +17,7 @@ import { Rules } from './pages/rules.js';
 import { Mirror, Mirrors } from './pages/mirrors.js';
 import { Access } from './pages/access.js';
 import { Shards } from './pages/shards.js';
+import { Balancer } from './pages/balancer.js';
 import { ObjectStorage } from './pages/storage.js';
 import { Configuration } from './pages/configuration.js';
 import { Empty } from './parts/states.js';
@@ -32,6 +33,7 @@ const SECTIONS = [
   ['Mirrors', ['mirrors']],
   ['Access', ['access']],
   ['Shards', ['shards']],
+  ['Balancer', ['balancer']],
   ['Storage', ['storage']],
   ['Configuration', ['configuration']],
 ];
@@ -58,6 +60,8 @@ function page({ parts, query }) {
       return Access({ tab: name, query });
     case 'shards':
       return Shards();
+    case 'balancer':
+      return Balancer();
     case 'storage':
       return ObjectStorage();
     case 'configuration':

@@ -200,6 +200,7 @@ class ConsoleTest {
                     transactions/checkout-1       | carts
                     rules                         | 7 days
                     mirrors                       | There are no links yet
+                    balancer                      | has not chosen any moves
                     storage                       | There is no object store
                     access                        | ACLs are disabled
                     access/users                  | Change password

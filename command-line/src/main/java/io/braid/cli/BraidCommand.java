@@ -29,6 +29,7 @@ import io.braid.cli.quotas.QuotasCommand;
 import io.braid.cli.rehearse.RehearseCommand;
 import io.braid.cli.rules.RulesCommand;
 import io.braid.cli.secure.SecureCommand;
+import io.braid.cli.shards.BalancerCommand;
 import io.braid.cli.shards.ShardsCommand;
 import io.braid.cli.storage.StorageCommand;
 import io.braid.cli.topics.TopicsCommand;
@@ -150,6 +151,7 @@ final class BraidCommand {
         commands.put("produce", () -> new ProduceCommand(console));
         commands.put("consume", () -> new ConsumeCommand(console));
         commands.put("health", () -> new HealthCommand(console));
+        commands.put("balancer", () -> new CommandLine(new BalancerCommand(console)));
         commands.put("storage", () -> StorageCommand.line(console));
         commands.put("shards", () -> ShardsCommand.line(console));
         commands.put("brokers", () -> BrokersCommand.line(console));

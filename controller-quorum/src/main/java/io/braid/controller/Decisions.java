@@ -124,7 +124,7 @@ final class Decisions {
                 ? "the level is already " + image.metadataVersion() + " and cannot be lowered"
                 : BrokerDecisions.unsupportedBy(level, image);
         return problem.isEmpty()
-                ? new Decision(List.of(new MetadataRecord.MetadataVersionRaised(level)), CommandResult.done(level))
+                ? new Decision(BalancerUpgrade.records(level, image), CommandResult.done(level))
                 : Decision.unchanged(CommandResult.failed(
                         Errors.FEATURE_UPDATE_FAILED, MetadataVersion.FEATURE + " " + level + ": " + problem));
     }

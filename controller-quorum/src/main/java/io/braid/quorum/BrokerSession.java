@@ -5,8 +5,6 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.RestoredMetadata;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.message.MalformedException;
-import io.braid.quorum.message.AlterQuorumRequest;
-import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
@@ -17,6 +15,7 @@ import io.braid.quorum.message.QuorumStatusRequest;
 import io.braid.quorum.message.QuorumStatusResponse;
 import io.braid.quorum.message.RegisterBrokerRequest;
 import io.braid.quorum.message.RegisterBrokerResponse;
+import io.braid.quorum.message.VendorResponse;
 import io.braid.quorum.message.VendorResponse.Leader;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -230,27 +230,27 @@ public final class BrokerSession implements AutoCloseable {
     }
 
     /**
-     * Sends a change of the quorum to the active controller. Fails with a {@link TimeoutException} if there is no
-     * active controller in time, in which case the change may still have been applied.
+     * Sends a request to the active controller. Fails with a {@link TimeoutException} if there is no
+     * active controller in time, in which case a change may still have been applied.
      */
-    public CompletableFuture<AlterQuorumResponse> alterQuorum(AlterQuorumRequest request) {
-        CompletableFuture<AlterQuorumResponse> done = new CompletableFuture<>();
+    public <R extends VendorResponse> CompletableFuture<R> requestFromActive(ApiMessage request, Class<R> type) {
+        CompletableFuture<R> done = new CompletableFuture<>();
         long deadlineNs = System.nanoTime() + config.requestTimeout().toNanos();
-        thread.executeOrFail(done, () -> sendQuorumChange(request, done, deadlineNs));
+        thread.executeOrFail(done, () -> sendToActive(request, type, done, deadlineNs));
         return done;
     }
 
-    private void sendQuorumChange(
-            AlterQuorumRequest request, CompletableFuture<AlterQuorumResponse> done, long deadlineNs) {
+    private <R extends VendorResponse> void sendToActive(
+            ApiMessage request, Class<R> type, CompletableFuture<R> done, long deadlineNs) {
         ControllerChannel to = controllers.leader();
-        thread.request(to, request, AlterQuorumResponse.class, (response, failure) -> {
+        thread.request(to, request, type, (response, failure) -> {
             if (failure == null && response.error() != Errors.NOT_CONTROLLER) {
                 done.complete(response);
             } else if (System.nanoTime() - deadlineNs >= 0) {
                 done.completeExceptionally(new TimeoutException("no active controller responded", failure));
             } else {
                 controllers.leaderLost(to, failure == null ? response.leader() : Leader.UNKNOWN);
-                thread.later(() -> sendQuorumChange(request, done, deadlineNs));
+                thread.later(() -> sendToActive(request, type, done, deadlineNs));
             }
         });
     }

@@ -1,11 +1,14 @@
 package io.braid.quorum;
 
 import io.braid.controller.NewTopicDefaults;
+import io.braid.controller.balance.BalancerSettings;
+import io.braid.image.ClusterImage;
 import io.braid.image.ControllerImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,6 +22,7 @@ import java.util.function.LongSupplier;
  * @param newClusterId the id of the cluster that the first leader creates; empty if this controller must not create
  *     one
  * @param maxMetadataBytes the current heap budget for topics, configs and ACLs
+ * @param balancer returns the balancer's settings, which the metadata may override
  */
 public record ControllerConfig(
         LivenessConfig liveness,
@@ -26,7 +30,8 @@ public record ControllerConfig(
         List<ControllerImage> controllers,
         NewTopicDefaults newTopics,
         Optional<String> newClusterId,
-        LongSupplier maxMetadataBytes) {
+        LongSupplier maxMetadataBytes,
+        Function<ClusterImage, BalancerSettings> balancer) {
     public ControllerConfig {
         Objects.requireNonNull(liveness);
         Objects.requireNonNull(balanceInterval);
@@ -36,12 +41,19 @@ public record ControllerConfig(
     }
 
     ControllerConfig withControllers(List<ControllerImage> discovered) {
-        return new ControllerConfig(liveness, balanceInterval, discovered, newTopics, newClusterId, maxMetadataBytes);
+        return new ControllerConfig(
+                liveness, balanceInterval, discovered, newTopics, newClusterId, maxMetadataBytes, balancer);
     }
 
     /** Returns settings for a controller whose only background duty is fencing. */
     public static ControllerConfig of(LivenessConfig liveness) {
         return new ControllerConfig(
-                liveness, Duration.ZERO, List.of(), NewTopicDefaults.NONE, Optional.empty(), () -> Long.MAX_VALUE);
+                liveness,
+                Duration.ZERO,
+                List.of(),
+                NewTopicDefaults.NONE,
+                Optional.empty(),
+                () -> Long.MAX_VALUE,
+                image -> BalancerSettings.DEFAULT.withMode(BalancerSettings.Mode.OFF));
     }
 }

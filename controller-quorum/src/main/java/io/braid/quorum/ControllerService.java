@@ -11,10 +11,12 @@ import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
+import io.braid.quorum.message.DescribeBalancerRequest;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.QuorumStatusRequest;
 import io.braid.quorum.message.RegisterBrokerRequest;
 import io.braid.quorum.message.RegisterBrokerResponse;
+import io.braid.quorum.message.ReportLoadRequest;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import java.util.List;
@@ -59,6 +61,7 @@ public final class ControllerService implements AutoCloseable {
     private final BrokerSessions brokers;
     private final QuorumRequests quorum;
     private final LeaderDuties duties;
+    private final BalancerService balancer;
     private final NewTopicDefaults newTopics;
     private final MetadataBudget budget;
     private boolean leading;
@@ -81,6 +84,7 @@ public final class ControllerService implements AutoCloseable {
         this.duties = new LeaderDuties(node, config, onThread);
         this.newTopics = config.newTopics();
         this.budget = new MetadataBudget(config.maxMetadataBytes());
+        this.balancer = new BalancerService(node, hints, config.balancer(), budget, executor("braid-balancer"));
         thread.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         node.addListener(fromQuorum);
     }
@@ -93,6 +97,10 @@ public final class ControllerService implements AutoCloseable {
         });
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return executor;
+    }
+
+    BalancerService balancer() {
+        return balancer;
     }
 
     /** Returns an in-process channel to this controller, with the same messages but no socket. */
@@ -153,6 +161,12 @@ public final class ControllerService implements AutoCloseable {
                             0))
                     : brokers.register(proposal.get(), register.clusterId(), connection);
         }
+        if (request instanceof ReportLoadRequest load) {
+            return done(balancer.report(load.report()));
+        }
+        if (request instanceof DescribeBalancerRequest) {
+            return balancer.describe();
+        }
         if (request instanceof QuorumStatusRequest) {
             return done(quorum.status(brokers.observers(System.nanoTime())));
         }
@@ -171,6 +185,7 @@ public final class ControllerService implements AutoCloseable {
         }
         Proposal complete = new Proposal(
                 proposal.get().id(), newTopics.applyTo(proposal.get().command()));
+        balancer.onCommand(complete.command());
         CompletableFuture<CommandResult> result = node.leads()
                 ? budget.admit(complete, node.state(), () -> node.submit(complete))
                 : node.submit(complete);
@@ -232,6 +247,7 @@ public final class ControllerService implements AutoCloseable {
         onThread(() -> polls.failAll(new IllegalStateException("the controller is closed")));
         thread.shutdown();
         background.shutdown();
+        balancer.close();
     }
 
     /** Forwards events from the Raft threads to the controller thread. */
@@ -253,6 +269,7 @@ public final class ControllerService implements AutoCloseable {
                 leading = true;
                 brokers.startLeading(now);
                 duties.startLeading(now);
+                balancer.onLeading(true);
                 LOG.info(
                         "controller became active node={} version={}",
                         node.self().nodeId(),
@@ -266,6 +283,7 @@ public final class ControllerService implements AutoCloseable {
             onThread(() -> {
                 leading = false;
                 brokers.stopLeading();
+                balancer.onLeading(false);
             });
         }
     }

@@ -157,6 +157,10 @@ public final class QuorumController implements AutoCloseable {
         return service.channel();
     }
 
+    public BalancerActivity balancer() {
+        return service.balancer();
+    }
+
     /** Returns the listener's bound address. */
     public InetSocketAddress address() {
         return server.localAddress();

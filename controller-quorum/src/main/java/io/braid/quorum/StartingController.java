@@ -5,6 +5,8 @@ import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
+import io.braid.quorum.message.DescribeBalancerRequest;
+import io.braid.quorum.message.DescribeBalancerResponse;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.QuorumInfo;
@@ -12,6 +14,8 @@ import io.braid.quorum.message.QuorumStatusRequest;
 import io.braid.quorum.message.QuorumStatusResponse;
 import io.braid.quorum.message.RegisterBrokerRequest;
 import io.braid.quorum.message.RegisterBrokerResponse;
+import io.braid.quorum.message.ReportLoadRequest;
+import io.braid.quorum.message.ReportLoadResponse;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.quorum.message.VendorResponse.Leader;
@@ -72,6 +76,12 @@ final class StartingController {
                     STARTING,
                     Leader.UNKNOWN,
                     CommandResult.failed(Errors.NOT_CONTROLLER, STARTING)));
+        }
+        if (request instanceof ReportLoadRequest) {
+            return Optional.of(new ReportLoadResponse(Errors.NOT_CONTROLLER, Leader.UNKNOWN, 0));
+        }
+        if (request instanceof DescribeBalancerRequest) {
+            return Optional.of(new DescribeBalancerResponse(Errors.NOT_CONTROLLER, STARTING, Leader.UNKNOWN));
         }
         if (request instanceof AlterQuorumRequest) {
             return Optional.of(new AlterQuorumResponse(Errors.NOT_CONTROLLER, STARTING, Leader.UNKNOWN, -1));

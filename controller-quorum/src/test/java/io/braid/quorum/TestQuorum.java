@@ -4,6 +4,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.NewTopic;
 import io.braid.controller.NewTopicDefaults;
+import io.braid.controller.balance.BalancerSettings;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.NetworkListener;
@@ -150,7 +151,8 @@ final class TestQuorum implements AutoCloseable {
                                 controllers,
                                 NEW_TOPICS,
                                 Optional.of("test"),
-                                () -> Long.MAX_VALUE),
+                                () -> Long.MAX_VALUE,
+                                image -> BalancerSettings.DEFAULT.withMode(BalancerSettings.Mode.OFF)),
                         bootstrapTimeout,
                         ConnectOptions.DEFAULT),
                 group,

@@ -243,6 +243,7 @@ public final class BraidNode implements AutoCloseable {
             controller = opened(ControllerRole.start(
                     config, state, security.peers(), directory, controllerLoops, metrics.requests(), this::onFatal));
             quorumGauges(metrics);
+            metrics.balancer().bind(controller.balancer());
         } else {
             metrics.gauges().bind(NodeGauges.Level.QUORUM_LEADER, () -> -1);
         }

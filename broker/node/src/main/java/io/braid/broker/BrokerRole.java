@@ -23,6 +23,7 @@ import io.braid.broker.replication.PeerConnections;
 import io.braid.broker.replication.ShardRecovery;
 import io.braid.broker.shard.InSyncChangeBatches;
 import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.shard.ShardLoads;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.controller.Command;
@@ -406,6 +407,8 @@ final class BrokerRole implements AutoCloseable {
         if (config.topics().deleteEnabled()) {
             emptyTopics.schedule(timers);
         }
+        new LoadReporter(config.node().nodeId(), session, new ShardLoads(shards, directories), directories)
+                .schedule(timers);
         long balanceIntervalMs = config.quorum().balanceIntervalMs();
         if (balanceIntervalMs > 0) {
             new PreferredLeaderHandover(config.node().nodeId(), balanceIntervalMs, metadata, shards, System::nanoTime)

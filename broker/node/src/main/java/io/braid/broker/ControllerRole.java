@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.config.BalancerKeys;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.QuorumVoter;
@@ -10,6 +11,7 @@ import io.braid.controller.NewTopicDefaults;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.quorum.BalancerActivity;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConfig;
 import io.braid.quorum.ControllerDiscovery;
@@ -104,6 +106,10 @@ final class ControllerRole implements AutoCloseable {
         return controller.channel();
     }
 
+    BalancerActivity balancer() {
+        return controller.balancer();
+    }
+
     InetSocketAddress address() {
         return controller.address();
     }
@@ -150,7 +156,8 @@ final class ControllerRole implements AutoCloseable {
                         : quorum.voters().stream().map(ControllerRole::named).toList(),
                 newTopics(config),
                 Optional.of(Uuid.randomUuid().toString()),
-                () -> state.limit(StateMemory.Kind.METADATA));
+                () -> state.limit(StateMemory.Kind.METADATA),
+                image -> BalancerKeys.settings(config.values(), image));
     }
 
     private static NewTopicDefaults newTopics(NodeConfig config) {

@@ -21,6 +21,7 @@ import io.braid.broker.http.api.HttpAuthenticator;
 import io.braid.broker.http.api.OpenApiFile;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Router;
+import io.braid.broker.http.cluster.BalancerRoutes;
 import io.braid.broker.http.cluster.ClusterRoutes;
 import io.braid.broker.http.cluster.StorageRoutes;
 import io.braid.broker.http.group.GroupRoutes;
@@ -108,6 +109,7 @@ final class HttpInterface {
         routes.addAll(new RuleRoutes(cluster).routes());
         routes.addAll(new TransactionRoutes(cluster).routes());
         routes.addAll(new MirrorRoutes(cluster).routes());
+        routes.addAll(new BalancerRoutes(cluster).routes());
         routes.addAll(new StorageRoutes(cluster).routes());
         routes.addAll(new AclRoutes(cluster, aclsEnabled).routes());
         routes.addAll(new UserRoutes(cluster).routes());

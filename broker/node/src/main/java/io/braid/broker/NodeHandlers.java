@@ -49,6 +49,7 @@ import io.braid.broker.offset.ListOffsetsHandler;
 import io.braid.broker.offset.OffsetForLeaderEpochHandler;
 import io.braid.broker.offset.PartitionLookup;
 import io.braid.broker.offset.WriteTxnMarkersHandler;
+import io.braid.broker.operate.DescribeBalancerHandler;
 import io.braid.broker.operate.OperatorHandlers;
 import io.braid.broker.operate.VoterChanges;
 import io.braid.broker.produce.ConfiguredTopicRules;
@@ -328,6 +329,7 @@ final class NodeHandlers implements AutoCloseable {
                         background)
                 .addTo(builder);
         new VoterChanges(metadata, authorizer, metadata::alterQuorum).addTo(builder);
+        new DescribeBalancerHandler(metadata, authorizer, metadata::describeBalancer).addTo(builder);
         mirroring = new Mirroring(
                 new Mirroring.Node(config, metadata, authorizer, shards, groups.coordinator(), peers, background),
                 memory.mirrorBytes());

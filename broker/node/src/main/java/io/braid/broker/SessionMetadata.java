@@ -9,6 +9,8 @@ import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ImageListener;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
+import io.braid.quorum.message.DescribeBalancerRequest;
+import io.braid.quorum.message.DescribeBalancerResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +60,11 @@ final class SessionMetadata implements MetadataSource {
     }
 
     CompletableFuture<AlterQuorumResponse> alterQuorum(AlterQuorumRequest request) {
-        return session.alterQuorum(request);
+        return session.requestFromActive(request, AlterQuorumResponse.class);
+    }
+
+    CompletableFuture<DescribeBalancerResponse> describeBalancer() {
+        return session.requestFromActive(new DescribeBalancerRequest(), DescribeBalancerResponse.class);
     }
 
     @Override

@@ -25,10 +25,13 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
+import io.braid.controller.balance.BalancerStatus;
 import io.braid.image.BrokerImage;
 import io.braid.image.Endpoint;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ProtocolClient;
+import io.braid.quorum.message.DescribeBalancerRequest;
+import io.braid.quorum.message.DescribeBalancerResponse;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import io.netty.channel.EventLoopGroup;
@@ -245,6 +248,15 @@ public final class OperatorClient implements AutoCloseable {
         return checked(request(
                         OperatorApis.RESTART_CHECK, new RestartCheckRequest(brokerId), RestartCheckResponse.class))
                 .reasons();
+    }
+
+    public BalancerStatus balancer() throws IOException, InterruptedException {
+        DescribeBalancerResponse response =
+                request(OperatorApis.DESCRIBE_BALANCER, new DescribeBalancerRequest(), DescribeBalancerResponse.class);
+        if (response.error() != Errors.NONE) {
+            throw rejection(response.error(), response.message());
+        }
+        return response.status();
     }
 
     /** Returns the status of all mirror links, without partitions. */

@@ -67,6 +67,7 @@ public final class ResponseLimits {
             FeedApis.OFFSET_CHANGES,
             FeedApis.TOPIC_CHANGES,
             FeedApis.RULES,
+            OperatorApis.DESCRIBE_BALANCER,
             OperatorApis.DESCRIBE_STORAGE,
             OperatorApis.UPLOAD_SHARDS,
             OperatorApis.LIST_QUEUES,

@@ -112,9 +112,10 @@ public final class BrokerConfigs {
      */
     public Optional<ConfigProblem> checkTogether(DynamicConfigs dynamic) {
         return TopicConfigs.compactionLag(
-                TopicDefaultKeys.LOG_CLEANER_MIN_COMPACTION_LAG_MS,
-                TopicDefaultKeys.LOG_CLEANER_MAX_COMPACTION_LAG_MS,
-                key -> effective(key, dynamic));
+                        TopicDefaultKeys.LOG_CLEANER_MIN_COMPACTION_LAG_MS,
+                        TopicDefaultKeys.LOG_CLEANER_MAX_COMPACTION_LAG_MS,
+                        key -> effective(key, dynamic))
+                .or(() -> BalancerKeys.checkClusterWide(dynamic.broker()));
     }
 
     /** Returns the effective values of all keys. */

@@ -502,6 +502,10 @@ public final class NodeKeys {
                     ReplicationKeys.FOLLOWER_THROTTLED_RATE,
                     ReplicationKeys.MOVE_MAX_CONCURRENT)
             .section(
+                    "Balancer",
+                    "See [balancing](../guides/balancing.md). Set these keys on the controllers, or dynamically for all brokers.",
+                    BalancerKeys.all())
+            .section(
                     "Metadata quorum",
                     "",
                     QuorumKeys.VOTERS,

@@ -637,6 +637,23 @@ enum Metric {
             Kind.GAUGE,
             "index",
             "The index of the last committed entry on this controller."),
+    BALANCER_MOVES(
+            "braid.balancer.moves",
+            Kind.COUNTER,
+            "moves",
+            "The number of leadership, replica and partition moves that this controller's balancer has started.",
+            "kind"),
+    BALANCER_ADVICE(
+            "braid.balancer.advice",
+            Kind.GAUGE,
+            "moves",
+            "The number of moves that the active controller would start if balancer.mode were on instead of advise."),
+    BALANCER_PEAK(
+            "braid.balancer.peak.percent",
+            Kind.GAUGE,
+            "%",
+            "The highest traffic or stored bytes of a broker, relative to the mean. It is 0 except on the active controller.",
+            "resource"),
     COMMAND_SECONDS(
             "braid.quorum.command",
             Kind.TIMER,

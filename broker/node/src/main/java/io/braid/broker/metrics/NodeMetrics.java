@@ -31,6 +31,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final RequestMetrics requests;
     private final LogMetrics log;
     private final NodeGauges gauges;
+    private final BalancerMetrics balancer;
     private final CommandMetrics commands;
     private final GroupMetrics groups;
     private final TransactionMetrics transactions;
@@ -49,6 +50,7 @@ public final class NodeMetrics implements AutoCloseable {
         log = new LogMetrics(meters);
         gauges = new NodeGauges(meters);
         commands = new CommandMetrics(meters);
+        balancer = new BalancerMetrics(meters);
         groups = new GroupMetrics(meters, registry);
         transactions = new TransactionMetrics(meters);
         cleaner = new CleanerMetrics(meters);
@@ -75,6 +77,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     public NodeGauges gauges() {
         return gauges;
+    }
+
+    public BalancerMetrics balancer() {
+        return balancer;
     }
 
     public CommandMetrics commands() {

@@ -27,6 +27,7 @@ final class VendorRequests {
             Map.entry(OperatorApis.DESCRIBE_SHARDS, "string:topic"),
             Map.entry(OperatorApis.SHARD_STATS, "varint:broker_id"),
             Map.entry(OperatorApis.DESCRIBE_HEALTH, "varint:broker_id"),
+            Map.entry(OperatorApis.DESCRIBE_BALANCER, ""),
             Map.entry(OperatorApis.DESCRIBE_STORAGE, ""),
             Map.entry(OperatorApis.UPLOAD_SHARDS, ""),
             Map.entry(OperatorApis.LIST_QUEUES, "string:prefix string:after varint:count"),

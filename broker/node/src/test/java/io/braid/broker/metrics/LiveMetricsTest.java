@@ -20,11 +20,14 @@ import io.braid.broker.shard.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.share.NamedTotals;
 import io.braid.broker.share.QueueTotals;
+import io.braid.controller.balance.BalancerStatus;
+import io.braid.controller.balance.Remedy;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
+import io.braid.quorum.BalancerActivity;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
 import java.io.StringWriter;
@@ -63,6 +66,7 @@ class LiveMetricsTest {
     private static final Map<Class<?>, Object> SAMPLES = Map.ofEntries(
             Map.entry(short.class, (short) 1),
             Map.entry(int.class, 7),
+            Map.entry(BalancerActivity.class, new BusyBalancer()),
             Map.entry(double.class, 0.5),
             Map.entry(String.class, "sample"),
             Map.entry(Path.class, Path.of("sample")),
@@ -105,6 +109,24 @@ class LiveMetricsTest {
 
     private final Set<Metric> unchanged = EnumSet.allOf(Metric.class);
     private final Map<Meter.Id, Double> values = new HashMap<>();
+
+    private static final class BusyBalancer implements BalancerActivity {
+        @Override
+        public BalancerStatus status() {
+            Remedy move = new Remedy(Remedy.Kind.REPLICA, 0, "", -1, 1, 2, 1, "");
+            return new BalancerStatus(
+                    "advise",
+                    "unbalanced",
+                    List.of(),
+                    List.of(new BalancerStatus.Broker(1, 1, 1, 1)),
+                    List.of(new BalancerStatus.Entry(1, move, BalancerStatus.Entry.ADVISED)));
+        }
+
+        @Override
+        public long started(Remedy.Kind kind) {
+            return 1;
+        }
+    }
 
     private static StateBudget budgetInUse() {
         StateBudget budget = new StateBudget(1024);

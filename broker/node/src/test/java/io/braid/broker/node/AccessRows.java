@@ -53,6 +53,7 @@ import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.WatchApi;
+import io.braid.quorum.message.DescribeBalancerRequest;
 import io.braid.quorum.message.SubmitCommandRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -665,6 +666,7 @@ final class AccessRows {
         add(OperatorApis.LIST_BACKUPS, names -> new BackupRequest(OperatorApis.LIST_BACKUPS, ""), cluster(DESCRIBE));
         add(OperatorApis.VERIFY_BACKUP, names -> new BackupRequest(OperatorApis.VERIFY_BACKUP, ""), cluster(ALTER));
         add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
+        add(OperatorApis.DESCRIBE_BALANCER, names -> new DescribeBalancerRequest(), cluster(DESCRIBE));
         add(OperatorApis.DESCRIBE_MOVES, names -> new DescribeMovesRequest(""), cluster(DESCRIBE));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
         add(

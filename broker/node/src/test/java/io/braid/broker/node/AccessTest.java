@@ -16,6 +16,7 @@ import io.braid.protocol.page.PageResponse;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
+import io.braid.quorum.message.DescribeBalancerResponse;
 import io.braid.quorum.message.SubmitCommandResponse;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -242,6 +243,9 @@ class AccessTest {
         }
         if (response instanceof PageResponse page) {
             return DENIALS.contains(page.error());
+        }
+        if (response instanceof DescribeBalancerResponse balancer) {
+            return DENIALS.contains(balancer.error());
         }
         if (response instanceof SubmitCommandResponse submit) {
             return DENIALS.contains(submit.result().error());

@@ -1,6 +1,8 @@
 package io.braid.broker.operator;
 
 import io.braid.protocol.ApiCatalog;
+import io.braid.quorum.message.DescribeBalancerRequest;
+import io.braid.quorum.message.DescribeBalancerResponse;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.quorum.message.VendorApis;
@@ -13,6 +15,7 @@ public final class OperatorApis {
     public static final short SHARD_STATS = 10_041;
     public static final short RESTART_CHECK = 10_042;
     public static final short DESCRIBE_HEALTH = 10_043;
+    public static final short DESCRIBE_BALANCER = VendorApis.DESCRIBE_BALANCER;
     public static final short DESCRIBE_STORAGE = 10_110;
     public static final short UPLOAD_SHARDS = 10_111;
     public static final short DESCRIBE_MOVES = 10_117;
@@ -50,6 +53,13 @@ public final class OperatorApis {
                         DescribeShardsResponse::new,
                         "DescribeShards")
                 .vendor(SHARD_STATS, v0, v0, ShardStatsRequest::new, ShardStatsResponse::new, "ShardStats")
+                .vendor(
+                        DESCRIBE_BALANCER,
+                        v0,
+                        v0,
+                        DescribeBalancerRequest::new,
+                        DescribeBalancerResponse::new,
+                        "DescribeBalancer")
                 .vendor(
                         DESCRIBE_MOVES,
                         v0,

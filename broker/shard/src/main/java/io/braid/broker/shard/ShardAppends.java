@@ -30,6 +30,7 @@ final class ShardAppends {
     private final HeldAppends held;
     private final Acknowledgements acks;
     private final LeaderIsolation isolation;
+    private final WriteSampler writes = new WriteSampler();
 
     /** The rows of the coordinators' partitions, which stay cached while this broker leads. */
     private final IntHashSet internalRows = new IntHashSet();
@@ -152,6 +153,7 @@ final class ShardAppends {
             failure = e;
         }
         if (replica.appendedBatches() > countBefore) {
+            writes.onAppended(batches);
             host.onBatchesAppended(
                     (int) (replica.appendedBatches() - countBefore),
                     replica.appendedRecords() - recordsBefore,
@@ -218,6 +220,10 @@ final class ShardAppends {
         if (!host.offline() && isolation.check()) {
             acks.giveUpOnCommits(Errors.NETWORK_EXCEPTION);
         }
+    }
+
+    WriteSampler writes() {
+        return writes;
     }
 
     /** Returns whether a row belongs to a coordinator's partition, and so must not be evicted. */

@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.image.Relocation;
+import io.braid.log.index.PartitionKey;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
@@ -62,6 +63,11 @@ public final class PartitionAppend {
     /** Returns the change of a mirrored partition, or null for a producer's batch. */
     PartitionCopy copy() {
         return copy;
+    }
+
+    /** Returns whether a move copies these batches from another shard. */
+    public boolean isMoved() {
+        return copy != null && partition >= PartitionKey.FIRST_MOVED;
     }
 
     /** Returns the id of the producer in this cluster, or -1 if there is none. */

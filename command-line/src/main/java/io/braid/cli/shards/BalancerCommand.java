@@ -1,0 +1,71 @@
+package io.braid.cli.shards;
+
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import io.braid.controller.balance.BalancerStatus;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The {@code braid balancer} command. */
+@Command(
+        name = "balancer",
+        description = {
+            "Show the brokers' loads, and the balancer's moves with their reasons.",
+            "To switch it, run 'braid brokers alter --all --config balancer.mode=MODE' with on, advise or off."
+        },
+        sortOptions = false)
+public final class BalancerCommand extends OperatorCommand {
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "Show the newest N decisions. Default: 20.")
+    private int limit;
+
+    public BalancerCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void check() {
+        if (limit < 0) {
+            throw CliException.usage("--limit must not be negative, but is " + limit);
+        }
+    }
+
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        BalancerStatus status = client.balancer();
+        List<BalancerStatus.Entry> decisions =
+                status.decisions().stream().limit(limit).toList();
+        Map<String, Object> line = Fields.of("mode", status.mode(), "state", status.state());
+        if (json()) {
+            line.put("notes", status.notes());
+            line.put(
+                    "brokers",
+                    status.brokers().stream().map(BalancerStatus.Broker::fields).toList());
+            line.put(
+                    "decisions",
+                    decisions.stream().map(BalancerStatus.Entry::fields).toList());
+            print(line);
+            return ExitCode.DONE;
+        }
+        print(line);
+        status.notes().forEach(note -> text("  " + note));
+        status.brokers().forEach(broker -> print(broker.fields()));
+        for (BalancerStatus.Entry entry : decisions) {
+            text(Instant.ofEpochSecond(entry.timeMs() / 1000) + " " + entry.outcome() + ": "
+                    + entry.remedy().action());
+            text("  because " + entry.remedy().reason());
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,27 @@
+package io.braid.controller;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.MetadataRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Keeps the balancer from moving data in a cluster that predates it, until an operator switches it on. */
+public final class BalancerUpgrade {
+    public static final String MODE_KEY = "balancer.mode";
+
+    private BalancerUpgrade() {}
+
+    /** Returns the record that raises the version, and if that enables the balancer, one that limits it to advice. */
+    static List<MetadataRecord> records(short level, ClusterImage image) {
+        MetadataRecord raised = new MetadataRecord.MetadataVersionRaised(level);
+        if (level < MetadataVersion.PARTITION_MOVES || image.metadataVersion() >= MetadataVersion.PARTITION_MOVES) {
+            return List.of(raised);
+        }
+        Map<String, String> defaults = new TreeMap<>(image.config(ClusterImage.BROKER_RESOURCE, ""));
+        defaults.putIfAbsent(MODE_KEY, "advise");
+        return List.of(
+                raised, new MetadataRecord.ConfigsChanged(ClusterImage.BROKER_RESOURCE, "", Configs.of(defaults)));
+    }
+}
