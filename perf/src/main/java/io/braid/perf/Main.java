@@ -1,5 +1,6 @@
 package io.braid.perf;
 
+import io.braid.perf.balance.BalanceCommand;
 import io.braid.perf.compare.CompareCommand;
 import io.braid.perf.fleet.FleetCommand;
 import io.braid.perf.fleet.archive.ArchiveCommand;
@@ -54,6 +55,7 @@ import picocli.CommandLine.Command;
             FloodCommand.class,
             FleetCommand.class,
             ArchiveCommand.class,
+            BalanceCommand.class,
             FillCommand.class,
             GroupLoadCommand.class,
             TransactionLoadCommand.class,

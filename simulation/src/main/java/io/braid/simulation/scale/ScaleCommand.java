@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -76,6 +77,9 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(names = "--no-series", description = "Runs only the full size.")
     private boolean fullOnly;
 
+    @Option(names = "--balance", description = "Instead runs the balancer on a skewed load until it rests.")
+    private boolean balance;
+
     @Option(
             names = "--report",
             paramLabel = "DIR",
@@ -96,6 +100,13 @@ public final class ScaleCommand implements Callable<Integer> {
             out.flush();
         };
         ClusterSize full = new ClusterSize(brokers, racks, topics, partitions, shards, clients, topicsPerClient);
+        if (balance) {
+            if (report != null) {
+                throw new ParameterException(spec.commandLine(), "--balance cannot be combined with --report");
+            }
+            printed.accept(new BalanceRun(full, seed).run());
+            return 0;
+        }
         new ScaleRun("full", full, fullPlan(), seed, printed).run();
         if (!fullOnly) {
             for (Series.Point point : Series.below(full)) {

@@ -1,0 +1,138 @@
+package io.braid.perf.balance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ProducerSettings;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.nodes.BraidNodes;
+import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.LocalCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Option;
+
+/** Starts three nodes and writes a steady load while a scenario observes them. Owned by one thread. */
+abstract class BalanceScenario extends PerfCommand {
+    static final int NODES = 3;
+    /** The number of writes per second to each hot partition, and to the other partitions together. */
+    static final int WRITES_PER_SECOND = 2;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            defaultValue = "${sys:java.io.tmpdir}",
+            description = "Parent of the nodes' temporary directory (default: ${DEFAULT-VALUE}).")
+    private Path data;
+
+    @Option(names = "--heap", defaultValue = "512m", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
+    private String heap;
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    private final AtomicLong failedSends = new AtomicLong();
+    private LoadProducer producer;
+    LocalCluster cluster;
+
+    /** Adds the results, and returns whether the balancer met the goal. */
+    abstract boolean measure(ResultLine line) throws Exception;
+
+    abstract void validate();
+
+    @Override
+    public final Integer call() throws Exception {
+        validate();
+        require(Files.isDirectory(data), "--data " + data + " is not a directory");
+        Path directory = Files.createTempDirectory(data.toAbsolutePath(), "braid-balance-");
+        log("the nodes use " + directory + ", which remains if the run fails");
+        ResultLine line = new ResultLine("balance-" + spec.name()).put("broker", "braid");
+        boolean good;
+        try (LocalCluster nodes = BraidNodes.cluster(
+                        new BraidNodes.Setup(BraidNodes.command(), directory, NODES + 1, heap, settings))
+                .killOnExit()) {
+            cluster = nodes;
+            nodes.start(NODES);
+            try (LoadProducer opened = ClientKind.BRAID.producer(ProducerSettings.of(brokers()))) {
+                producer = opened;
+                good = measure(line);
+            }
+        }
+        good &= failedSends.get() == 0;
+        print(line.put("failedSends", failedSends.get()).put("good", good));
+        if (good) {
+            Directories.remove(directory);
+        }
+        return good ? 0 : 1;
+    }
+
+    private Brokers brokers() {
+        return Brokers.at("127.0.0.1:" + cluster.address(1).getPort());
+    }
+
+    /** Creates a topic with three replicas, and returns its name. */
+    final String create(String prefix, int partitions) throws Exception {
+        LoadTopics topics = new LoadTopics(prefix, partitions, partitions, NODES);
+        try (Admin admin = Admin.create(brokers().forKafka())) {
+            topics.create(admin);
+        }
+        return topics.topic(0);
+    }
+
+    final void send(String topic, int partition, byte[] value) {
+        producer.send(topic, partition, value, (offset, failure) -> failedSends.addAndGet(failure == null ? 0 : 1));
+    }
+
+    final void flush() {
+        producer.flush();
+    }
+
+    final JsonNode get(String path) throws IOException {
+        return new ObjectMapper().readTree(read(1, "/v1/" + path));
+    }
+
+    /** Returns the sum of a node's series that start with a prefix. */
+    final double metric(int node, String prefix) throws IOException {
+        return read(node, "/metrics")
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .reduce(Double::sum)
+                .orElseThrow(() -> new IOException("node " + node + " has no metric " + prefix));
+    }
+
+    /** Returns the number of moves of each kind that any controller has started. */
+    final Map<String, Long> moves() throws IOException {
+        Map<String, Long> moves = new LinkedHashMap<>();
+        for (String kind : List.of("leadership", "replica", "partition")) {
+            for (int node = 1; node <= NODES; node++) {
+                moves.merge(
+                        kind + "Moves",
+                        Math.round(metric(node, "braid_balancer_moves_total{kind=\"" + kind)),
+                        Long::sum);
+            }
+        }
+        return moves;
+    }
+
+    private String read(int node, String path) throws IOException {
+        try (InputStream in =
+                URI.create("http://" + cluster.admin(node) + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), UTF_8);
+        }
+    }
+}
