@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
+@Tag("long")
+@Tag("manual")
 @Timeout(240)
 class TopicsMoveCommandTest {
     @TempDir

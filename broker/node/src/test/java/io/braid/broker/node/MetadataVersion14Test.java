@@ -1,15 +1,17 @@
 package io.braid.broker.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Starts a node on data at metadata.version 14, where two partitions moved during a transaction that then aborted. */
 @Timeout(180)
 class MetadataVersion14Test {
-    @TempDir Path data;
+    @TempDir
+    Path data;
 
     @Test
     void movedPartitionsAndViewAreLoaded() throws Exception {
@@ -19,7 +21,8 @@ class MetadataVersion14Test {
             assertThat(MetadataVersion10Test.read(node, "plain", 1)).containsExactly("before", "after");
             assertThat(MetadataVersion10Test.read(node, "viewed.a", 1)).containsExactly("before", "after");
             assertThat(MetadataVersion10Test.read(node, "all", 2)).containsExactlyInAnyOrder("before", "after");
-            assertThat(new TestMoves(node).relocation("viewed.a", 0).leftovers()).hasSize(1);
+            assertThat(new TestMoves(node).relocation("viewed.a", 0).leftovers())
+                    .hasSize(1);
         }
     }
 }
