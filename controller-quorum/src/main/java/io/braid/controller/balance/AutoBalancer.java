@@ -95,8 +95,9 @@ public final class AutoBalancer {
 
     private void balance(Draft draft) {
         new Repairs(draft).spreadOverRacks();
-        new StorageRemedies(draft, storage, traffic).plan();
+
         new TrafficRemedies(draft, traffic, storage).plan();
+        new StorageRemedies(draft, storage, traffic).plan();
         traffic.conclude(draft);
         storage.conclude(draft);
     }

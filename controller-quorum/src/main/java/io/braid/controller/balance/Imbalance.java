@@ -141,7 +141,8 @@ final class Imbalance {
         return isProgressing(from) || isProgressing(to) || slack > margin + tolerance * of(from) ? amount * slack : 0;
     }
 
-    private boolean isProgressing(PlannedBroker broker) {
+    /** Returns whether the broker is due, and moves may still help it. */
+    boolean isProgressing(PlannedBroker broker) {
         return due(broker) != 0 && !deviations.get(broker.id).stalled();
     }
 

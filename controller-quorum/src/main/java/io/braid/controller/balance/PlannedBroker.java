@@ -23,8 +23,6 @@ final class PlannedBroker {
     int copies;
     /** The number of leaderships that it gains or loses in this round. */
     int handovers;
-    /** Whether it is receiving its share of the stored bytes, which will bring traffic too. */
-    boolean filling;
 
     PlannedBroker(BrokerImage image, Optional<LoadReport> report) {
         this.id = image.id();

@@ -12,7 +12,6 @@ record StorageRemedies(Draft draft, Imbalance storage, Imbalance traffic) {
 
     void plan() {
         storage.correct(draft, broker -> move(broker, false) || move(broker, true));
-        draft.eligible().forEach(broker -> broker.filling = storage.due(broker) < 0 && draft.isBusy(broker));
     }
 
     private boolean move(PlannedBroker broker, boolean exchange) {

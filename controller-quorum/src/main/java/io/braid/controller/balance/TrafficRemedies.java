@@ -22,8 +22,9 @@ record TrafficRemedies(Draft draft, Imbalance traffic, Imbalance storage) {
         if (!draft.canCopy(broker)) {
             return false;
         }
-        // A shard that would overload any broker must be split. Moving its neighbors away first would waste copies.
-        boolean oversized = broker.shards.stream().anyMatch(shard -> draft.traffic(shard, broker) > traffic.limit());
+        // A shard that dominates its broker fits nowhere else. Moving its neighbors away first would waste copies.
+        boolean oversized =
+                broker.shards.stream().anyMatch(shard -> draft.traffic(shard, broker) > traffic.limit() / 2);
         return (!oversized && moveReplica(broker, true))
                 || movePartition(broker)
                 || (broker.traffic > traffic.limit() && !draft.isBusy(broker) && moveReplica(broker, false));
@@ -42,7 +43,7 @@ record TrafficRemedies(Draft draft, Imbalance traffic, Imbalance storage) {
             double amount = draft.leaderTraffic(shard);
             for (int id : draft.layout.replicas(shard)) {
                 PlannedBroker to = draft.broker(id);
-                double gain = (sheds ? from : to) == broker && !to.filling ? gain(from, to, amount) : 0;
+                double gain = (sheds ? from : to) == broker && !isFilling(to) ? gain(from, to, amount) : 0;
                 if (best.isBeatenBy(gain) && draft.mayMoveLeadership(shard, to)) {
                     best.set(gain, () -> draft.moveLeadership(shard, to, traffic.describe(from, to, amount)));
                 }
@@ -51,8 +52,13 @@ record TrafficRemedies(Draft draft, Imbalance traffic, Imbalance storage) {
         return best.apply();
     }
 
+    /** Returns whether a broker is receiving its share of the stored bytes, which will bring traffic too. */
+    private boolean isFilling(PlannedBroker broker) {
+        return storage.due(broker) < 0 && storage.isProgressing(broker);
+    }
+
     private List<PlannedBroker> partners(PlannedBroker broker) {
-        return traffic.partners(broker, to -> !to.filling && draft.canReceive(to, 0));
+        return traffic.partners(broker, to -> !isFilling(to) && draft.canReceive(to, 0));
     }
 
     /** @param evenStorage whether the stored bytes must stay balanced */

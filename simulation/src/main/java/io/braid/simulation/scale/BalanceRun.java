@@ -5,6 +5,7 @@ import io.braid.controller.balance.LoadReport.HotPartition;
 import io.braid.controller.balance.Remedy;
 import io.braid.controller.balance.ShardLoad;
 import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ final class BalanceRun {
         skew();
         Map<String, Object> line = ResultFields.of("measure", "balance");
         line.putAll(size.withClients(0).describe());
+        line.put("hotPartitions", cluster.hot.size());
         describe(line, "Before");
         while (!isQuiet() && cluster.nowMs < LIMIT.toMillis()) {
             cluster.run(Duration.ofMinutes(1));
@@ -87,8 +89,8 @@ final class BalanceRun {
         long load = Math.round(2 * cluster.traffic().getAverage() / size.replicationFactor() / HOT_PARTITIONS);
         Map<Integer, Integer> missing = new HashMap<>();
         for (int i = 0; i < Math.max(1, size.brokers() / BROKERS_PER_HOT_SHARD); i++) {
-            missing.put(
-                    cluster.image().shards().get(random.nextInt(size.shards())).id(), HOT_PARTITIONS);
+            TopicImage topic = cluster.image().topicsWithPrefix("").get(random.nextInt(size.topics()));
+            missing.put(topic.shardOf(random.nextInt(topic.partitionCount())), HOT_PARTITIONS);
         }
         cluster.image().forEachTopic(topic -> {
             for (int partition = 0; partition < topic.partitionCount() && !missing.isEmpty(); partition++) {

@@ -228,6 +228,8 @@ class AccessTest {
             text = operator.error() + " " + operator.message();
         } else if (response instanceof SubmitCommandResponse submit) {
             text = submit.result().toString();
+        } else if (response instanceof DescribeBalancerResponse balancer) {
+            text = balancer.error() + " " + balancer.status();
         }
         return text.replace(names.transactionalId(), "ID")
                 .replace(names.group(), "GROUP")
