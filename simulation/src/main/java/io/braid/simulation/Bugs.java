@@ -1,5 +1,7 @@
 package io.braid.simulation;
 
+import io.braid.broker.shard.replica.MovedPartitions;
+import org.apache.kafka.common.Uuid;
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.shard.replica.ReplicaFetch;
@@ -97,7 +99,18 @@ final class Bugs {
         }
     }
 
-    /** Called when a controller applies an entry. */
+    /** Called when a replica gets its mover. */
+MovedPartitions restrictions(MovedPartitions real) {
+return new MovedPartitions() {
+@Override
+public boolean isWritable(Uuid topicId, int storedAs) { return bug == Bug.MOVE_WITHOUT_PAUSE || real.isWritable(topicId, storedAs); }
+
+@Override
+public int epochOffset(int row) { return bug == Bug.MOVE_WITHOUT_EPOCH_OFFSET ? 0 : real.epochOffset(row); }
+};
+}
+
+/** Called when a controller applies an entry. */
     MetadataState.Applied apply(MetadataState before, int index, Proposal proposal) {
         MetadataState.Applied applied = before.apply(index, proposal);
         if (bug == Bug.ELECTION_OUTSIDE_ISR && proposal.command() instanceof Command.FenceBroker) {

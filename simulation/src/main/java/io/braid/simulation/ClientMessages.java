@@ -56,8 +56,8 @@ final class ClientMessages {
     /** A coordinator's response. Its value is null on error. */
     record Coordinated<A>(Errors error, A value) {}
 
-    /** The leader of a partition. */
-    record Route(int leader, int leaderEpoch) {
-        static final Route UNKNOWN = new Route(-1, -1);
+    /** The leader of a partition's shard. */
+    record Route(int shardId, int leader, int leaderEpoch) {
+        static final Route UNKNOWN = new Route(-1, -1, -1);
     }
 }

@@ -66,11 +66,13 @@ final class CompactionWorkload implements Workload {
         }
     }
 
-    private void compact(SimBroker broker, TopicImage topic) {
+    static boolean compacts(TopicImage topic) { return topic.name().equals(TOPIC) || topic.name().equals(SimSource.TABLE); }
+
+private void compact(SimBroker broker, TopicImage topic) {
         SimShard shard = broker.shard(topic.shardOf(0));
         try {
-            if (shard != null) {
-                compact(shard, new Partition(topic.id(), 0), broker.clock.wallMs());
+            // As in CompactedTopics, compaction waits for a move.
+if (shard != null && topic.relocation(0).incoming().isEmpty()) { compact(shard, new Partition(topic.id(), topic.storedAs(0)), broker.clock.wallMs());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -91,7 +91,7 @@ final class ConditionWorkload implements Workload {
         cluster.tally.count("conditions rejected");
         rejected.get(producerId).add(expected);
         ShardOracle shard = cluster.oracle.shardOf(partition);
-        if (!shard.lost()
+        if (shard.knowsAllBatches(partition, producerId)
                 && (end == expected || end > shard.nextOffset(partition) || appended.containsKey(producerId))) {
             throw Oracle.violation(
                     INVARIANT,
@@ -108,7 +108,7 @@ final class ConditionWorkload implements Workload {
     @Override
     public void onCommitted(int shardId, LogEntry entry) {
         long producerId = entry.isBatch() ? BatchHeader.producerId(entry.payload(), 0) : -1;
-        if (!rejected.containsKey(producerId)) {
+        if (!rejected.containsKey(producerId) || cluster.oracle.moves().isMoved(entry)) {
             return;
         }
         appended.put(producerId, entry.offset());

@@ -75,7 +75,7 @@ final class Convergence {
         cluster.workloads().forEach(workload -> missing.addAll(workload.missing()));
         for (SimClient client : cluster.clients()) {
             for (ModelProducer producer : client.producers()) {
-                if (!cluster.oracle.shardOf(producer.partition()).lost() && !producer.idle()) {
+                if (producer.waits()) {
                     missing.add(producer.toString());
                 }
             }

@@ -23,7 +23,8 @@ public enum Feature {
     MIRRORING(MirrorWorkload::new),
     QUEUES(QueueWorkload::new),
     ARCHIVE(ArchiveWorkload::new),
-    CLOCK_JUMPS(ClockJumps::new);
+    MOVES(MoveWorkload::new),
+CLOCK_JUMPS(ClockJumps::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
     private final Function<SimCluster, Workload> workload;

@@ -64,7 +64,11 @@ record LogEntry(
         return new LogEntry(lsn, counts, type, leaderEpoch, idMsb, idLsb, partition, offset, other, isCopy, note);
     }
 
-    boolean isBatch() {
+    LogEntry withPartition(int other) {
+return other == partition ? this : new LogEntry(lsn, counts, type, leaderEpoch, idMsb, idLsb, other, offset, payload, isCopy, note);
+}
+
+boolean isBatch() {
         return type == EntryType.BATCH;
     }
 

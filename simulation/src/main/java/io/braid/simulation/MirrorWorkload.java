@@ -128,7 +128,9 @@ final class MirrorWorkload implements Workload {
         if (!entry.isBatch() && entry.type() != EntryType.COPY_NOTE) {
             return;
         }
-        Partition partition = entry.topicPartition();
+        cluster.oracle.moves().atHome(entry).ifPresent(this::onCommitted); }
+
+private void onCommitted(LogEntry entry) { Partition partition = entry.topicPartition();
         if (cluster.oracle.topic(partition.topicId()).mirror().isPresent()
                 && !cluster.oracle.deleted(partition.topicId())) {
             oracle(partition).onCommitted(entry);

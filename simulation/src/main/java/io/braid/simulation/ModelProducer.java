@@ -61,7 +61,10 @@ final class ModelProducer {
         return partition;
     }
 
-    boolean idle() {
+    /** Returns whether the cluster still owes this producer an acknowledgment. */
+boolean waits() { return !idle() && cluster.oracle.shardOf(partition).knowsAllBatches(partition, producerId); }
+
+boolean idle() {
         return unacknowledged.isEmpty();
     }
 

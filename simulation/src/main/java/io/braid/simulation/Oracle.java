@@ -32,12 +32,15 @@ final class Oracle {
     /** Every topic that was ever created, by id. */
     private final Map<Uuid, TopicImage> topics = new HashMap<>();
 
-    private final TransactionOracle transactions;
+    /** Shared by all shards, because partitions move. */
+private final Map<Partition, ShardOracle.PartitionOracle> partitions = new HashMap<>();
+
+private final TransactionOracle transactions; private final MoveOracle moves;
 
     Oracle(SimCluster cluster) {
         this.cluster = cluster;
         this.transactions = new TransactionOracle(cluster);
-        images.add(ClusterImage.EMPTY);
+        this.moves = new MoveOracle(cluster); images.add(ClusterImage.EMPTY);
         imageOfVersion.put(ClusterImage.EMPTY.version(), ClusterImage.EMPTY);
     }
 
@@ -50,8 +53,10 @@ final class Oracle {
         return transactions;
     }
 
-    ShardOracle shard(int shardId) {
-        return shards.computeIfAbsent(shardId, id -> new ShardOracle(cluster, id));
+    MoveOracle moves() { return moves; }
+
+ShardOracle shard(int shardId) {
+        return shards.computeIfAbsent(shardId, id -> new ShardOracle(cluster, id, partitions));
     }
 
     @SuppressWarnings("AnnotateFormatMethod")
@@ -81,7 +86,8 @@ final class Oracle {
                     shard(changed.shard().id()).checkInSync(image);
                 } else if (record instanceof MetadataRecord.TopicCreated created) {
                     topics.put(created.topic().id(), created.topic());
-                }
+                } else if (record instanceof MetadataRecord.RelocationsChanged moved) {
+moved.changed().forEach(one -> moves.onChanged(new Partition(moved.topicId(), one.partition()), before, image)); }
                 Command command = cluster.quorum.entry(index).command();
                 cluster.workloads().forEach(workload -> workload.onMetadata(command, record));
             }
@@ -229,7 +235,7 @@ final class Oracle {
     }
 
     void onRead(Partition partition, LogEntry batch) {
-        shardOf(partition).onRead(batch);
+        shardOf(partition).onRead(partition, batch);
     }
 
     ShardOracle shardOf(Partition partition) {

@@ -60,11 +60,11 @@ final class PipelinedProducer {
         }
     }
 
-    /** Whether all batches are acknowledged, the topic was deleted or an unclean election lost data. */
+    /** Whether all batches are acknowledged, the topic was deleted or the shard has lost track of batches. */
     boolean done() {
         return (batchesLeft == 0 && unacknowledged.isEmpty())
                 || cluster.oracle.deleted(partition.topicId())
-                || cluster.oracle.shardOf(partition).lost();
+                || !cluster.oracle.shardOf(partition).knowsAllBatches(partition, producerId);
     }
 
     private void send(ByteBuffer batch) {

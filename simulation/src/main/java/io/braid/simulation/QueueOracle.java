@@ -43,6 +43,7 @@ final class QueueOracle {
     /**
      * A request to a shard's leader.
      *
+     * @param leaderEpoch the partition's epoch, which is comparable across moves
      * @param step the simulation step in which the request started, or in which its result became known
      * @param clockMs the leader's clock when the request started
      */
@@ -74,12 +75,13 @@ final class QueueOracle {
         leaderClocksMs.merge(shardId, nowMs, Math::max);
     }
 
-    void onCommitted(int shardId, LogEntry entry) {
-        if (!entry.isBatch()) {
-            return;
-        }
+    void onMoved(int fromShardId, int toShardId) { onLeaderClock(toShardId, leaderClocksMs.getOrDefault(fromShardId, 0L)); }
+
+void onCommitted(int shardId, LogEntry entry) { if (entry.isBatch()) { cluster.oracle.moves().atHome(entry).ifPresent(batch -> onWritten(shardId, batch, entry.topicPartition())); } }
+
+private void onWritten(int shardId, LogEntry entry, Partition copy) {
         String topic = cluster.oracle.topic(entry.topicPartition().topicId()).name();
-        records.onCommitted(shardId, topic, entry);
+        records.onCommitted(shardId, topic, entry, copy);
         if (topic.equals(QueueWorkload.DEAD_LETTER_TOPIC)) {
             for (QueuedRecord record : sentDeadLetters.getOrDefault(BatchId.of(entry.payload()), List.of())) {
                 record.returns = record.redrives;
@@ -246,7 +248,7 @@ final class QueueOracle {
     /** Called when a leader receives a redrive. Returns the callback for the number of records that it confirms. */
     Consumer<Long> onRedrive(int shardId) {
         cluster.trace.log("shard %d: redrive", shardId);
-        records.inShard(shardId).values().forEach(record -> record.redrives = record.deadLetters);
+        records.servedBy(shardId).forEach(record -> record.redrives = record.deadLetters);
         return count -> redriven.merge(shardId, count, Long::sum);
     }
 
@@ -259,7 +261,7 @@ final class QueueOracle {
     }
 
     private Optional<String> firstMissing(int shardId) {
-        long returns = 0;
+        
         for (QueuedRecord record : records.inShard(shardId).values()) {
             if (records.mayBlock(record)) {
                 return Optional.empty();
@@ -271,9 +273,8 @@ final class QueueOracle {
                                 ? "the dead letter of " + record + ", because " + ORDERED
                                 : FINISHED + record);
             }
-            returns +=
-                    record.redrives > record.returns && records.mayBeDeleted(record) ? record.redrives : record.returns;
-        }
+            }
+long returns = records.servedBy(shardId).mapToLong(record -> record.redrives > record.returns && (records.mayBeDeleted(record) || records.mayBlock(record)) ? record.redrives : record.returns).sum();
         return returns < redriven.getOrDefault(shardId, 0L)
                 ? Optional.of("the redriven records of shard " + shardId)
                 : Optional.empty();

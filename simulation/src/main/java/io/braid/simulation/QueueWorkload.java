@@ -189,6 +189,9 @@ final class QueueWorkload implements Workload {
     }
 
     @Override
+public void onMoved(int fromShardId, int toShardId) { oracle.onMoved(fromShardId, toShardId); }
+
+@Override
     public List<String> missing() {
         return oracle.missing();
     }

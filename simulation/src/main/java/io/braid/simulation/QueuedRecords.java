@@ -1,5 +1,6 @@
 package io.braid.simulation;
 
+import java.util.stream.Stream;
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.config.QueueSettings;
 import io.braid.protocol.records.BatchHeader;
@@ -31,22 +32,23 @@ final class QueuedRecords {
         this.view = view;
     }
 
-    void onCommitted(int shardId, String topic, LogEntry batch) {
+    void onCommitted(int shardId, String topic, LogEntry batch, Partition copy) {
         if (!QueueWorkload.consumes(topic, view) || BatchHeader.isControl(batch.payload(), 0)) {
             return;
         }
         Partition partition = batch.topicPartition();
-        long viewOffset =
+        Partition ordered = view ? copy : partition; // A view has no order across a move.
+long viewOffset =
                 Lsns.offsets(cluster.oracle.shard(shardId).committed()).of(batch.lsn());
         for (Record stored :
                 MemoryRecords.readableRecords(batch.payload().duplicate()).records()) {
-            QueuedRecord record = new QueuedRecord(batch, stored);
+            QueuedRecord record = new QueuedRecord(batch, stored, copy);
             Map.Entry<Long, QueuedRecord> previous = (view ? inShard(shardId) : of(partition)).lastEntry();
             record.required = settings.startAgeMs() == QueueSettings.EARLIEST
                     || (previous != null && previous.getValue().required);
-            QueuedRecord samePartition = newest.put(new PartitionKey(partition, null), record);
+            QueuedRecord samePartition = newest.put(new PartitionKey(ordered, null), record);
             QueuedRecord sameKey =
-                    stored.hasKey() ? newest.put(new PartitionKey(partition, stored.key()), record) : null;
+                    stored.hasKey() ? newest.put(new PartitionKey(ordered, stored.key()), record) : null;
             record.predecessor = switch (ordering()) {
                 case KEY -> sameKey;
                 case PARTITION -> samePartition;
@@ -75,13 +77,22 @@ final class QueuedRecords {
                 : byPartition.computeIfAbsent(partition, any -> new TreeMap<>());
     }
 
-    NavigableMap<Long, QueuedRecord> inShard(int shardId) {
+    /** Returns the records that the queues of a shard may hold, including those of all moved partitions. */
+Stream<QueuedRecord> servedBy(int shardId) {
+return byShard.entrySet().stream().flatMap(shard -> shard.getValue().values().stream().filter(record -> shard.getKey() == shardId || mayMove(record)));
+}
+
+private boolean mayMove(QueuedRecord record) {
+return !view && cluster.oracle.topic(record.copy.topicId()).relocations().get(record.batch.partition()) != null;
+}
+
+NavigableMap<Long, QueuedRecord> inShard(int shardId) {
         return byShard.computeIfAbsent(shardId, any -> new TreeMap<>());
     }
 
     /** Returns whether the group's isolation level shows a record. */
     boolean isVisible(QueuedRecord record) {
-        return !settings.readCommitted() || isCommitted(record);
+        return !settings.readCommitted() || isCommitted(record) || cluster.oracle.transactions().isSplit(record.batch);
     }
 
     private boolean isCommitted(QueuedRecord record) {
@@ -94,7 +105,7 @@ final class QueuedRecords {
         Partition partition = record.batch.topicPartition();
         return record.superseded
                 || cluster.oracle.deleted(partition.topicId())
-                || record.stored.offset() < cluster.oracle.shardOf(partition).logStart(partition)
+                || record.stored.offset() < (view ? cluster.oracle.moves().logStart(record.copy) : cluster.oracle.shardOf(partition).logStart(partition))
                 || (!isCommitted(record)
                         && cluster.oracle.topic(partition.topicId()).name().equals(CompactionWorkload.TOPIC));
     }

@@ -26,8 +26,10 @@ final class RetentionWorkload implements Workload {
 
     private final SimCluster cluster;
     private final long retentionMs;
-    /** The batches that a scan found expired, by identity. All replicas share the same entry objects. */
-    private final Set<LogEntry> expired = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The batches that a scan found expired in any copy. */
+    private final Set<BatchId> expired = new HashSet<>();
+
+private record BatchId(Partition partition, long offset, long timestampMs) {}
 
     RetentionWorkload(SimCluster cluster) {
         this.cluster = cluster;
@@ -80,7 +82,7 @@ final class RetentionWorkload implements Workload {
             }
             long ms = policy.of(partition.topicId()).ms();
             if (ms >= 0 && BatchHeader.maxTimestamp(entry.payload(), 0) < nowMs - ms) {
-                expired.add(entry);
+                expired.add(idOf(entry));
                 advances.put(
                         partition,
                         new LogStartAdvance(entry.idMsb(), entry.idLsb(), entry.partition(), entry.lastOffset() + 1));
@@ -89,16 +91,18 @@ final class RetentionWorkload implements Workload {
             }
         }
         advances.forEach(
-                (partition, advance) -> cluster.oracle.shardOf(partition).onExpired(partition, advance.newLogStart()));
+                (stored, advance) -> { Partition partition = cluster.oracle.moves().partitionOf(stored); cluster.oracle.shardOf(partition).onExpired(partition, advance.newLogStart()); });
         return List.copyOf(advances.values());
     }
 
-    @Override
+    private BatchId idOf(LogEntry batch) { return new BatchId(cluster.oracle.moves().partitionOf(batch.topicPartition()), batch.offset(), BatchHeader.maxTimestamp(batch.payload(), 0)); }
+
+@Override
     public void onCommitted(int shardId, LogEntry entry) {
         if (entry.type() == EntryType.LOG_STARTS) {
             cluster.tally.count("packed log starts");
         }
-        entry.logStarts().stream()
+        entry.logStarts().stream().flatMap(start -> cluster.oracle.moves().atHome(start).stream())
                 .filter(start -> cluster.oracle
                         .topic(start.topicPartition().topicId())
                         .mirror()
@@ -111,7 +115,7 @@ final class RetentionWorkload implements Workload {
         ShardOracle shard = cluster.oracle.shard(shardId);
         cluster.tally.count("log starts moved");
         for (LogEntry batch : shard.batches(partition, shard.deleteRequestedBelow(partition), entry.offset())) {
-            if (!expired.contains(batch)) {
+            if (!expired.contains(idOf(batch))) {
                 throw Oracle.violation(
                         "retention deletes only expired records", "%s is deleted, but no scan found it expired", batch);
             }

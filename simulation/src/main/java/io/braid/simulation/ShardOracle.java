@@ -1,5 +1,7 @@
 package io.braid.simulation;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.entry.EntryType;
@@ -20,25 +22,31 @@ final class ShardOracle {
     private boolean lost;
     private final List<LogEntry> committed = new ArrayList<>();
     private final Map<Integer, Long> leaderOfEpoch = new HashMap<>();
-    private final Map<Partition, PartitionOracle> partitions = new HashMap<>();
+    private final Map<Partition, PartitionOracle> partitions;
+/** The shards with which this one has exchanged partitions. */
+private final Set<ShardOracle> partners = new HashSet<>();
 
     private record ProducerEpoch(long producerId, short epoch) {}
 
     /** The committed state of one partition. */
-    private static final class PartitionOracle {
+    static final class PartitionOracle {
         long nextOffset;
         long logStart;
         long deleteRequestedBelow;
         long expiredBelow;
         final TreeMap<Long, LogEntry> byOffset = new TreeMap<>();
         final Map<ProducerEpoch, Integer> nextSequence = new HashMap<>();
+/** The producers whose batches were all deleted before a move. The new shard accepts any sequence from them. */
+final Set<Long> forgotten = new HashSet<>();
+/** The producers with any batch that was deleted before a move. The new shard cannot recognize its retry. */
+final Set<Long> partlyForgotten = new HashSet<>();
         /** The last high watermark that each leader reported, by process and epoch. */
         final Map<Long, Long> highWatermarks = new HashMap<>();
 
         final Map<Long, Long> lastStableOffsets = new HashMap<>();
     }
 
-    ShardOracle(SimCluster cluster, int shardId) {
+    ShardOracle(SimCluster cluster, int shardId, Map<Partition, PartitionOracle> partitions) { this.partitions = partitions;
         this.cluster = cluster;
         this.shardId = shardId;
     }
@@ -62,11 +70,19 @@ final class ShardOracle {
         List<LogEntry> log = cluster.machine(brokerId).disk(shardId).live();
         int last = committed.size() - 1;
         boolean complete = last < 0 || (log.size() > last && log.get(last).sameAs(committed.get(last)));
-        lost = lost || contested || !complete;
+        if (contested || !complete) { lose(); }
         cluster.tally.count(complete ? "unclean elections without loss" : "unclean elections with loss");
     }
 
-    /** Checks that no replica has more committed entries than the winner of a log comparison. */
+    /** Makes a loss in either shard stop the checks of both, because a partition's history spans them. */
+void shareLossesWith(ShardOracle other) {
+partners.add(other); other.partners.add(this);
+if (lost || other.lost) { lose(); other.lose(); }
+}
+
+private void lose() { if (!lost) { lost = true; partners.forEach(ShardOracle::lose); } }
+
+/** Checks that no replica has more committed entries than the winner of a log comparison. */
     void checkRecovery(ShardImage shard) {
         cluster.tally.count("recovery elections");
         int leader = shard.leader();
@@ -125,7 +141,28 @@ final class ShardOracle {
         return of(partition).byOffset.subMap(from, Math.max(from, to)).values();
     }
 
-    void onDeleteRequested(Partition partition, long below) {
+    /** Called when a partition has arrived. Retention may already have shortened the new copy. */
+void onMoved(Partition partition, long logStart, Map<Long, LogEntry> arrived) {
+PartitionOracle of = of(partition);
+of.logStart = Math.max(of.logStart, logStart);
+Map<Long, Boolean> lastArrived = new HashMap<>();
+for (LogEntry batch : of.byOffset.values()) {
+if (!BatchHeader.isControl(batch.payload(), 0)) {
+long producer = BatchHeader.producerId(batch.payload(), 0);
+LogEntry moved = arrived.get(batch.offset());
+boolean present = moved != null && BatchHeader.producerId(moved.payload(), 0) == producer;
+lastArrived.put(producer, present || batch.lastOffset() >= logStart);
+if (!present) { of.partlyForgotten.add(producer); }
+} }
+lastArrived.forEach((producer, known) -> { if (!known) { of.forgotten.add(producer); } });
+}
+
+/** Returns whether the shard must recognize every retry of a producer. */
+boolean knowsAllBatches(Partition partition, long producerId) { return !lost && !of(partition).partlyForgotten.contains(producerId); }
+
+long expiredBelow(Partition partition) { return of(partition).expiredBelow; }
+
+void onDeleteRequested(Partition partition, long below) {
         of(partition).deleteRequestedBelow = Math.max(deleteRequestedBelow(partition), below);
     }
 
@@ -219,16 +256,15 @@ final class ShardOracle {
         committed.add(entry);
         cluster.trace.log("shard %d: broker %d commits %s", shardId, broker.id(), entry);
         cluster.workloads().forEach(workload -> workload.onCommitted(shardId, entry));
-        for (LogEntry start : entry.logStarts()) {
-            PartitionOracle of = of(start.topicPartition());
-            of.logStart = Math.max(of.logStart, start.offset());
-        }
+        MoveOracle moves = cluster.oracle.moves();
+moves.onCommitted(entry);
+for (LogEntry start : entry.logStarts()) { moves.atHome(start).map(own -> of(own.topicPartition())).ifPresent(of -> of.logStart = Math.max(of.logStart, start.offset())); }
         if (entry.type() == EntryType.COPY_NOTE && (entry.note() & CopyNote.DROP_TRANSACTION) != 0) {
-            cluster.oracle.transactions().onDropped(entry.topicPartition());
+            moves.atHome(entry).ifPresent(note -> cluster.oracle.transactions().onDropped(note.topicPartition()));
         }
-        if (!entry.isBatch()) {
-            return;
-        }
+        if (entry.isBatch()) { moves.atHome(entry).ifPresent(batch -> commitBatch(broker, batch)); } }
+
+private void commitBatch(SimBroker broker, LogEntry entry) {
         PartitionOracle of = of(entry.topicPartition());
         if (entry.isCopy() ? entry.offset() < of.nextOffset : entry.offset() != of.nextOffset) {
             throw Oracle.violation(
@@ -249,7 +285,7 @@ final class ShardOracle {
         }
         int sequence = BatchHeader.baseSequence(entry.payload(), 0);
         int expected = of.nextSequence.getOrDefault(producer, 0);
-        if (sequence != expected) {
+        if (sequence != expected && !of.forgotten.contains(producer.producerId())) {
             throw Oracle.violation(
                     "each record is written once, in order",
                     "shard %d: broker %d commits %s, but the next sequence is %d",
@@ -312,9 +348,8 @@ final class ShardOracle {
     }
 
     /** Called when a leader reports a log start offset to a consumer. */
-    void onLogStart(SimBroker broker, Partition partition, long logStart) {
-        PartitionOracle of = partitions.get(partition);
-        if (!lost && logStart > (of == null ? 0 : of.logStart)) {
+    void onLogStart(SimBroker broker, Partition partition, long logStart) { long known = cluster.oracle.moves().logStart(partition.storedIn(broker.session().image()));
+if (!lost && logStart > known) {
             throw Oracle.violation(
                     "only committed deletions are visible",
                     "shard %d %s: leader %d reports log start offset %d, but the committed one is %d",
@@ -322,7 +357,7 @@ final class ShardOracle {
                     partition,
                     broker.id(),
                     logStart,
-                    of == null ? 0 : of.logStart);
+                    known);
         }
     }
 
@@ -374,18 +409,18 @@ final class ShardOracle {
     }
 
     /** Called when a consumer receives a batch. */
-    void onRead(LogEntry entry) {
+    void onRead(Partition partition, LogEntry entry) {
         if (lost) {
             return;
         }
-        int at = Lsns.index(committed, entry.lsn());
-        if (at == committed.size() || !committed.get(at).sameAs(entry)) {
+        LogEntry known = of(partition).byOffset.get(entry.offset());
+if (known == null || !(cluster.oracle.moves().isMoved(entry) ? known.payload().equals(entry.payload()) : known.sameAs(entry.withPartition(partition.index())))) {
             throw Oracle.violation(
                     "consumers see committed records only",
                     "shard %d: %s was read, but the committed entry is %s",
                     shardId,
                     entry,
-                    at < committed.size() ? committed.get(at) : "absent");
+                    known);
         }
     }
 }

@@ -140,7 +140,7 @@ final class SimBroker extends SimProcess {
         }
     }
 
-    private void follow(ClusterImage image) {
+    private void follow(ClusterImage image) { cluster.workload(MoveWorkload.class).ifPresent(moves -> moves.on(this).onImage(image));
         for (ShardImage assigned : image.shards()) {
             if (assigned.replicas().contains(id())) {
                 SimShard shard = shards.computeIfAbsent(
@@ -177,7 +177,7 @@ final class SimBroker extends SimProcess {
     Route route(int shardId) {
         Optional<ShardImage> shard = session.image().shard(shardId);
         shard.ifPresent(known -> cluster.oracle.onHint(this, known));
-        return shard.map(known -> new Route(known.leader(), known.leaderEpoch()))
+        return shard.map(known -> new Route(shardId, known.leader(), known.leaderEpoch()))
                 .orElse(Route.UNKNOWN);
     }
 

@@ -1,5 +1,6 @@
 package io.braid.simulation;
 
+import java.util.Optional;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.image.ClusterImage;
 import io.braid.simulation.ClientMessages.Fetch;
@@ -82,28 +83,27 @@ final class SimClient extends SimProcess {
         return image;
     }
 
-    Route route(Partition partition) {
+    /** Returns the cached leader, with the partition's epoch instead of the shard's. */
+Route route(Partition partition) {
         return image.topic(partition.topicId())
-                .map(topic -> routes.get(topic.shardOf(partition.index())))
+                .flatMap(topic -> Optional.ofNullable(routes.get(topic.shardOf(partition.index()))).map(shard -> new Route(shard.shardId(), shard.leader(), shard.leaderEpoch() + topic.epochOffset(partition.index()))))
                 .orElse(Route.UNKNOWN);
     }
 
     /** Applies the leader hint of a response. */
     void learn(Partition partition, Route route) {
-        image.topic(partition.topicId()).ifPresent(topic -> learn(topic.shardOf(partition.index()), route));
+        image.topic(partition.topicId()).ifPresent(topic -> learn(route));
     }
 
     /** Applies a metadata response. */
     void learn(ClusterImage metadata) {
-        metadata.shards().forEach(shard -> learn(shard.id(), new Route(shard.leader(), shard.leaderEpoch())));
+        metadata.shards().forEach(shard -> learn(new Route(shard.id(), shard.leader(), shard.leaderEpoch())));
         if (metadata.version() > image.version()) {
             image = metadata;
         }
     }
 
-    private void learn(int shardId, Route route) {
-        routes.merge(
-                shardId,
+    private void learn(Route route) { routes.merge(route.shardId(),
                 route,
                 (known, reported) -> reported.leaderEpoch() > known.leaderEpoch()
                                 || (reported.leaderEpoch() == known.leaderEpoch() && reported.leader() >= 0)

@@ -1,5 +1,7 @@
 package io.braid.simulation;
 
+import io.braid.image.TopicImage;
+import io.braid.broker.move.CarriedState;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorMemory;
@@ -97,7 +99,9 @@ final class SimQueues {
         }
     }
 
-    void apply(ClusterImage image) {
+    CarriedState carried() { return service; }
+
+void apply(ClusterImage image) {
         service.apply(image);
     }
 
@@ -118,10 +122,10 @@ final class SimQueues {
             QueueDelivery.Demand demand,
             List<? extends QueueWaiter> waiters,
             Consumer<List<QueueDelivery.Delivery>> respond) {
-        QueueOracle.Call call = startCall(shardId);
+        List<QueueOracle.Call> calls = waiters.stream().map(waiter -> startCall(shardId, partitionOf(waiter.queue()))).toList();
         whenDone(service.fetch(shardId, demand, waiters), deliveries -> {
             for (int i = 0; i < deliveries.size(); i++) {
-                oracle.onDelivery(call, partitionOf(waiters.get(i).queue()), deliveries.get(i));
+                oracle.onDelivery(calls.get(i), partitionOf(waiters.get(i).queue()), deliveries.get(i));
                 deliveries.get(i).records().release();
             }
             respond.accept(deliveries);
@@ -129,7 +133,7 @@ final class SimQueues {
     }
 
     void acknowledge(String member, Partition partition, List<Acknowledgement> acknowledgements) {
-        QueueOracle.Call call = startCall(cluster.oracle.shardIdOf(partition));
+        QueueOracle.Call call = startCall(shardIdOf(partition), partition);
         Consumer<Errors> onResult = oracle.onAcknowledge(call, partition, acknowledgements);
         QueueId id = queueOf(partition);
         whenDone(
@@ -153,10 +157,17 @@ final class SimQueues {
         whenDone(service.redrive(shardId, QueueWorkload.GROUP, Set.of()).exceptionally(notLeader -> 0L), onResult);
     }
 
-    private QueueOracle.Call startCall(int shardId) {
+    /** Returns the shard of a partition's home, as far as this broker knows. */
+int shardIdOf(Partition partition) { return topicOf(partition).shardOf(partition.index()); }
+
+private TopicImage topicOf(Partition partition) {
+return broker.session().image().topic(partition.topicId()).filter(topic -> partition.index() < topic.partitionCount()).orElseGet(() -> cluster.oracle.topic(partition.topicId()));
+}
+
+private QueueOracle.Call startCall(int shardId, Partition partition) {
         SimShard shard = broker.shard(shardId);
         return new QueueOracle.Call(
-                shardId, shard == null ? -1 : shard.replica().leaderEpoch(), cluster.timeline.steps(), clock.nowMs());
+                shardId, shard == null ? -1 : shard.replica().leaderEpoch() + topicOf(partition).epochOffset(partition.index()), cluster.timeline.steps(), clock.nowMs());
     }
 
     /** Fails the run on any exception, which the future would otherwise swallow. */

@@ -5,6 +5,7 @@ import io.braid.broker.shard.CopiedPartitions;
 import io.braid.broker.shard.InSyncWithdrawal;
 import io.braid.broker.shard.SimulatedDeletions;
 import io.braid.broker.shard.TransactionParticipant;
+import io.braid.broker.shard.ShardMoves;
 import io.braid.broker.shard.replica.CommitListener;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
@@ -66,7 +67,7 @@ final class SimShard implements TransactionParticipant.Host {
     private final TransactionParticipant participation;
     private final SimulatedDeletions deletions;
     private final CopiedPartitions copies;
-    private final Optional<SimArchive> archive;
+    private final Optional<SimArchive> archive; private final Optional<ShardMoves> moves;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Poll> polls = new ArrayList<>();
     /** The last commit LSN sent to each follower. */
@@ -99,7 +100,7 @@ final class SimShard implements TransactionParticipant.Host {
         this.copies = new CopiedPartitions(this, store, replica);
         this.archive = cluster.workload(ArchiveWorkload.class)
                 .map(workload -> new SimArchive(cluster, workload, broker, this));
-        this.seenCommit = replica.commitLsn();
+        this.moves = cluster.workload(MoveWorkload.class).map(workload -> workload.on(broker).open(this)); this.seenCommit = replica.commitLsn();
     }
 
     @Override
@@ -129,7 +130,9 @@ final class SimShard implements TransactionParticipant.Host {
         return deletions;
     }
 
-    SimArchive archive() {
+    Optional<ShardMoves> moves() { return moves; }
+
+SimArchive archive() {
         return archive.orElseThrow();
     }
 
@@ -177,7 +180,7 @@ final class SimShard implements TransactionParticipant.Host {
         List<Waiting> all = new ArrayList<>(waiting);
         waiting.clear();
         all.forEach(each -> each.onResult().accept(Errors.NOT_LEADER_OR_FOLLOWER));
-        participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER); moves.ifPresent(mover -> mover.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER));
     }
 
     /** Closes the replica before its log is replaced or dropped. */
@@ -195,7 +198,7 @@ final class SimShard implements TransactionParticipant.Host {
 
         PartitionAppend append = new PartitionAppend(
                 request.partition().topicId(),
-                request.partition().index(),
+                stored(request.partition()).index(),
                 SimBatches.copy(request.batch()),
                 cluster.settings.minInSync(),
                 -1);
@@ -210,17 +213,23 @@ final class SimShard implements TransactionParticipant.Host {
                         append.error() == Errors.NONE
                                 ? new Produced(Errors.NONE, append.baseOffset(), Route.UNKNOWN)
                                 : new Produced(append.error(), append.end(), route())));
-        if (leaderEpoch() >= 0 && request.writer().isPresent()) {
+        append(task, broker.clock.wallMs()); }
+
+/** Appends a task once its partition's handover has ended and the shard has joined its transaction. */
+void append(AppendTask task, long nowMs) {
+if (moves.isPresent() && !cluster.bugs.is(Bug.MOVE_WITHOUT_PAUSE) && moves.get().holds(task, nowMs)) {
+cluster.tally.count("appends held for a move");
+} else if (leaderEpoch() >= 0 && task.writer().isPresent()) {
             participation.add(task);
         } else {
             take(task);
         }
     }
 
-    /** Appends the task's only batch. */
+    /** Appends the task's only batch. The task of a handover has none. */
     @Override
     public void take(AppendTask task) {
-        PartitionAppend append = task.appends().get(0);
+        if (task.appends().isEmpty()) { task.onDone().run(); return; } PartitionAppend append = task.appends().get(0);
         storage(() -> replica.append(deletions.admit(task.appends()), broker.clock.wallMs()));
         if (append.ackLsn() < 0 || !task.waitForCommit()) {
             task.onDone().run();
@@ -284,7 +293,8 @@ final class SimShard implements TransactionParticipant.Host {
     }
 
     void fetch(Fetch request, Consumer<Fetched> response) {
-        Optional<Errors> leadershipError = leadershipError(request.leaderEpoch());
+        int epoch = replica.leaderEpoch() + broker.session().image().topic(request.partition().topicId()).orElseThrow().epochOffset(request.partition().index());
+Optional<Errors> leadershipError = leadershipError(request.leaderEpoch(), epoch);
         if (leadershipError.isPresent()) {
             response.accept(Fetched.failed(leadershipError.get(), route()));
             return;
@@ -312,13 +322,13 @@ final class SimShard implements TransactionParticipant.Host {
                     Errors.OFFSET_OUT_OF_RANGE, logStart, highWatermark, List.of(), List.of(), Route.UNKNOWN));
             return;
         }
-        oracle.onHighWatermark(broker, leadingEpoch, request.partition(), highWatermark);
+        oracle.onHighWatermark(broker, epoch, request.partition(), highWatermark);
         long end = highWatermark;
         if (request.committed() && !cluster.bugs.is(Bug.STABLE_OFFSET_PAST_OPEN_TRANSACTION)) {
             end = replica.lastStableOffset(row);
-            oracle.onLastStableOffset(broker, leadingEpoch, request.partition(), end);
+            oracle.onLastStableOffset(broker, epoch, request.partition(), end);
         }
-        List<LogEntry> batches = read(request.partition(), request.offset(), end, request.maxBatches());
+        List<LogEntry> batches = read(stored(request.partition()), request.offset(), end, request.maxBatches());
         List<Aborted> aborted = new ArrayList<>();
         if (request.committed() && !batches.isEmpty()) {
             store.transactions()
@@ -340,13 +350,14 @@ final class SimShard implements TransactionParticipant.Host {
         long target = cluster.chance.between(replica.logStartOffset(row) + 1, replica.highWatermark(row));
         if (target <= replica.highWatermark(row) && target > store.partitions().logStartOffset(row)) {
             cluster.oracle.shard(shardId).onDeleteRequested(partition, target);
-            deletions.deleteRecords(partition.topicId(), partition.index(), target, broker.clock.wallMs());
+            deletions.deleteRecords(partition.topicId(), stored(partition).index(), target, broker.clock.wallMs());
         }
     }
 
     private int find(Partition partition) {
-        return replica.find(partition.topicId(), partition.index());
-    }
+        return replica.find(partition.topicId(), stored(partition).index()); }
+
+private Partition stored(Partition partition) { return partition.storedIn(broker.session().image()); }
 
     private List<LogEntry> read(Partition partition, long offset, long end, int maxBatches) {
         List<LogEntry> found = new ArrayList<>();
@@ -366,13 +377,13 @@ final class SimShard implements TransactionParticipant.Host {
         return found.size() > maxBatches ? found.subList(0, maxBatches) : found;
     }
 
-    private Optional<Errors> leadershipError(int clientEpoch) {
+    private Optional<Errors> leadershipError(int clientEpoch, int epoch) {
         if (!replica.leads()) {
             return Optional.of(Errors.NOT_LEADER_OR_FOLLOWER);
         }
-        if (clientEpoch >= 0 && clientEpoch != replica.leaderEpoch()) {
+        if (clientEpoch >= 0 && clientEpoch != epoch) {
             return Optional.of(
-                    clientEpoch < replica.leaderEpoch() ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
+                    clientEpoch < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
         }
         return Optional.empty();
     }
@@ -453,7 +464,7 @@ final class SimShard implements TransactionParticipant.Host {
     void tick() {
         long now = broker.clock.wallMs();
         replica.tick(now);
-        participation.tick(broker.clock.wallMs());
+        participation.tick(broker.clock.wallMs()); moves.ifPresent(mover -> mover.poll(now));
         replica.proposal(now).ifPresent(this::propose);
         withdrawal.proposal(now).ifPresent(this::withdraw);
         if (cluster.settings.flush() == FlushMode.REPLICATED && cluster.chance.oneIn(12)) {

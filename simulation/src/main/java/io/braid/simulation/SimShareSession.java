@@ -19,7 +19,6 @@ final class SimShareSession {
     /** @param failed whether any partition had an error */
     record Response(Map<Partition, List<AcquiredRange>> acquired, boolean failed) {}
 
-    private final SimCluster cluster;
     private final SimBroker broker;
     private final SimQueues queues;
     private final Map<Partition, Waiter> waiters = new LinkedHashMap<>();
@@ -37,7 +36,7 @@ final class SimShareSession {
 
         Waiter(Partition partition) {
             this.partition = partition;
-            this.shardId = cluster.oracle.shardIdOf(partition);
+            this.shardId = queues.shardIdOf(partition);
             ready.add(this);
         }
 
@@ -52,8 +51,7 @@ final class SimShareSession {
         }
     }
 
-    SimShareSession(SimCluster cluster, SimBroker broker, SimQueues queues) {
-        this.cluster = cluster;
+    SimShareSession(SimBroker broker, SimQueues queues) {
         this.broker = broker;
         this.queues = queues;
     }
@@ -80,7 +78,7 @@ final class SimShareSession {
 
     private void keepOnly(List<Partition> partitions, boolean release) {
         for (Waiter waiter : List.copyOf(waiters.values())) {
-            if (!partitions.contains(waiter.partition)) {
+            if (!partitions.contains(waiter.partition) || waiter.shardId != queues.shardIdOf(waiter.partition)) {
                 waiters.remove(waiter.partition);
                 ready.remove(waiter);
                 queues.leave(waiter.shardId, demand.member(), waiter, release);

@@ -37,7 +37,10 @@ interface Workload {
     /** Reports that a shard's new leader was not in the ISR. */
     default void onUncleanElection(ShardImage shard) {}
 
-    /** Reports a committed log entry, once and in log order. */
+    /** Reports that a partition has moved. */
+default void onMoved(int fromShardId, int toShardId) {}
+
+/** Reports a committed log entry as it is stored, once and in log order. See {@link MoveOracle#atHome}. */
     default void onCommitted(int shardId, LogEntry entry) {}
 
     /** Reports that a producer received the acknowledgment of the batch at an offset. */

@@ -53,7 +53,7 @@ class SimulationTest {
                             "empty topics kept",
                             "log starts moved",
                             "packed log starts",
-                            "queues restored",
+                            "appends held for a move", "open transactions moved", "partition moves cancelled", "partition moves restarted", "partitions moved again", "queues restored",
                             "queue events: invalid_delay",
                             "queue events: lock_expired",
                             "queue events: out_of_attempts",

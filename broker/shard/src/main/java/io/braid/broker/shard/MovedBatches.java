@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.log.read.ReadableRecords;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.read.PartitionView;
 import io.braid.log.remote.NotCachedException;
@@ -20,7 +21,7 @@ final class MovedBatches {
                 .thenComposeAsync(
                         ignored -> {
                             try {
-                                return CompletableFuture.completedFuture(readNow(view, from, end, maxBytes));
+                                return CompletableFuture.completedFuture(readNow(view, view.compactedEnd(), from, end, maxBytes));
                             } catch (NotCachedException e) {
                                 return e.loaded().thenCompose(loaded -> read(view, from, end, maxBytes, readers));
                             } catch (IOException e) {
@@ -30,8 +31,7 @@ final class MovedBatches {
                         readers);
     }
 
-    private static byte[] readNow(PartitionView view, long from, long end, int maxBytes) throws IOException {
-        long compactedEnd = view.compactedEnd();
+    static byte[] readNow(ReadableRecords view, long compactedEnd, long from, long end, int maxBytes) throws IOException {
         byte[] batches = EntryRun.takeBytes(view.read(from, maxBytes, true, end, PooledByteBufAllocator.DEFAULT))
                 .array();
         ByteBuffer bytes = ByteBuffer.wrap(batches);
