@@ -177,7 +177,7 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         return switch (scenarios.scenario) {
             case ScenarioOptions.ROLLING -> rolling(plan, out);
-            case ScenarioOptions.GROW, ScenarioOptions.DISASTER -> scenario(plan, out);
+            case ScenarioOptions.GROW, ScenarioOptions.DISASTER, ScenarioOptions.MOVES -> scenario(plan, out);
             default -> run(plan, out);
         };
     }
@@ -233,7 +233,7 @@ public final class ChaosCommand implements Callable<Integer> {
     private int scenario(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
         PrintWriter progress = progress(out);
         Scenarios runs = new Scenarios(plan, scenarios, line -> printLine(progress, line));
-        Scenarios.Outcome outcome = scenarios.scenario.equals(ScenarioOptions.GROW) ? runs.grow() : runs.disaster();
+        Scenarios.Outcome outcome = switch (scenarios.scenario) { case ScenarioOptions.GROW -> runs.grow(); case ScenarioOptions.MOVES -> runs.moves(); default -> runs.disaster(); };
         print(outcome, out);
         keep(plan, outcome.history(), outcome.passed(), progress);
         return outcome.passed() ? 0 : 1;
@@ -298,7 +298,7 @@ public final class ChaosCommand implements Callable<Integer> {
         if (!ScenarioOptions.ALL.contains(scenarios.scenario)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling, grow or disaster");
+                    "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling, grow, disaster or moves");
         }
         if (scenarios.plans != null) {
             chosenPlans();
@@ -329,8 +329,9 @@ public final class ChaosCommand implements Callable<Integer> {
                     spec.commandLine(), "--gateways cannot be combined with --kafka-home, --plans or --scenario");
         }
         boolean disaster = scenarios.scenario.equals(ScenarioOptions.DISASTER);
-        if (disaster
-                && (noStore
+        boolean moves = scenarios.scenario.equals(ScenarioOptions.MOVES);
+if (moves && (nodes < 3 || scenarios.moves < 1 || library != ClientKind.KAFKA)) { throw new ParameterException(spec.commandLine(), "--scenario moves requires --client kafka, at least 3 --nodes and a positive number of --moves"); }
+if ((disaster || moves) && (noStore
                         || noTransactions
                         || planted != PlantedBug.NONE
                         || scenarios.kafkaHome.isPresent()
@@ -338,7 +339,7 @@ public final class ChaosCommand implements Callable<Integer> {
                         || scenarios.bootstrap != null)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--scenario disaster cannot be combined with --no-store, --no-transactions, --plant, --kafka-home,"
+                    "--scenario " + scenarios.scenario + " cannot be combined with --no-store, --no-transactions, --plant, --kafka-home,"
                             + " --plans or --bootstrap");
         }
         if (scenarios.restoreNodes < 1 || scenarios.restoreNodes > 9) {

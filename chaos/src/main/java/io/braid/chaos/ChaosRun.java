@@ -3,6 +3,7 @@ package io.braid.chaos;
 import io.braid.chaos.clock.NodeClocks;
 import io.braid.chaos.cluster.BraidMachines;
 import io.braid.chaos.cluster.ClusterAdmin;
+import io.braid.chaos.cluster.PartitionMoves;
 import io.braid.chaos.cluster.ShardMoves;
 import io.braid.chaos.cluster.SharedStore;
 import io.braid.chaos.fault.BraidFaults;
@@ -109,8 +110,9 @@ final class ChaosRun {
         Optional<BraidMachines> braid =
                 Optional.of(cluster).filter(BraidMachines.class::isInstance).map(BraidMachines.class::cast);
         Optional<ShardMoves> moves = braid.map(each -> new ShardMoves(each, plan.replicas()));
-        Optional<BraidFaults> braidFaults = braid.map(
-                each -> new BraidFaults(each, admin, moves.get(), clocks, new SharedStore(plan.directory()), done));
+        PartitionMoves movable = new PartitionMoves(admin, plan.nodes(), plan.replicas()); movable.add(RunPlan.TOPIC, plan.partitions());
+Optional<BraidFaults> braidFaults = braid.map(
+                each -> new BraidFaults(each, admin, moves.get(), movable, clocks, new SharedStore(plan.directory()), done));
         Nemesis nemesis = new Nemesis(cluster, admin, braidFaults, done);
         try (Load load = new Load(load(plan, cluster), history);
                 TransactionalLoad transactions =
@@ -119,12 +121,12 @@ final class ChaosRun {
             load.start();
             if (plan.transactions()) {
                 for (String topic : transactions.topics()) {
-                    admin.createTopic(topic, transactions.partitions(), plan.replicas(), plan.minInSync());
+                    admin.createTopic(topic, transactions.partitions(), plan.replicas(), plan.minInSync()); movable.add(topic, transactions.partitions());
                 }
                 transactions.start();
             }
             if (plan.mix()) {
-                admin.ignoreTopics(Mix.TRANSIENT_PREFIX);
+                admin.ignoreTopics(Mix.TRANSIENT_PREFIX); Mix.VIEWED_TOPICS.forEach(movable::addViewed); Mix.OTHER_TOPICS.forEach(movable::add);
                 mix.start(plan.seed(), plan.transactions(), plan.plant().queueSettings());
             }
             if (plan.plant() == PlantedBug.UNCLEAN) {
@@ -141,7 +143,8 @@ final class ChaosRun {
             nemesis.healAll();
             mix.stop(); // Frees the CPU for recovery.
             awaitRecovery(cluster, admin, history);
-            load.stopWriting();
+            if (!admin.awaitReassignments(RECOVERY)) { history.note(Op.Note.Kind.STUCK, "chaos", "some partitions are still moving"); }
+load.stopWriting();
             log.accept("performing the final read");
             load.readAll(RECOVERY);
             if (plan.transactions()) {

@@ -13,7 +13,8 @@ final class ScenarioOptions {
     static final String ROLLING = "rolling";
     static final String GROW = "grow";
     static final String DISASTER = "disaster";
-    static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER);
+    static final String MOVES = "moves";
+static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES);
 
     @Option(
             names = "--scenario",
@@ -21,7 +22,8 @@ final class ScenarioOptions {
             defaultValue = CHAOS,
             description = "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;"
                     + " grow: adds a fourth broker and balances shards onto it; disaster: destroys all nodes and"
-                    + " restores a backup (default: ${DEFAULT-VALUE}).")
+                    + " restores a backup; moves: moves one partition repeatedly while nodes are killed"
+ + " (default: ${DEFAULT-VALUE}).")
     String scenario;
 
     @Option(
@@ -95,6 +97,9 @@ final class ScenarioOptions {
             defaultValue = "20000000",
             description = "grow: copy rate limit of the new broker, in bytes per second (default: ${DEFAULT-VALUE}).")
     long copyRate;
+
+@Option(names = "--moves", paramLabel = "N", defaultValue = "100", description = "moves: number of moves (default: ${DEFAULT-VALUE}).")
+int moves;
 
     @Option(
             names = "--restore-nodes",

@@ -3,6 +3,7 @@ package io.braid.chaos.fault;
 import io.braid.chaos.clock.NodeClocks;
 import io.braid.chaos.cluster.BraidMachines;
 import io.braid.chaos.cluster.ClusterAdmin;
+import io.braid.chaos.cluster.PartitionMoves;
 import io.braid.chaos.cluster.ShardMoves;
 import io.braid.chaos.cluster.SharedStore;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Injects the faults that require a Braid cluster: network, disk, clock and store faults, and shard moves. Used by one
+ * Injects the faults that require a Braid cluster: network, disk, clock and store faults, and moves. Used by one
  * thread.
  */
 public final class BraidFaults {
@@ -20,7 +21,7 @@ public final class BraidFaults {
 
     private final BraidMachines cluster;
     private final ClusterAdmin admin;
-    private final ShardMoves moves;
+    private final ShardMoves moves; private final PartitionMoves partitions;
     private final Optional<NodeClocks> clocks;
     private final SharedStore store;
     private final FaultLog log;
@@ -29,13 +30,13 @@ public final class BraidFaults {
     public BraidFaults(
             BraidMachines cluster,
             ClusterAdmin admin,
-            ShardMoves moves,
+            ShardMoves moves, PartitionMoves partitions,
             Optional<NodeClocks> clocks,
             SharedStore store,
             FaultLog log) {
         this.cluster = cluster;
         this.admin = admin;
-        this.moves = moves;
+        this.moves = moves; this.partitions = partitions;
         this.clocks = clocks;
         this.store = store;
         this.log = log;
@@ -56,7 +57,8 @@ public final class BraidFaults {
         switch (step.fault()) {
             case CUT, ISOLATE, ONE_WAY, DELAY, DROP -> breakNetwork(step);
             case MOVE -> log.note(step, moves.moveOne(step.chance()));
-            case DISK -> {
+            case REASSIGN -> log.note(step, partitions.moveOne(step.chance()));
+case DISK -> {
                 return fillDisk(step);
             }
             case WIPE -> wipe(step);

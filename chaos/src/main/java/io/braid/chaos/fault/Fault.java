@@ -23,7 +23,8 @@ public enum Fault {
     DISK(2, 2_000, 8_000, "fills the last node's disk"),
     WIPE(2, 0, 2_000, "restarts a node with an empty disk and replaces its controller"),
     CLOCK(0, 0, 0, "the wall clock of a node jumps forward or back, every few seconds and alongside the other faults"),
-    STORE(0, 500, 10_000, "makes the object store unavailable, alongside the other faults");
+    STORE(0, 500, 10_000, "makes the object store unavailable, alongside the other faults"),
+REASSIGN(0, 0, 0, "moves a partition to another shard, every few seconds and alongside the other faults");
 
     private final int weight;
     private final int minDurationMs;
@@ -75,7 +76,7 @@ public enum Fault {
 
     /** Whether the fault has a separate schedule, so that it does not change a seed's other faults. */
     boolean isConcurrent() {
-        return this == CLOCK || this == STORE;
+        return this == CLOCK || this == STORE || this == REASSIGN;
     }
 
     /** Whether the fault must run alone, because no system could avoid data loss if another overlapped it. */

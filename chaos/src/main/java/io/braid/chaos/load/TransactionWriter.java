@@ -1,5 +1,7 @@
 package io.braid.chaos.load;
 
+import java.util.function.LongConsumer;
+import java.util.Optional;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
@@ -25,6 +27,8 @@ public final class TransactionWriter implements Runnable {
     private final Random random;
     private volatile boolean stopping;
     private int sequence;
+/** Present if the writer is {@link #busy}. */
+private Optional<LongConsumer> onCommitted = Optional.empty();
 
     /** @param number a producer number that is unique in the history */
     TransactionWriter(TransactionalLoad load, HistoryFile history, int number, long seed) {
@@ -39,7 +43,10 @@ public final class TransactionWriter implements Runnable {
         sequence = previous.sequence;
     }
 
-    void stop() {
+    /** Makes the writer commit every transaction, without pauses and only in partition 0. */
+TransactionWriter busy(LongConsumer listener) { onCommitted = Optional.of(listener); return this; }
+
+void stop() {
         stopping = true;
     }
 
@@ -50,8 +57,7 @@ public final class TransactionWriter implements Runnable {
                 producer.initTransactions();
                 boolean usable = true;
                 while (usable && !stopping) {
-                    usable = write(producer, Value.of(number, sequence++));
-                    TransactionalLoad.pause(PAUSE_MS);
+                    usable = write(producer, Value.of(number, sequence++)); TransactionalLoad.pause(onCommitted.isPresent() ? 0 : PAUSE_MS);
                 }
             } catch (KafkaException e) {
                 history.note(Op.Note.Kind.ERROR, name(), Errors.text(e));
@@ -67,13 +73,13 @@ public final class TransactionWriter implements Runnable {
     /** Runs one transaction. Returns false if the producer must be replaced. */
     private boolean write(KafkaProducer<byte[], byte[]> producer, long value) {
         List<Integer> partitions = IntStream.range(0, TransactionalLoad.PARTITIONS)
-                .filter(partition -> random.nextInt(3) > 0)
+                .filter(partition -> onCommitted.isPresent() ? partition == 0 : random.nextInt(3) > 0)
                 .boxed()
                 .toList();
         if (partitions.isEmpty()) {
             return true;
         }
-        boolean commits = random.nextInt(4) > 0;
+        boolean commits = onCommitted.isPresent() || random.nextInt(4) > 0;
         long sentMs = history.nowMs();
         boolean commitRequested = false;
         try {
@@ -85,7 +91,7 @@ public final class TransactionWriter implements Runnable {
             if (commits) {
                 producer.flush();
                 commitRequested = true;
-                commit(producer);
+                commit(producer); onCommitted.ifPresent(listener -> listener.accept(history.nowMs()));
             } else {
                 producer.abortTransaction();
             }

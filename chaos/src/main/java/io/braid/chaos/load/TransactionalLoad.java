@@ -1,5 +1,6 @@
 package io.braid.chaos.load;
 
+import java.util.function.LongConsumer;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
 import java.time.Duration;
@@ -88,7 +89,17 @@ public final class TransactionalLoad implements AutoCloseable {
         return topic + "-results";
     }
 
-    public void start() {
+    /**
+ * Adds a producer that commits one record after another to the returned partition. Call before {@link #start}.
+ *
+ * @param onCommitted receives the time of each commit
+ */
+public TopicPartition addBusyWriter(LongConsumer onCommitted) {
+writers.add(new TransactionWriter(this, history, FIRST_NUMBER + writers.size(), 0).busy(onCommitted));
+return new TopicPartition(inputTopic(), 0);
+}
+
+public void start() {
         writers.forEach(writer -> writing.add(start(writer)));
         transformers.forEach(transformer -> transforming.add(start(transformer)));
     }

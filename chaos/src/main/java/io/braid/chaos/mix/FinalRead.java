@@ -26,10 +26,11 @@ final class FinalRead {
     }
 
     private final MixClients clients;
-    private final long deadlineMs;
+    private final int viewPartitions; private final long deadlineMs;
     private int readers;
 
-    FinalRead(MixClients clients, Duration timeout) {
+    /** @param viewPartitions the view's partition count before moves added to it */
+FinalRead(MixClients clients, int viewPartitions, Duration timeout) { this.viewPartitions = viewPartitions;
         this.clients = clients;
         this.deadlineMs = clients.history().nowMs() + timeout.toMillis();
     }
@@ -37,7 +38,7 @@ final class FinalRead {
     void run(List<Workload> workloads) throws InterruptedException {
         try (KafkaConsumer<byte[], byte[]> offsets =
                 clients.consumer(Op.FINAL_READER, MixClients.Route.DIRECT, Map.of())) {
-            retry(() -> awaitMetadata(offsets.partitionsFor(MixTopics.ALL_VIEW).size()));
+            retry(() -> awaitMetadata(viewPartitions));
             retry(() -> read(offsets, MixTopics.ALL_VIEW, MixTopics.PREFIX));
             // Read twice: compaction can remove a tombstone during a pass, after the reader saw the older value.
             retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
@@ -76,7 +77,7 @@ final class FinalRead {
                 }
                 reader.poll();
             }
-            Map<String, Object> fields = Map.of("source", source, "prefix", prefix, "partitions", ends.size());
+            int partitions = source.equals(MixTopics.ALL_VIEW) ? viewPartitions : ends.size(); Map<String, Object> fields = Map.of("source", source, "prefix", prefix, "partitions", partitions);
             clients.history().add(new Op.Event(clients.history().nowMs(), process, "read-all", fields));
         }
     }

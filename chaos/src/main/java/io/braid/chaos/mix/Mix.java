@@ -1,5 +1,8 @@
 package io.braid.chaos.mix;
 
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import static io.braid.chaos.mix.MixClients.Route.DIRECT;
 import static io.braid.chaos.mix.MixClients.Route.GATEWAY;
 
@@ -18,7 +21,13 @@ public final class Mix implements AutoCloseable {
     /** Prefix of the topics that are created and deleted throughout a run. */
     public static final String TRANSIENT_PREFIX = MixTopics.PREFIX;
 
-    /** Makes retention, compaction, segment merges and share group rebalances run many times in a short run. */
+    /** The partition counts of the movable topics that a view covers. Expiring records stay in the view's first partitions, where readers check them in time. */
+public static final SortedMap<String, Integer> VIEWED_TOPICS = Collections.unmodifiableSortedMap(new TreeMap<>(Map.of(MixTopics.JOBS, MixTopics.JOBS_PARTITIONS, MixTopics.KEPT_LOG, MixTopics.KEPT_PARTITIONS)));
+
+/** Like {@link #VIEWED_TOPICS}, for the topics outside the views. */
+public static final Map<String, Integer> OTHER_TOPICS = Map.of(MixTopics.TABLE, MixTopics.TABLE_PARTITIONS);
+
+/** Makes retention, compaction, segment merges and share group rebalances run many times in a short run. */
     public static final Map<String, String> NODE_SETTINGS = Map.of(
             "log.retention.check.interval.ms",
             "300",
@@ -41,7 +50,7 @@ public final class Mix implements AutoCloseable {
     private final MixClients clients;
     private final List<QueueGroup> queues;
     private final List<Workload> running = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>(); private int viewPartitions;
 
     /**
      * Creates no topics yet.
@@ -90,7 +99,7 @@ public final class Mix implements AutoCloseable {
         for (QueueGroup group : queues) {
             group.create(queueSettings); // A leader that knows the topics then also knows these settings.
         }
-        MixTopics.create(clients.admin());
+        MixTopics.create(clients.admin()); viewPartitions = MixTopics.partitionCount(clients.admin(), MixTopics.ALL_VIEW);
         boolean delaysIgnored = "false".equals(queueSettings.get("share.delay.enable"));
         for (Workload workload : workloads(new Random(seed), transactions, delaysIgnored)) {
             Thread thread = new Thread(() -> keepRunning(workload), "chaos-" + workload.name());
@@ -131,7 +140,7 @@ public final class Mix implements AutoCloseable {
                 clients.history().note(Op.Note.Kind.STUCK, thread.getName(), "the workload did not finish");
             }
         }
-        new FinalRead(clients, timeout).run(running);
+        new FinalRead(clients, viewPartitions, timeout).run(running);
     }
 
     @Override

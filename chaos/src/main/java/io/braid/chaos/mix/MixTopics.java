@@ -1,5 +1,6 @@
 package io.braid.chaos.mix;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.braid.chaos.clock.NodeClocks;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ final class MixTopics {
     /** A topic without records. The transactions commit consumer offsets for its partitions. */
     static final String INPUT = PREFIX + "input";
 
-    static final int INPUT_PARTITIONS = 1_000;
+    static final int INPUT_PARTITIONS = 1_000; static final int JOBS_PARTITIONS = 3; static final int KEPT_PARTITIONS = 4;  static final int TABLE_PARTITIONS = 2;
 
     static final long EMPTY_RETENTION_MS = 2_000;
     static final long RETENTION_MS = 5_000;
@@ -65,14 +66,14 @@ final class MixTopics {
         rule(admin, JOBS, "empty.topic.retention.ms", -1);
         rule(admin, INPUT, "empty.topic.retention.ms", -1);
         create(admin, topic(INPUT, Optional.of(INPUT_PARTITIONS)));
-        create(admin, topic(JOBS, Optional.of(3)));
-        create(admin, topic(KEPT_LOG, Optional.of(4)));
+        create(admin, topic(JOBS, Optional.of(JOBS_PARTITIONS)));
+        create(admin, topic(KEPT_LOG, Optional.of(KEPT_PARTITIONS)));
         create(admin, topic(EXPIRING_LOG, Optional.of(16)));
         create(admin, topic(ALL_VIEW, Optional.empty()).configs(Map.of("view.of", PREFIX)));
         create(admin, topic(EXPIRING_VIEW, Optional.empty()).configs(Map.of("view.of", EXPIRING)));
         create(
                 admin,
-                topic(TABLE, Optional.of(2))
+                topic(TABLE, Optional.of(TABLE_PARTITIONS))
                         .configs(Map.of(
                                 "cleanup.policy", "compact",
                                 "segment.ms", "4000",
@@ -89,7 +90,13 @@ final class MixTopics {
         retry(() -> admin.createTopics(List.of(topic)).all());
     }
 
-    private static void rule(Admin admin, String prefix, String key, Object value) throws InterruptedException {
+    static int partitionCount(Admin admin, String topic) throws InterruptedException {
+AtomicInteger count = new AtomicInteger();
+retry(() -> admin.describeTopics(List.of(topic)).allTopicNames().thenApply(found -> { count.set(found.get(topic).partitions().size()); return null; }));
+return count.get();
+}
+
+private static void rule(Admin admin, String prefix, String key, Object value) throws InterruptedException {
         configure(admin, new ConfigResource(ConfigResource.Type.TOPIC, prefix + "*"), Map.of(key, value.toString()));
     }
 

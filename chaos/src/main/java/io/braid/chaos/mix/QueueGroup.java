@@ -40,7 +40,7 @@ final class QueueGroup {
     private final List<String> prefixes;
     private final MixClients clients;
     private final Set<Position> confirmed = ConcurrentHashMap.newKeySet();
-    /** The highest delivered offset of each key. A key is always written to the same partition. */
+    /** The highest delivered offset of each key. A move can continue a key in another partition of a view. */
     private final Map<String, Long> newestOffsets = new ConcurrentHashMap<>();
 
     private volatile boolean finished;
@@ -75,15 +75,17 @@ final class QueueGroup {
         MixTopics.configure(clients.admin(), new ConfigResource(ConfigResource.Type.GROUP, name), settings);
     }
 
-    void onDelivered(ConsumerRecord<byte[], byte[]> record) {
+    private static String orderOf(ConsumerRecord<byte[], byte[]> record) { return record.partition() + "/" + new String(record.key(), UTF_8); }
+
+void onDelivered(ConsumerRecord<byte[], byte[]> record) {
         if (record.key() != null) {
-            newestOffsets.merge(new String(record.key(), UTF_8), record.offset(), Math::max);
+            newestOffsets.merge(orderOf(record), record.offset(), Math::max);
         }
     }
 
     /** Returns whether a worker has received a later record with the same key. */
     boolean isPassed(ConsumerRecord<byte[], byte[]> record) {
-        return record.key() != null && newestOffsets.get(new String(record.key(), UTF_8)) > record.offset();
+        return record.key() != null && newestOffsets.get(orderOf(record)) > record.offset();
     }
 
     void onConfirmed(ConsumerRecord<byte[], byte[]> record) {

@@ -72,7 +72,7 @@ class ScheduleTest {
             for (Step step : steps) {
                 if (step.fault().isExclusive()) {
                     assertThat(steps)
-                            .filteredOn(other -> !other.equals(step) && other.fault() != Fault.CLOCK)
+                            .filteredOn(other -> !other.equals(step) && other.fault() != Fault.CLOCK && other.fault() != Fault.REASSIGN)
                             .noneMatch(other -> other.atMs() <= step.endMs() && other.endMs() >= step.atMs());
                 }
             }
@@ -93,7 +93,7 @@ class ScheduleTest {
                 "kill,pause|kill,pause",
                 "all|all",
                 "none|none",
-                "-wipe,-disk|kill,kill-controller,kill-all,restart,pause,cut,isolate,one-way,delay,drop,elect,move,clock,store",
+                "-wipe,-disk|kill,kill-controller,kill-all,restart,pause,cut,isolate,one-way,delay,drop,elect,move,clock,store,reassign",
                 "all,-kill,kill|all"
             })
     void faultNamesRoundTrip(String text, String again) {
