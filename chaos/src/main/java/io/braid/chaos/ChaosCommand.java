@@ -233,7 +233,12 @@ public final class ChaosCommand implements Callable<Integer> {
     private int scenario(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
         PrintWriter progress = progress(out);
         Scenarios runs = new Scenarios(plan, scenarios, line -> printLine(progress, line));
-        Scenarios.Outcome outcome = switch (scenarios.scenario) { case ScenarioOptions.GROW -> runs.grow(); case ScenarioOptions.MOVES -> runs.moves(); default -> runs.disaster(); };
+        Scenarios.Outcome outcome =
+                switch (scenarios.scenario) {
+                    case ScenarioOptions.GROW -> runs.grow();
+                    case ScenarioOptions.MOVES -> runs.moves();
+                    default -> runs.disaster();
+                };
         print(outcome, out);
         keep(plan, outcome.history(), outcome.passed(), progress);
         return outcome.passed() ? 0 : 1;
@@ -330,8 +335,13 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         boolean disaster = scenarios.scenario.equals(ScenarioOptions.DISASTER);
         boolean moves = scenarios.scenario.equals(ScenarioOptions.MOVES);
-if (moves && (nodes < 3 || scenarios.moves < 1 || library != ClientKind.KAFKA)) { throw new ParameterException(spec.commandLine(), "--scenario moves requires --client kafka, at least 3 --nodes and a positive number of --moves"); }
-if ((disaster || moves) && (noStore
+        if (moves && (nodes < 3 || scenarios.moves < 1 || library != ClientKind.KAFKA)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--scenario moves requires --client kafka, at least 3 --nodes and a positive number of --moves");
+        }
+        if ((disaster || moves)
+                && (noStore
                         || noTransactions
                         || planted != PlantedBug.NONE
                         || scenarios.kafkaHome.isPresent()
@@ -339,7 +349,8 @@ if ((disaster || moves) && (noStore
                         || scenarios.bootstrap != null)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--scenario " + scenarios.scenario + " cannot be combined with --no-store, --no-transactions, --plant, --kafka-home,"
+                    "--scenario " + scenarios.scenario
+                            + " cannot be combined with --no-store, --no-transactions, --plant, --kafka-home,"
                             + " --plans or --bootstrap");
         }
         if (scenarios.restoreNodes < 1 || scenarios.restoreNodes > 9) {

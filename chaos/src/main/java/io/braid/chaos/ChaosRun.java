@@ -110,9 +110,10 @@ final class ChaosRun {
         Optional<BraidMachines> braid =
                 Optional.of(cluster).filter(BraidMachines.class::isInstance).map(BraidMachines.class::cast);
         Optional<ShardMoves> moves = braid.map(each -> new ShardMoves(each, plan.replicas()));
-        PartitionMoves movable = new PartitionMoves(admin, plan.nodes(), plan.replicas()); movable.add(RunPlan.TOPIC, plan.partitions());
-Optional<BraidFaults> braidFaults = braid.map(
-                each -> new BraidFaults(each, admin, moves.get(), movable, clocks, new SharedStore(plan.directory()), done));
+        PartitionMoves movable = new PartitionMoves(admin, plan.nodes(), plan.replicas());
+        movable.add(RunPlan.TOPIC, plan.partitions());
+        Optional<BraidFaults> braidFaults = braid.map(each ->
+                new BraidFaults(each, admin, moves.get(), movable, clocks, new SharedStore(plan.directory()), done));
         Nemesis nemesis = new Nemesis(cluster, admin, braidFaults, done);
         try (Load load = new Load(load(plan, cluster), history);
                 TransactionalLoad transactions =
@@ -121,12 +122,15 @@ Optional<BraidFaults> braidFaults = braid.map(
             load.start();
             if (plan.transactions()) {
                 for (String topic : transactions.topics()) {
-                    admin.createTopic(topic, transactions.partitions(), plan.replicas(), plan.minInSync()); movable.add(topic, transactions.partitions());
+                    admin.createTopic(topic, transactions.partitions(), plan.replicas(), plan.minInSync());
+                    movable.add(topic, transactions.partitions());
                 }
                 transactions.start();
             }
             if (plan.mix()) {
-                admin.ignoreTopics(Mix.TRANSIENT_PREFIX); Mix.VIEWED_TOPICS.forEach(movable::addViewed); Mix.OTHER_TOPICS.forEach(movable::add);
+                admin.ignoreTopics(Mix.TRANSIENT_PREFIX);
+                Mix.VIEWED_TOPICS.forEach(movable::addViewed);
+                Mix.OTHER_TOPICS.forEach(movable::add);
                 mix.start(plan.seed(), plan.transactions(), plan.plant().queueSettings());
             }
             if (plan.plant() == PlantedBug.UNCLEAN) {
@@ -143,8 +147,10 @@ Optional<BraidFaults> braidFaults = braid.map(
             nemesis.healAll();
             mix.stop(); // Frees the CPU for recovery.
             awaitRecovery(cluster, admin, history);
-            if (!admin.awaitReassignments(RECOVERY)) { history.note(Op.Note.Kind.STUCK, "chaos", "some partitions are still moving"); }
-load.stopWriting();
+            if (!admin.awaitReassignments(RECOVERY)) {
+                history.note(Op.Note.Kind.STUCK, "chaos", "some partitions are still moving");
+            }
+            load.stopWriting();
             log.accept("performing the final read");
             load.readAll(RECOVERY);
             if (plan.transactions()) {

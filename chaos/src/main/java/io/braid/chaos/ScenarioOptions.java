@@ -14,7 +14,7 @@ final class ScenarioOptions {
     static final String GROW = "grow";
     static final String DISASTER = "disaster";
     static final String MOVES = "moves";
-static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES);
+    static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES);
 
     @Option(
             names = "--scenario",
@@ -23,7 +23,7 @@ static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES);
             description = "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;"
                     + " grow: adds a fourth broker and balances shards onto it; disaster: destroys all nodes and"
                     + " restores a backup; moves: moves one partition repeatedly while nodes are killed"
- + " (default: ${DEFAULT-VALUE}).")
+                    + " (default: ${DEFAULT-VALUE}).")
     String scenario;
 
     @Option(
@@ -98,8 +98,12 @@ static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES);
             description = "grow: copy rate limit of the new broker, in bytes per second (default: ${DEFAULT-VALUE}).")
     long copyRate;
 
-@Option(names = "--moves", paramLabel = "N", defaultValue = "100", description = "moves: number of moves (default: ${DEFAULT-VALUE}).")
-int moves;
+    @Option(
+            names = "--moves",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "moves: number of moves (default: ${DEFAULT-VALUE}).")
+    int moves;
 
     @Option(
             names = "--restore-nodes",

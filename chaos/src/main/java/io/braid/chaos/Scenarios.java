@@ -87,14 +87,16 @@ final class Scenarios {
     }
 
     /** Moves one partition many times, under transactional load and kills. */
-Outcome moves() throws IOException, InterruptedException {
-Map<String, Object> about = new LinkedHashMap<>(Map.of("scenario", options.scenario));
-try (HistoryFile history = new HistoryFile(plan.history())) { about.putAll(new MoveRun(plan, history, log).run(options.moves)); }
-CheckReport report = CheckCommand.check(plan.history());
-return new Outcome(report, about, report.valid(), plan.history());
-}
+    Outcome moves() throws IOException, InterruptedException {
+        Map<String, Object> about = new LinkedHashMap<>(Map.of("scenario", options.scenario));
+        try (HistoryFile history = new HistoryFile(plan.history())) {
+            about.putAll(new MoveRun(plan, history, log).run(options.moves));
+        }
+        CheckReport report = CheckCommand.check(plan.history());
+        return new Outcome(report, about, report.valid(), plan.history());
+    }
 
-/** Adds a fourth broker and balances shards onto it. */
+    /** Adds a fourth broker and balances shards onto it. */
     Outcome grow() throws IOException, InterruptedException {
         BraidMachines cluster = new BraidMachines(ChaosRun.setup(plan, BraidMachines.Network.NOTHING, 0));
         GrowRun.Settings settings = new GrowRun.Settings(

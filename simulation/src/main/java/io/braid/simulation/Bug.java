@@ -36,9 +36,9 @@ public enum Bug {
     LATE_PIN_ACCEPTED("a restore point completes although its pin took longer than the grace period"),
     FAILED_PIN_KEPT("the pin of a failed restore point is never removed"),
     MOVE_WITHOUT_PAUSE("a partition accepts writes after it was handed over to another shard"),
-MOVE_WITHOUT_EPOCH_OFFSET("a moved partition's batches get the leader epoch of its new shard"),
-MOVE_WITHOUT_QUEUES("a partition moves without the state of its queues"),
-/** Only a scripted scenario corrupts disks, so random runs cannot detect this bug. */
+    MOVE_WITHOUT_EPOCH_OFFSET("a moved partition's batches get the leader epoch of its new shard"),
+    MOVE_WITHOUT_QUEUES("a partition moves without the state of its queues"),
+    /** Only a scripted scenario corrupts disks, so random runs cannot detect this bug. */
     LEAD_WITHOUT_LOST_ENTRIES("a replica becomes leader although its disk lost fsynced entries");
 
     private final String description;

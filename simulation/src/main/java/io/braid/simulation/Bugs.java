@@ -1,9 +1,8 @@
 package io.braid.simulation;
 
-import io.braid.broker.shard.replica.MovedPartitions;
-import org.apache.kafka.common.Uuid;
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.config.QueueSettings;
+import io.braid.broker.shard.replica.MovedPartitions;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.share.Acknowledgement;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -100,17 +100,21 @@ final class Bugs {
     }
 
     /** Called when a replica gets its mover. */
-MovedPartitions restrictions(MovedPartitions real) {
-return new MovedPartitions() {
-@Override
-public boolean isWritable(Uuid topicId, int storedAs) { return bug == Bug.MOVE_WITHOUT_PAUSE || real.isWritable(topicId, storedAs); }
+    MovedPartitions restrictions(MovedPartitions real) {
+        return new MovedPartitions() {
+            @Override
+            public boolean isWritable(Uuid topicId, int storedAs) {
+                return bug == Bug.MOVE_WITHOUT_PAUSE || real.isWritable(topicId, storedAs);
+            }
 
-@Override
-public int epochOffset(int row) { return bug == Bug.MOVE_WITHOUT_EPOCH_OFFSET ? 0 : real.epochOffset(row); }
-};
-}
+            @Override
+            public int epochOffset(int row) {
+                return bug == Bug.MOVE_WITHOUT_EPOCH_OFFSET ? 0 : real.epochOffset(row);
+            }
+        };
+    }
 
-/** Called when a controller applies an entry. */
+    /** Called when a controller applies an entry. */
     MetadataState.Applied apply(MetadataState before, int index, Proposal proposal) {
         MetadataState.Applied applied = before.apply(index, proposal);
         if (bug == Bug.ELECTION_OUTSIDE_ISR && proposal.command() instanceof Command.FenceBroker) {

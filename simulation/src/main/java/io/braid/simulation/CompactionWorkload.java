@@ -66,13 +66,16 @@ final class CompactionWorkload implements Workload {
         }
     }
 
-    static boolean compacts(TopicImage topic) { return topic.name().equals(TOPIC) || topic.name().equals(SimSource.TABLE); }
+    static boolean compacts(TopicImage topic) {
+        return topic.name().equals(TOPIC) || topic.name().equals(SimSource.TABLE);
+    }
 
-private void compact(SimBroker broker, TopicImage topic) {
+    private void compact(SimBroker broker, TopicImage topic) {
         SimShard shard = broker.shard(topic.shardOf(0));
         try {
             // As in CompactedTopics, compaction waits for a move.
-if (shard != null && topic.relocation(0).incoming().isEmpty()) { compact(shard, new Partition(topic.id(), topic.storedAs(0)), broker.clock.wallMs());
+            if (shard != null && topic.relocation(0).incoming().isEmpty()) {
+                compact(shard, new Partition(topic.id(), topic.storedAs(0)), broker.clock.wallMs());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

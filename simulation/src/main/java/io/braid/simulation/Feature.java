@@ -24,7 +24,7 @@ public enum Feature {
     QUEUES(QueueWorkload::new),
     ARCHIVE(ArchiveWorkload::new),
     MOVES(MoveWorkload::new),
-CLOCK_JUMPS(ClockJumps::new);
+    CLOCK_JUMPS(ClockJumps::new);
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
     private final Function<SimCluster, Workload> workload;

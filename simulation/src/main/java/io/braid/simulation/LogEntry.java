@@ -65,10 +65,12 @@ record LogEntry(
     }
 
     LogEntry withPartition(int other) {
-return other == partition ? this : new LogEntry(lsn, counts, type, leaderEpoch, idMsb, idLsb, other, offset, payload, isCopy, note);
-}
+        return other == partition
+                ? this
+                : new LogEntry(lsn, counts, type, leaderEpoch, idMsb, idLsb, other, offset, payload, isCopy, note);
+    }
 
-boolean isBatch() {
+    boolean isBatch() {
         return type == EntryType.BATCH;
     }
 

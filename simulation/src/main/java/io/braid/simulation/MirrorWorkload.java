@@ -128,9 +128,11 @@ final class MirrorWorkload implements Workload {
         if (!entry.isBatch() && entry.type() != EntryType.COPY_NOTE) {
             return;
         }
-        cluster.oracle.moves().atHome(entry).ifPresent(this::onCommitted); }
+        cluster.oracle.moves().atHome(entry).ifPresent(this::onCommitted);
+    }
 
-private void onCommitted(LogEntry entry) { Partition partition = entry.topicPartition();
+    private void onCommitted(LogEntry entry) {
+        Partition partition = entry.topicPartition();
         if (cluster.oracle.topic(partition.topicId()).mirror().isPresent()
                 && !cluster.oracle.deleted(partition.topicId())) {
             oracle(partition).onCommitted(entry);

@@ -62,9 +62,11 @@ final class ModelProducer {
     }
 
     /** Returns whether the cluster still owes this producer an acknowledgment. */
-boolean waits() { return !idle() && cluster.oracle.shardOf(partition).knowsAllBatches(partition, producerId); }
+    boolean waits() {
+        return !idle() && cluster.oracle.shardOf(partition).knowsAllBatches(partition, producerId);
+    }
 
-boolean idle() {
+    boolean idle() {
         return unacknowledged.isEmpty();
     }
 

@@ -35,7 +35,7 @@ final class ModelWorker {
 
         SimShareSession on(SimBroker broker) {
             if (onBroker == null) {
-                onBroker = new SimShareSession( broker, workload.on(broker));
+                onBroker = new SimShareSession(broker, workload.on(broker));
                 connection.onClosed(onBroker::close);
             }
             return onBroker;

@@ -33,14 +33,16 @@ final class Oracle {
     private final Map<Uuid, TopicImage> topics = new HashMap<>();
 
     /** Shared by all shards, because partitions move. */
-private final Map<Partition, ShardOracle.PartitionOracle> partitions = new HashMap<>();
+    private final Map<Partition, ShardOracle.PartitionOracle> partitions = new HashMap<>();
 
-private final TransactionOracle transactions; private final MoveOracle moves;
+    private final TransactionOracle transactions;
+    private final MoveOracle moves;
 
     Oracle(SimCluster cluster) {
         this.cluster = cluster;
         this.transactions = new TransactionOracle(cluster);
-        this.moves = new MoveOracle(cluster); images.add(ClusterImage.EMPTY);
+        this.moves = new MoveOracle(cluster);
+        images.add(ClusterImage.EMPTY);
         imageOfVersion.put(ClusterImage.EMPTY.version(), ClusterImage.EMPTY);
     }
 
@@ -53,9 +55,11 @@ private final TransactionOracle transactions; private final MoveOracle moves;
         return transactions;
     }
 
-    MoveOracle moves() { return moves; }
+    MoveOracle moves() {
+        return moves;
+    }
 
-ShardOracle shard(int shardId) {
+    ShardOracle shard(int shardId) {
         return shards.computeIfAbsent(shardId, id -> new ShardOracle(cluster, id, partitions));
     }
 
@@ -87,7 +91,10 @@ ShardOracle shard(int shardId) {
                 } else if (record instanceof MetadataRecord.TopicCreated created) {
                     topics.put(created.topic().id(), created.topic());
                 } else if (record instanceof MetadataRecord.RelocationsChanged moved) {
-moved.changed().forEach(one -> moves.onChanged(new Partition(moved.topicId(), one.partition()), before, image)); }
+                    moved.changed()
+                            .forEach(one ->
+                                    moves.onChanged(new Partition(moved.topicId(), one.partition()), before, image));
+                }
                 Command command = cluster.quorum.entry(index).command();
                 cluster.workloads().forEach(workload -> workload.onMetadata(command, record));
             }

@@ -16,12 +16,18 @@ record Partition(Uuid topicId, int index) {
     }
 
     /** Returns the name of one of this partition's copies in its shard. */
-Partition at(Location location) { return new Partition(topicId, location.storedAs()); }
+    Partition at(Location location) {
+        return new Partition(topicId, location.storedAs());
+    }
 
-/** Returns the name of this partition in the shard of its home. */
-Partition storedIn(ClusterImage image) { return image.topic(topicId).map(topic -> new Partition(topicId, topic.storedAs(index))).orElse(this); }
+    /** Returns the name of this partition in the shard of its home. */
+    Partition storedIn(ClusterImage image) {
+        return image.topic(topicId)
+                .map(topic -> new Partition(topicId, topic.storedAs(index)))
+                .orElse(this);
+    }
 
-@Override
+    @Override
     public String toString() {
         return topicId.toString().substring(0, 4) + "-" + index;
     }

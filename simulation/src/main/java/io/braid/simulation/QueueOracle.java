@@ -75,11 +75,17 @@ final class QueueOracle {
         leaderClocksMs.merge(shardId, nowMs, Math::max);
     }
 
-    void onMoved(int fromShardId, int toShardId) { onLeaderClock(toShardId, leaderClocksMs.getOrDefault(fromShardId, 0L)); }
+    void onMoved(int fromShardId, int toShardId) {
+        onLeaderClock(toShardId, leaderClocksMs.getOrDefault(fromShardId, 0L));
+    }
 
-void onCommitted(int shardId, LogEntry entry) { if (entry.isBatch()) { cluster.oracle.moves().atHome(entry).ifPresent(batch -> onWritten(shardId, batch, entry.topicPartition())); } }
+    void onCommitted(int shardId, LogEntry entry) {
+        if (entry.isBatch()) {
+            cluster.oracle.moves().atHome(entry).ifPresent(batch -> onWritten(shardId, batch, entry.topicPartition()));
+        }
+    }
 
-private void onWritten(int shardId, LogEntry entry, Partition copy) {
+    private void onWritten(int shardId, LogEntry entry, Partition copy) {
         String topic = cluster.oracle.topic(entry.topicPartition().topicId()).name();
         records.onCommitted(shardId, topic, entry, copy);
         if (topic.equals(QueueWorkload.DEAD_LETTER_TOPIC)) {
@@ -261,7 +267,7 @@ private void onWritten(int shardId, LogEntry entry, Partition copy) {
     }
 
     private Optional<String> firstMissing(int shardId) {
-        
+
         for (QueuedRecord record : records.inShard(shardId).values()) {
             if (records.mayBlock(record)) {
                 return Optional.empty();
@@ -273,8 +279,13 @@ private void onWritten(int shardId, LogEntry entry, Partition copy) {
                                 ? "the dead letter of " + record + ", because " + ORDERED
                                 : FINISHED + record);
             }
-            }
-long returns = records.servedBy(shardId).mapToLong(record -> record.redrives > record.returns && (records.mayBeDeleted(record) || records.mayBlock(record)) ? record.redrives : record.returns).sum();
+        }
+        long returns = records.servedBy(shardId)
+                .mapToLong(record ->
+                        record.redrives > record.returns && (records.mayBeDeleted(record) || records.mayBlock(record))
+                                ? record.redrives
+                                : record.returns)
+                .sum();
         return returns < redriven.getOrDefault(shardId, 0L)
                 ? Optional.of("the redriven records of shard " + shardId)
                 : Optional.empty();

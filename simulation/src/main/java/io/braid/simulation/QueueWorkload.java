@@ -189,9 +189,11 @@ final class QueueWorkload implements Workload {
     }
 
     @Override
-public void onMoved(int fromShardId, int toShardId) { oracle.onMoved(fromShardId, toShardId); }
+    public void onMoved(int fromShardId, int toShardId) {
+        oracle.onMoved(fromShardId, toShardId);
+    }
 
-@Override
+    @Override
     public List<String> missing() {
         return oracle.missing();
     }

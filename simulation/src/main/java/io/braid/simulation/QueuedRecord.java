@@ -10,8 +10,8 @@ import org.apache.kafka.common.record.internal.Record;
 final class QueuedRecord {
     final LogEntry batch;
     final Record stored;
-/** The copy of the partition to which the record was written. */
-final Partition copy;
+    /** The copy of the partition to which the record was written. */
+    final Partition copy;
     /** The previous record that the group's ordering puts before this one, or null. */
     QueuedRecord predecessor;
     /** Whether a compacted topic has a later record with the same key. */
@@ -36,7 +36,8 @@ final Partition copy;
     /** The number of redrives that a delivery or another dead letter has followed. */
     int returns;
 
-    QueuedRecord(LogEntry batch, Record stored, Partition copy) { this.copy = copy;
+    QueuedRecord(LogEntry batch, Record stored, Partition copy) {
+        this.copy = copy;
         this.batch = batch;
         this.stored = stored;
     }

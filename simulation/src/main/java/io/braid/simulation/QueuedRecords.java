@@ -1,6 +1,5 @@
 package io.braid.simulation;
 
-import java.util.stream.Stream;
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.config.QueueSettings;
 import io.braid.protocol.records.BatchHeader;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
@@ -38,7 +38,7 @@ final class QueuedRecords {
         }
         Partition partition = batch.topicPartition();
         Partition ordered = view ? copy : partition; // A view has no order across a move.
-long viewOffset =
+        long viewOffset =
                 Lsns.offsets(cluster.oracle.shard(shardId).committed()).of(batch.lsn());
         for (Record stored :
                 MemoryRecords.readableRecords(batch.payload().duplicate()).records()) {
@@ -47,8 +47,7 @@ long viewOffset =
             record.required = settings.startAgeMs() == QueueSettings.EARLIEST
                     || (previous != null && previous.getValue().required);
             QueuedRecord samePartition = newest.put(new PartitionKey(ordered, null), record);
-            QueuedRecord sameKey =
-                    stored.hasKey() ? newest.put(new PartitionKey(ordered, stored.key()), record) : null;
+            QueuedRecord sameKey = stored.hasKey() ? newest.put(new PartitionKey(ordered, stored.key()), record) : null;
             record.predecessor = switch (ordering()) {
                 case KEY -> sameKey;
                 case PARTITION -> samePartition;
@@ -78,21 +77,25 @@ long viewOffset =
     }
 
     /** Returns the records that the queues of a shard may hold, including those of all moved partitions. */
-Stream<QueuedRecord> servedBy(int shardId) {
-return byShard.entrySet().stream().flatMap(shard -> shard.getValue().values().stream().filter(record -> shard.getKey() == shardId || mayMove(record)));
-}
+    Stream<QueuedRecord> servedBy(int shardId) {
+        return byShard.entrySet().stream().flatMap(shard -> shard.getValue().values().stream()
+                .filter(record -> shard.getKey() == shardId || mayMove(record)));
+    }
 
-private boolean mayMove(QueuedRecord record) {
-return !view && cluster.oracle.topic(record.copy.topicId()).relocations().get(record.batch.partition()) != null;
-}
+    private boolean mayMove(QueuedRecord record) {
+        return !view
+                && cluster.oracle.topic(record.copy.topicId()).relocations().get(record.batch.partition()) != null;
+    }
 
-NavigableMap<Long, QueuedRecord> inShard(int shardId) {
+    NavigableMap<Long, QueuedRecord> inShard(int shardId) {
         return byShard.computeIfAbsent(shardId, any -> new TreeMap<>());
     }
 
     /** Returns whether the group's isolation level shows a record. */
     boolean isVisible(QueuedRecord record) {
-        return !settings.readCommitted() || isCommitted(record) || cluster.oracle.transactions().isSplit(record.batch);
+        return !settings.readCommitted()
+                || isCommitted(record)
+                || cluster.oracle.transactions().isSplit(record.batch);
     }
 
     private boolean isCommitted(QueuedRecord record) {
@@ -105,7 +108,10 @@ NavigableMap<Long, QueuedRecord> inShard(int shardId) {
         Partition partition = record.batch.topicPartition();
         return record.superseded
                 || cluster.oracle.deleted(partition.topicId())
-                || record.stored.offset() < (view ? cluster.oracle.moves().logStart(record.copy) : cluster.oracle.shardOf(partition).logStart(partition))
+                || record.stored.offset()
+                        < (view
+                                ? cluster.oracle.moves().logStart(record.copy)
+                                : cluster.oracle.shardOf(partition).logStart(partition))
                 || (!isCommitted(record)
                         && cluster.oracle.topic(partition.topicId()).name().equals(CompactionWorkload.TOPIC));
     }

@@ -6,9 +6,7 @@ import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.retention.RetentionScan;
 import io.braid.protocol.records.BatchHeader;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +27,7 @@ final class RetentionWorkload implements Workload {
     /** The batches that a scan found expired in any copy. */
     private final Set<BatchId> expired = new HashSet<>();
 
-private record BatchId(Partition partition, long offset, long timestampMs) {}
+    private record BatchId(Partition partition, long offset, long timestampMs) {}
 
     RetentionWorkload(SimCluster cluster) {
         this.cluster = cluster;
@@ -90,19 +88,27 @@ private record BatchId(Partition partition, long offset, long timestampMs) {}
                 retained.add(partition);
             }
         }
-        advances.forEach(
-                (stored, advance) -> { Partition partition = cluster.oracle.moves().partitionOf(stored); cluster.oracle.shardOf(partition).onExpired(partition, advance.newLogStart()); });
+        advances.forEach((stored, advance) -> {
+            Partition partition = cluster.oracle.moves().partitionOf(stored);
+            cluster.oracle.shardOf(partition).onExpired(partition, advance.newLogStart());
+        });
         return List.copyOf(advances.values());
     }
 
-    private BatchId idOf(LogEntry batch) { return new BatchId(cluster.oracle.moves().partitionOf(batch.topicPartition()), batch.offset(), BatchHeader.maxTimestamp(batch.payload(), 0)); }
+    private BatchId idOf(LogEntry batch) {
+        return new BatchId(
+                cluster.oracle.moves().partitionOf(batch.topicPartition()),
+                batch.offset(),
+                BatchHeader.maxTimestamp(batch.payload(), 0));
+    }
 
-@Override
+    @Override
     public void onCommitted(int shardId, LogEntry entry) {
         if (entry.type() == EntryType.LOG_STARTS) {
             cluster.tally.count("packed log starts");
         }
-        entry.logStarts().stream().flatMap(start -> cluster.oracle.moves().atHome(start).stream())
+        entry.logStarts().stream()
+                .flatMap(start -> cluster.oracle.moves().atHome(start).stream())
                 .filter(start -> cluster.oracle
                         .topic(start.topicPartition().topicId())
                         .mirror()

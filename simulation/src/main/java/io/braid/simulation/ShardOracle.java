@@ -1,7 +1,5 @@
 package io.braid.simulation;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.entry.EntryType;
@@ -10,8 +8,10 @@ import io.braid.protocol.records.BatchHeader;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Tracks the committed entries and leaders of one shard, and checks its guarantees. */
@@ -23,8 +23,8 @@ final class ShardOracle {
     private final List<LogEntry> committed = new ArrayList<>();
     private final Map<Integer, Long> leaderOfEpoch = new HashMap<>();
     private final Map<Partition, PartitionOracle> partitions;
-/** The shards with which this one has exchanged partitions. */
-private final Set<ShardOracle> partners = new HashSet<>();
+    /** The shards with which this one has exchanged partitions. */
+    private final Set<ShardOracle> partners = new HashSet<>();
 
     private record ProducerEpoch(long producerId, short epoch) {}
 
@@ -36,17 +36,18 @@ private final Set<ShardOracle> partners = new HashSet<>();
         long expiredBelow;
         final TreeMap<Long, LogEntry> byOffset = new TreeMap<>();
         final Map<ProducerEpoch, Integer> nextSequence = new HashMap<>();
-/** The producers whose batches were all deleted before a move. The new shard accepts any sequence from them. */
-final Set<Long> forgotten = new HashSet<>();
-/** The producers with any batch that was deleted before a move. The new shard cannot recognize its retry. */
-final Set<Long> partlyForgotten = new HashSet<>();
+        /** The producers whose batches were all deleted before a move. The new shard accepts any sequence from them. */
+        final Set<Long> forgotten = new HashSet<>();
+        /** The producers with any batch that was deleted before a move. The new shard cannot recognize its retry. */
+        final Set<Long> partlyForgotten = new HashSet<>();
         /** The last high watermark that each leader reported, by process and epoch. */
         final Map<Long, Long> highWatermarks = new HashMap<>();
 
         final Map<Long, Long> lastStableOffsets = new HashMap<>();
     }
 
-    ShardOracle(SimCluster cluster, int shardId, Map<Partition, PartitionOracle> partitions) { this.partitions = partitions;
+    ShardOracle(SimCluster cluster, int shardId, Map<Partition, PartitionOracle> partitions) {
+        this.partitions = partitions;
         this.cluster = cluster;
         this.shardId = shardId;
     }
@@ -70,19 +71,30 @@ final Set<Long> partlyForgotten = new HashSet<>();
         List<LogEntry> log = cluster.machine(brokerId).disk(shardId).live();
         int last = committed.size() - 1;
         boolean complete = last < 0 || (log.size() > last && log.get(last).sameAs(committed.get(last)));
-        if (contested || !complete) { lose(); }
+        if (contested || !complete) {
+            lose();
+        }
         cluster.tally.count(complete ? "unclean elections without loss" : "unclean elections with loss");
     }
 
     /** Makes a loss in either shard stop the checks of both, because a partition's history spans them. */
-void shareLossesWith(ShardOracle other) {
-partners.add(other); other.partners.add(this);
-if (lost || other.lost) { lose(); other.lose(); }
-}
+    void shareLossesWith(ShardOracle other) {
+        partners.add(other);
+        other.partners.add(this);
+        if (lost || other.lost) {
+            lose();
+            other.lose();
+        }
+    }
 
-private void lose() { if (!lost) { lost = true; partners.forEach(ShardOracle::lose); } }
+    private void lose() {
+        if (!lost) {
+            lost = true;
+            partners.forEach(ShardOracle::lose);
+        }
+    }
 
-/** Checks that no replica has more committed entries than the winner of a log comparison. */
+    /** Checks that no replica has more committed entries than the winner of a log comparison. */
     void checkRecovery(ShardImage shard) {
         cluster.tally.count("recovery elections");
         int leader = shard.leader();
@@ -142,27 +154,38 @@ private void lose() { if (!lost) { lost = true; partners.forEach(ShardOracle::lo
     }
 
     /** Called when a partition has arrived. Retention may already have shortened the new copy. */
-void onMoved(Partition partition, long logStart, Map<Long, LogEntry> arrived) {
-PartitionOracle of = of(partition);
-of.logStart = Math.max(of.logStart, logStart);
-Map<Long, Boolean> lastArrived = new HashMap<>();
-for (LogEntry batch : of.byOffset.values()) {
-if (!BatchHeader.isControl(batch.payload(), 0)) {
-long producer = BatchHeader.producerId(batch.payload(), 0);
-LogEntry moved = arrived.get(batch.offset());
-boolean present = moved != null && BatchHeader.producerId(moved.payload(), 0) == producer;
-lastArrived.put(producer, present || batch.lastOffset() >= logStart);
-if (!present) { of.partlyForgotten.add(producer); }
-} }
-lastArrived.forEach((producer, known) -> { if (!known) { of.forgotten.add(producer); } });
-}
+    void onMoved(Partition partition, long logStart, Map<Long, LogEntry> arrived) {
+        PartitionOracle of = of(partition);
+        of.logStart = Math.max(of.logStart, logStart);
+        Map<Long, Boolean> lastArrived = new HashMap<>();
+        for (LogEntry batch : of.byOffset.values()) {
+            if (!BatchHeader.isControl(batch.payload(), 0)) {
+                long producer = BatchHeader.producerId(batch.payload(), 0);
+                LogEntry moved = arrived.get(batch.offset());
+                boolean present = moved != null && BatchHeader.producerId(moved.payload(), 0) == producer;
+                lastArrived.put(producer, present || batch.lastOffset() >= logStart);
+                if (!present) {
+                    of.partlyForgotten.add(producer);
+                }
+            }
+        }
+        lastArrived.forEach((producer, known) -> {
+            if (!known) {
+                of.forgotten.add(producer);
+            }
+        });
+    }
 
-/** Returns whether the shard must recognize every retry of a producer. */
-boolean knowsAllBatches(Partition partition, long producerId) { return !lost && !of(partition).partlyForgotten.contains(producerId); }
+    /** Returns whether the shard must recognize every retry of a producer. */
+    boolean knowsAllBatches(Partition partition, long producerId) {
+        return !lost && !of(partition).partlyForgotten.contains(producerId);
+    }
 
-long expiredBelow(Partition partition) { return of(partition).expiredBelow; }
+    long expiredBelow(Partition partition) {
+        return of(partition).expiredBelow;
+    }
 
-void onDeleteRequested(Partition partition, long below) {
+    void onDeleteRequested(Partition partition, long below) {
         of(partition).deleteRequestedBelow = Math.max(deleteRequestedBelow(partition), below);
     }
 
@@ -257,14 +280,21 @@ void onDeleteRequested(Partition partition, long below) {
         cluster.trace.log("shard %d: broker %d commits %s", shardId, broker.id(), entry);
         cluster.workloads().forEach(workload -> workload.onCommitted(shardId, entry));
         MoveOracle moves = cluster.oracle.moves();
-moves.onCommitted(entry);
-for (LogEntry start : entry.logStarts()) { moves.atHome(start).map(own -> of(own.topicPartition())).ifPresent(of -> of.logStart = Math.max(of.logStart, start.offset())); }
+        moves.onCommitted(entry);
+        for (LogEntry start : entry.logStarts()) {
+            moves.atHome(start)
+                    .map(own -> of(own.topicPartition()))
+                    .ifPresent(of -> of.logStart = Math.max(of.logStart, start.offset()));
+        }
         if (entry.type() == EntryType.COPY_NOTE && (entry.note() & CopyNote.DROP_TRANSACTION) != 0) {
             moves.atHome(entry).ifPresent(note -> cluster.oracle.transactions().onDropped(note.topicPartition()));
         }
-        if (entry.isBatch()) { moves.atHome(entry).ifPresent(batch -> commitBatch(broker, batch)); } }
+        if (entry.isBatch()) {
+            moves.atHome(entry).ifPresent(batch -> commitBatch(broker, batch));
+        }
+    }
 
-private void commitBatch(SimBroker broker, LogEntry entry) {
+    private void commitBatch(SimBroker broker, LogEntry entry) {
         PartitionOracle of = of(entry.topicPartition());
         if (entry.isCopy() ? entry.offset() < of.nextOffset : entry.offset() != of.nextOffset) {
             throw Oracle.violation(
@@ -348,8 +378,11 @@ private void commitBatch(SimBroker broker, LogEntry entry) {
     }
 
     /** Called when a leader reports a log start offset to a consumer. */
-    void onLogStart(SimBroker broker, Partition partition, long logStart) { long known = cluster.oracle.moves().logStart(partition.storedIn(broker.session().image()));
-if (!lost && logStart > known) {
+    void onLogStart(SimBroker broker, Partition partition, long logStart) {
+        long known = cluster.oracle
+                .moves()
+                .logStart(partition.storedIn(broker.session().image()));
+        if (!lost && logStart > known) {
             throw Oracle.violation(
                     "only committed deletions are visible",
                     "shard %d %s: leader %d reports log start offset %d, but the committed one is %d",
@@ -414,7 +447,10 @@ if (!lost && logStart > known) {
             return;
         }
         LogEntry known = of(partition).byOffset.get(entry.offset());
-if (known == null || !(cluster.oracle.moves().isMoved(entry) ? known.payload().equals(entry.payload()) : known.sameAs(entry.withPartition(partition.index())))) {
+        if (known == null
+                || !(cluster.oracle.moves().isMoved(entry)
+                        ? known.payload().equals(entry.payload())
+                        : known.sameAs(entry.withPartition(partition.index())))) {
             throw Oracle.violation(
                     "consumers see committed records only",
                     "shard %d: %s was read, but the committed entry is %s",

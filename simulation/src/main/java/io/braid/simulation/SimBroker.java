@@ -140,7 +140,8 @@ final class SimBroker extends SimProcess {
         }
     }
 
-    private void follow(ClusterImage image) { cluster.workload(MoveWorkload.class).ifPresent(moves -> moves.on(this).onImage(image));
+    private void follow(ClusterImage image) {
+        cluster.workload(MoveWorkload.class).ifPresent(moves -> moves.on(this).onImage(image));
         for (ShardImage assigned : image.shards()) {
             if (assigned.replicas().contains(id())) {
                 SimShard shard = shards.computeIfAbsent(

@@ -1,6 +1,5 @@
 package io.braid.simulation;
 
-import java.util.Optional;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.image.ClusterImage;
 import io.braid.simulation.ClientMessages.Fetch;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -84,9 +84,13 @@ final class SimClient extends SimProcess {
     }
 
     /** Returns the cached leader, with the partition's epoch instead of the shard's. */
-Route route(Partition partition) {
+    Route route(Partition partition) {
         return image.topic(partition.topicId())
-                .flatMap(topic -> Optional.ofNullable(routes.get(topic.shardOf(partition.index()))).map(shard -> new Route(shard.shardId(), shard.leader(), shard.leaderEpoch() + topic.epochOffset(partition.index()))))
+                .flatMap(topic -> Optional.ofNullable(routes.get(topic.shardOf(partition.index())))
+                        .map(shard -> new Route(
+                                shard.shardId(),
+                                shard.leader(),
+                                shard.leaderEpoch() + topic.epochOffset(partition.index()))))
                 .orElse(Route.UNKNOWN);
     }
 
@@ -103,7 +107,9 @@ Route route(Partition partition) {
         }
     }
 
-    private void learn(Route route) { routes.merge(route.shardId(),
+    private void learn(Route route) {
+        routes.merge(
+                route.shardId(),
                 route,
                 (known, reported) -> reported.leaderEpoch() > known.leaderEpoch()
                                 || (reported.leaderEpoch() == known.leaderEpoch() && reported.leader() >= 0)

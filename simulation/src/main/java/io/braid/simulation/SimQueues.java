@@ -1,10 +1,9 @@
 package io.braid.simulation;
 
-import io.braid.image.TopicImage;
-import io.braid.broker.move.CarriedState;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorMemory;
+import io.braid.broker.move.CarriedState;
 import io.braid.broker.queue.QueueService;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
@@ -15,6 +14,7 @@ import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -99,9 +99,11 @@ final class SimQueues {
         }
     }
 
-    CarriedState carried() { return service; }
+    CarriedState carried() {
+        return service;
+    }
 
-void apply(ClusterImage image) {
+    void apply(ClusterImage image) {
         service.apply(image);
     }
 
@@ -122,7 +124,9 @@ void apply(ClusterImage image) {
             QueueDelivery.Demand demand,
             List<? extends QueueWaiter> waiters,
             Consumer<List<QueueDelivery.Delivery>> respond) {
-        List<QueueOracle.Call> calls = waiters.stream().map(waiter -> startCall(shardId, partitionOf(waiter.queue()))).toList();
+        List<QueueOracle.Call> calls = waiters.stream()
+                .map(waiter -> startCall(shardId, partitionOf(waiter.queue())))
+                .toList();
         whenDone(service.fetch(shardId, demand, waiters), deliveries -> {
             for (int i = 0; i < deliveries.size(); i++) {
                 oracle.onDelivery(calls.get(i), partitionOf(waiters.get(i).queue()), deliveries.get(i));
@@ -158,16 +162,27 @@ void apply(ClusterImage image) {
     }
 
     /** Returns the shard of a partition's home, as far as this broker knows. */
-int shardIdOf(Partition partition) { return topicOf(partition).shardOf(partition.index()); }
+    int shardIdOf(Partition partition) {
+        return topicOf(partition).shardOf(partition.index());
+    }
 
-private TopicImage topicOf(Partition partition) {
-return broker.session().image().topic(partition.topicId()).filter(topic -> partition.index() < topic.partitionCount()).orElseGet(() -> cluster.oracle.topic(partition.topicId()));
-}
+    private TopicImage topicOf(Partition partition) {
+        return broker.session()
+                .image()
+                .topic(partition.topicId())
+                .filter(topic -> partition.index() < topic.partitionCount())
+                .orElseGet(() -> cluster.oracle.topic(partition.topicId()));
+    }
 
-private QueueOracle.Call startCall(int shardId, Partition partition) {
+    private QueueOracle.Call startCall(int shardId, Partition partition) {
         SimShard shard = broker.shard(shardId);
         return new QueueOracle.Call(
-                shardId, shard == null ? -1 : shard.replica().leaderEpoch() + topicOf(partition).epochOffset(partition.index()), cluster.timeline.steps(), clock.nowMs());
+                shardId,
+                shard == null
+                        ? -1
+                        : shard.replica().leaderEpoch() + topicOf(partition).epochOffset(partition.index()),
+                cluster.timeline.steps(),
+                clock.nowMs());
     }
 
     /** Fails the run on any exception, which the future would otherwise swallow. */

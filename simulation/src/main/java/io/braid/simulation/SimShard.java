@@ -3,9 +3,9 @@ package io.braid.simulation;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.CopiedPartitions;
 import io.braid.broker.shard.InSyncWithdrawal;
+import io.braid.broker.shard.ShardMoves;
 import io.braid.broker.shard.SimulatedDeletions;
 import io.braid.broker.shard.TransactionParticipant;
-import io.braid.broker.shard.ShardMoves;
 import io.braid.broker.shard.replica.CommitListener;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
@@ -67,7 +67,8 @@ final class SimShard implements TransactionParticipant.Host {
     private final TransactionParticipant participation;
     private final SimulatedDeletions deletions;
     private final CopiedPartitions copies;
-    private final Optional<SimArchive> archive; private final Optional<ShardMoves> moves;
+    private final Optional<SimArchive> archive;
+    private final Optional<ShardMoves> moves;
     private final List<Waiting> waiting = new ArrayList<>();
     private final List<Poll> polls = new ArrayList<>();
     /** The last commit LSN sent to each follower. */
@@ -100,7 +101,9 @@ final class SimShard implements TransactionParticipant.Host {
         this.copies = new CopiedPartitions(this, store, replica);
         this.archive = cluster.workload(ArchiveWorkload.class)
                 .map(workload -> new SimArchive(cluster, workload, broker, this));
-        this.moves = cluster.workload(MoveWorkload.class).map(workload -> workload.on(broker).open(this)); this.seenCommit = replica.commitLsn();
+        this.moves = cluster.workload(MoveWorkload.class)
+                .map(workload -> workload.on(broker).open(this));
+        this.seenCommit = replica.commitLsn();
     }
 
     @Override
@@ -130,9 +133,11 @@ final class SimShard implements TransactionParticipant.Host {
         return deletions;
     }
 
-    Optional<ShardMoves> moves() { return moves; }
+    Optional<ShardMoves> moves() {
+        return moves;
+    }
 
-SimArchive archive() {
+    SimArchive archive() {
         return archive.orElseThrow();
     }
 
@@ -180,7 +185,8 @@ SimArchive archive() {
         List<Waiting> all = new ArrayList<>(waiting);
         waiting.clear();
         all.forEach(each -> each.onResult().accept(Errors.NOT_LEADER_OR_FOLLOWER));
-        participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER); moves.ifPresent(mover -> mover.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER));
+        participation.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        moves.ifPresent(mover -> mover.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER));
     }
 
     /** Closes the replica before its log is replaced or dropped. */
@@ -213,13 +219,16 @@ SimArchive archive() {
                         append.error() == Errors.NONE
                                 ? new Produced(Errors.NONE, append.baseOffset(), Route.UNKNOWN)
                                 : new Produced(append.error(), append.end(), route())));
-        append(task, broker.clock.wallMs()); }
+        append(task, broker.clock.wallMs());
+    }
 
-/** Appends a task once its partition's handover has ended and the shard has joined its transaction. */
-void append(AppendTask task, long nowMs) {
-if (moves.isPresent() && !cluster.bugs.is(Bug.MOVE_WITHOUT_PAUSE) && moves.get().holds(task, nowMs)) {
-cluster.tally.count("appends held for a move");
-} else if (leaderEpoch() >= 0 && task.writer().isPresent()) {
+    /** Appends a task once its partition's handover has ended and the shard has joined its transaction. */
+    void append(AppendTask task, long nowMs) {
+        if (moves.isPresent()
+                && !cluster.bugs.is(Bug.MOVE_WITHOUT_PAUSE)
+                && moves.get().holds(task, nowMs)) {
+            cluster.tally.count("appends held for a move");
+        } else if (leaderEpoch() >= 0 && task.writer().isPresent()) {
             participation.add(task);
         } else {
             take(task);
@@ -229,7 +238,11 @@ cluster.tally.count("appends held for a move");
     /** Appends the task's only batch. The task of a handover has none. */
     @Override
     public void take(AppendTask task) {
-        if (task.appends().isEmpty()) { task.onDone().run(); return; } PartitionAppend append = task.appends().get(0);
+        if (task.appends().isEmpty()) {
+            task.onDone().run();
+            return;
+        }
+        PartitionAppend append = task.appends().get(0);
         storage(() -> replica.append(deletions.admit(task.appends()), broker.clock.wallMs()));
         if (append.ackLsn() < 0 || !task.waitForCommit()) {
             task.onDone().run();
@@ -293,8 +306,13 @@ cluster.tally.count("appends held for a move");
     }
 
     void fetch(Fetch request, Consumer<Fetched> response) {
-        int epoch = replica.leaderEpoch() + broker.session().image().topic(request.partition().topicId()).orElseThrow().epochOffset(request.partition().index());
-Optional<Errors> leadershipError = leadershipError(request.leaderEpoch(), epoch);
+        int epoch = replica.leaderEpoch()
+                + broker.session()
+                        .image()
+                        .topic(request.partition().topicId())
+                        .orElseThrow()
+                        .epochOffset(request.partition().index());
+        Optional<Errors> leadershipError = leadershipError(request.leaderEpoch(), epoch);
         if (leadershipError.isPresent()) {
             response.accept(Fetched.failed(leadershipError.get(), route()));
             return;
@@ -355,9 +373,12 @@ Optional<Errors> leadershipError = leadershipError(request.leaderEpoch(), epoch)
     }
 
     private int find(Partition partition) {
-        return replica.find(partition.topicId(), stored(partition).index()); }
+        return replica.find(partition.topicId(), stored(partition).index());
+    }
 
-private Partition stored(Partition partition) { return partition.storedIn(broker.session().image()); }
+    private Partition stored(Partition partition) {
+        return partition.storedIn(broker.session().image());
+    }
 
     private List<LogEntry> read(Partition partition, long offset, long end, int maxBatches) {
         List<LogEntry> found = new ArrayList<>();
@@ -382,8 +403,7 @@ private Partition stored(Partition partition) { return partition.storedIn(broker
             return Optional.of(Errors.NOT_LEADER_OR_FOLLOWER);
         }
         if (clientEpoch >= 0 && clientEpoch != epoch) {
-            return Optional.of(
-                    clientEpoch < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
+            return Optional.of(clientEpoch < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
         }
         return Optional.empty();
     }
@@ -464,7 +484,8 @@ private Partition stored(Partition partition) { return partition.storedIn(broker
     void tick() {
         long now = broker.clock.wallMs();
         replica.tick(now);
-        participation.tick(broker.clock.wallMs()); moves.ifPresent(mover -> mover.poll(now));
+        participation.tick(broker.clock.wallMs());
+        moves.ifPresent(mover -> mover.poll(now));
         replica.proposal(now).ifPresent(this::propose);
         withdrawal.proposal(now).ifPresent(this::withdraw);
         if (cluster.settings.flush() == FlushMode.REPLICATED && cluster.chance.oneIn(12)) {

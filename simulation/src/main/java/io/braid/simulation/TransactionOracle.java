@@ -28,9 +28,9 @@ final class TransactionOracle {
     private final Map<Partition, PartitionTransactions> partitions = new LinkedHashMap<>();
 
     /** By former home and producer id: the batches whose transactions were open when the partition left. */
-private final Map<Partition, Map<Long, List<LogEntry>>> leftOpen = new HashMap<>();
+    private final Map<Partition, Map<Long, List<LogEntry>>> leftOpen = new HashMap<>();
 
-/** The global state of one transaction. */
+    /** The global state of one transaction. */
     private static final class Transaction {
         private final String transactionalId;
         private boolean commitRequested;
@@ -49,10 +49,10 @@ private final Map<Partition, Map<Long, List<LogEntry>>> leftOpen = new HashMap<>
         final Map<Long, List<LogEntry>> open = new TreeMap<>();
         /** By offset: whether the batch's transaction committed. */
         final Map<Long, Boolean> ended = new HashMap<>();
-/** Like {@link #ended}, for the markers in former homes, which views follow. */
-final Map<Long, Boolean> endedInLeftover = new HashMap<>();
-/** All batches whose transactions were open during a move. */
-final List<LogEntry> carried = new ArrayList<>();
+        /** Like {@link #ended}, for the markers in former homes, which views follow. */
+        final Map<Long, Boolean> endedInLeftover = new HashMap<>();
+        /** All batches whose transactions were open during a move. */
+        final List<LogEntry> carried = new ArrayList<>();
     }
 
     TransactionOracle(SimCluster cluster) {
@@ -158,33 +158,36 @@ final List<LogEntry> carried = new ArrayList<>();
     }
 
     /** Called when a partition has moved. Its open transactions must end in both copies. */
-void onMoved(Partition partition, Partition formerHome) {
-Map<Long, List<LogEntry>> open = new HashMap<>();
-PartitionTransactions of = partitions.getOrDefault(partition, new PartitionTransactions());
-of.open.forEach((producer, batches) -> {
-cluster.tally.count("open transactions moved");
-open.put(producer, List.copyOf(batches));
-of.carried.addAll(batches);
-});
-leftOpen.put(formerHome, open);
-}
+    void onMoved(Partition partition, Partition formerHome) {
+        Map<Long, List<LogEntry>> open = new HashMap<>();
+        PartitionTransactions of = partitions.getOrDefault(partition, new PartitionTransactions());
+        of.open.forEach((producer, batches) -> {
+            cluster.tally.count("open transactions moved");
+            open.put(producer, List.copyOf(batches));
+            of.carried.addAll(batches);
+        });
+        leftOpen.put(formerHome, open);
+    }
 
-void onMarkerInLeftover(LogEntry marker) {
-boolean committed = EndOfTransaction.commits(marker.payload(), 0);
-List<LogEntry> ended = leftOpen.get(marker.topicPartition()).remove(BatchHeader.producerId(marker.payload(), 0));
-for (LogEntry batch : ended == null ? List.<LogEntry>of() : ended) {
-partitions.get(batch.topicPartition()).endedInLeftover.putIfAbsent(batch.offset(), committed);
-if (!batch.isCopy()) { decided(SimBatches.firstValue(batch.payload()), committed, marker.topicPartition()); }
-}
-}
+    void onMarkerInLeftover(LogEntry marker) {
+        boolean committed = EndOfTransaction.commits(marker.payload(), 0);
+        List<LogEntry> ended =
+                leftOpen.get(marker.topicPartition()).remove(BatchHeader.producerId(marker.payload(), 0));
+        for (LogEntry batch : ended == null ? List.<LogEntry>of() : ended) {
+            partitions.get(batch.topicPartition()).endedInLeftover.putIfAbsent(batch.offset(), committed);
+            if (!batch.isCopy()) {
+                decided(SimBatches.firstValue(batch.payload()), committed, marker.topicPartition());
+            }
+        }
+    }
 
-/** Whether a batch's transaction has moved and then lost its coordinator, so that its copies may end differently. */
-boolean isSplit(LogEntry batch) {
-PartitionTransactions of = partitions.get(batch.topicPartition());
-return of != null && of.carried.contains(batch) && !guaranteed(batch);
-}
+    /** Whether a batch's transaction has moved and then lost its coordinator, so that its copies may end differently. */
+    boolean isSplit(LogEntry batch) {
+        PartitionTransactions of = partitions.get(batch.topicPartition());
+        return of != null && of.carried.contains(batch) && !guaranteed(batch);
+    }
 
-/** Called when a copy drops its oldest open transaction, whose records the source has deleted. */
+    /** Called when a copy drops its oldest open transaction, whose records the source has deleted. */
     void onDropped(Partition partition) {
         PartitionTransactions of = partitions.get(partition);
         List<LogEntry> oldest = Collections.min(
@@ -222,7 +225,8 @@ return of != null && of.carried.contains(batch) && !guaranteed(batch);
 
     /** Whether a transactional batch's marker is a commit; empty until the marker is replicated. */
     Optional<Boolean> outcome(LogEntry batch) {
-        return Optional.ofNullable(partitions.get(batch.topicPartition())).map(of -> of.ended.getOrDefault(batch.offset(), of.endedInLeftover.get(batch.offset())));
+        return Optional.ofNullable(partitions.get(batch.topicPartition()))
+                .map(of -> of.ended.getOrDefault(batch.offset(), of.endedInLeftover.get(batch.offset())));
     }
 
     boolean isOpen(LogEntry batch) {
@@ -261,7 +265,8 @@ return of != null && of.carried.contains(batch) && !guaranteed(batch);
     /** Whether read_committed consumers may block permanently, because a coordinator lost an open transaction, or a copy has one. */
     boolean mayHang(Partition partition) {
         PartitionTransactions of = partitions.get(partition);
-        return hasOpenCopies(partition) || (of != null && of.carried.stream().anyMatch(batch -> !guaranteed(batch)))
+        return hasOpenCopies(partition)
+                || (of != null && of.carried.stream().anyMatch(batch -> !guaranteed(batch)))
                 || (of != null && of.open.values().stream().anyMatch(batches -> !guaranteed(batches.get(0))));
     }
 }

@@ -62,7 +62,7 @@ final class ViewOracle {
             throw Oracle.violation(COMPLETE, "shard %d: view offset %d is not committed", shardId, to);
         }
         checkEpochs(shard, offsets, response);
-for (LogEntry batch : Lsns.batches(shard.committed(), offsets, from, to)) {
+        for (LogEntry batch : Lsns.batches(shard.committed(), offsets, from, to)) {
             long first = offsets.of(batch.lsn());
             for (long offset = Math.max(first, from);
                     offset < to && offset - first <= batch.lastOffset() - batch.offset();
@@ -82,13 +82,20 @@ for (LogEntry batch : Lsns.batches(shard.committed(), offsets, from, to)) {
     }
 
     private static void checkEpochs(ShardOracle shard, LogOffsets offsets, MemoryRecords response) {
-for (RecordBatch batch : response.batches()) {
-for (LogEntry stored : Lsns.batches(shard.committed(), offsets, batch.lastOffset(), batch.nextOffset())) {
-if (stored.leaderEpoch() != batch.partitionLeaderEpoch()) {
-throw Oracle.violation(MoveOracle.EPOCHS, "a view returned %s with epoch %d", stored, batch.partitionLeaderEpoch());
-} } } }
+        for (RecordBatch batch : response.batches()) {
+            for (LogEntry stored : Lsns.batches(shard.committed(), offsets, batch.lastOffset(), batch.nextOffset())) {
+                if (stored.leaderEpoch() != batch.partitionLeaderEpoch()) {
+                    throw Oracle.violation(
+                            MoveOracle.EPOCHS,
+                            "a view returned %s with epoch %d",
+                            stored,
+                            batch.partitionLeaderEpoch());
+                }
+            }
+        }
+    }
 
-/** @param returned null if the view skipped the record */
+    /** @param returned null if the view skipped the record */
     private void check(LogEntry batch, long offset, Record returned) {
         Expected expected = expected(batch, offset);
         if (returned == null) {
@@ -101,7 +108,8 @@ throw Oracle.violation(MoveOracle.EPOCHS, "a view returned %s with epoch %d", st
             throw Oracle.violation(
                     "a view returns no aborted, open or foreign record", "offset %d of %s was returned", offset, batch);
         }
-        List<String> source = List.of(name(batch), Integer.toString(partitionOf(batch).index()), Long.toString(offset));
+        List<String> source =
+                List.of(name(batch), Integer.toString(partitionOf(batch).index()), Long.toString(offset));
         List<String> headers = Arrays.stream(returned.headers())
                 .map(header -> new String(header.value(), StandardCharsets.UTF_8))
                 .toList();
@@ -113,18 +121,24 @@ throw Oracle.violation(MoveOracle.EPOCHS, "a view returned %s with epoch %d", st
         }
     }
 
-    private Partition partitionOf(LogEntry stored) { return cluster.oracle.moves().partitionOf(stored.topicPartition()); }
+    private Partition partitionOf(LogEntry stored) {
+        return cluster.oracle.moves().partitionOf(stored.topicPartition());
+    }
 
-private Expected expected(LogEntry stored, long offset) { Partition partition = partitionOf(stored);
-LogEntry batch = stored.withPartition(partition.index());
-if (cluster.oracle.moves().isMoved(stored) || BatchHeader.isControl(batch.payload(), 0)
+    private Expected expected(LogEntry stored, long offset) {
+        Partition partition = partitionOf(stored);
+        LogEntry batch = stored.withPartition(partition.index());
+        if (cluster.oracle.moves().isMoved(stored)
+                || BatchHeader.isControl(batch.payload(), 0)
                 || !name(batch).startsWith(SimCluster.TOPIC)
                 || SimBatches.valueAt(batch.payload(), offset).isEmpty()) {
             return Expected.SKIP;
         }
         boolean deleted = cluster.oracle.deleted(partition.topicId())
                 || offset < cluster.oracle.moves().logStart(stored.topicPartition());
-if (cluster.oracle.transactions().isSplit(batch)) { return Expected.RETURN_OR_SKIP; }
+        if (cluster.oracle.transactions().isSplit(batch)) {
+            return Expected.RETURN_OR_SKIP;
+        }
         if (committed && BatchHeader.isTransactional(batch.payload(), 0)) {
             Optional<Boolean> outcome = cluster.oracle.transactions().outcome(batch);
             if (!outcome.orElse(false)) {

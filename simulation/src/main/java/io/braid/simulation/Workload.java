@@ -38,9 +38,9 @@ interface Workload {
     default void onUncleanElection(ShardImage shard) {}
 
     /** Reports that a partition has moved. */
-default void onMoved(int fromShardId, int toShardId) {}
+    default void onMoved(int fromShardId, int toShardId) {}
 
-/** Reports a committed log entry as it is stored, once and in log order. See {@link MoveOracle#atHome}. */
+    /** Reports a committed log entry as it is stored, once and in log order. See {@link MoveOracle#atHome}. */
     default void onCommitted(int shardId, LogEntry entry) {}
 
     /** Reports that a producer received the acknowledgment of the batch at an offset. */

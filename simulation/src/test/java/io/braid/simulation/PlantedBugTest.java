@@ -1,12 +1,12 @@
 package io.braid.simulation;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -54,9 +54,15 @@ class PlantedBugTest {
             Bug.FAILED_PIN_KEPT,
             ArchiveOracle.ORPHAN);
 
-    private static final Map<Bug, String> ABOUT_MOVES = Map.of(Bug.MOVE_WITHOUT_PAUSE, MoveOracle.UNCHANGED, Bug.MOVE_WITHOUT_EPOCH_OFFSET, MoveOracle.EPOCHS, Bug.MOVE_WITHOUT_QUEUES, QueueOracle.NEVER_UNDONE);
+    private static final Map<Bug, String> ABOUT_MOVES = Map.of(
+            Bug.MOVE_WITHOUT_PAUSE,
+            MoveOracle.UNCHANGED,
+            Bug.MOVE_WITHOUT_EPOCH_OFFSET,
+            MoveOracle.EPOCHS,
+            Bug.MOVE_WITHOUT_QUEUES,
+            QueueOracle.NEVER_UNDONE);
 
-/**
+    /**
      * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
      * have made them ineffective.
      */
@@ -106,7 +112,8 @@ class PlantedBugTest {
 
     private static boolean detects(Simulation.Outcome outcome, Bug bug) {
         return outcome.violation() != null
-                && Stream.of(ABOUT_QUEUES, ABOUT_ARCHIVES, ABOUT_MOVES).allMatch(checks -> outcome.violation().getMessage().contains(checks.getOrDefault(bug, "")));
+                && Stream.of(ABOUT_QUEUES, ABOUT_ARCHIVES, ABOUT_MOVES)
+                        .allMatch(checks -> outcome.violation().getMessage().contains(checks.getOrDefault(bug, "")));
     }
 
     private static Simulation.Outcome run(long seed, Bug bug) {
@@ -118,8 +125,10 @@ class PlantedBugTest {
         if (ABOUT_TRANSACTIONS.contains(bug)) {
             return Set.of(Feature.TRANSACTIONS);
         }
-        if (ABOUT_MOVES.containsKey(bug)) { return bug == Bug.MOVE_WITHOUT_QUEUES ? Set.of(Feature.MOVES, Feature.QUEUES) : Set.of(Feature.MOVES); }
-if (ABOUT_MIRRORING.contains(bug)) {
+        if (ABOUT_MOVES.containsKey(bug)) {
+            return bug == Bug.MOVE_WITHOUT_QUEUES ? Set.of(Feature.MOVES, Feature.QUEUES) : Set.of(Feature.MOVES);
+        }
+        if (ABOUT_MIRRORING.contains(bug)) {
             return Set.of(Feature.MIRRORING);
         }
         if (ABOUT_QUEUES.containsKey(bug)) {

@@ -138,34 +138,50 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /** Requests a move to these replicas, or cancels the move if there are none. Thread-safe. */
-KafkaFuture<Void> reassign(TopicPartition partition, Optional<List<Integer>> replicas) {
-return admin.alterPartitionReassignments(Map.of(partition, replicas.map(NewPartitionReassignment::new))).all();
-}
+    KafkaFuture<Void> reassign(TopicPartition partition, Optional<List<Integer>> replicas) {
+        return admin.alterPartitionReassignments(Map.of(partition, replicas.map(NewPartitionReassignment::new)))
+                .all();
+    }
 
-/** Requests a move, and returns whether the cluster has accepted it. */
-public boolean tryReassign(TopicPartition partition, List<Integer> replicas) throws InterruptedException { return await(reassign(partition, Optional.of(replicas))).done(); }
+    /** Requests a move, and returns whether the cluster has accepted it. */
+    public boolean tryReassign(TopicPartition partition, List<Integer> replicas) throws InterruptedException {
+        return await(reassign(partition, Optional.of(replicas))).done();
+    }
 
-/** Returns a partition's replicas, or none if the request fails. */
-public List<Integer> replicas(TopicPartition partition) throws InterruptedException {
-return partitions(Set.of(partition.topic())).stream().filter(info -> info.partition() == partition.partition()).flatMap(info -> info.replicas().stream()).map(node -> node.id()).toList();
-}
+    /** Returns a partition's replicas, or none if the request fails. */
+    public List<Integer> replicas(TopicPartition partition) throws InterruptedException {
+        return partitions(Set.of(partition.topic())).stream()
+                .filter(info -> info.partition() == partition.partition())
+                .flatMap(info -> info.replicas().stream())
+                .map(node -> node.id())
+                .toList();
+    }
 
-/** Returns whether a partition has these replicas and is not moving. */
-public boolean isAssigned(TopicPartition partition, List<Integer> replicas) throws InterruptedException {
-return replicas(partition).equals(replicas) && await(admin.listPartitionReassignments(Set.of(partition)).reassignments()).value().filter(Map::isEmpty).isPresent();
-}
+    /** Returns whether a partition has these replicas and is not moving. */
+    public boolean isAssigned(TopicPartition partition, List<Integer> replicas) throws InterruptedException {
+        return replicas(partition).equals(replicas)
+                && await(admin.listPartitionReassignments(Set.of(partition)).reassignments())
+                        .value()
+                        .filter(Map::isEmpty)
+                        .isPresent();
+    }
 
-/** Waits until no partition is moving. Returns false on timeout. */
-public boolean awaitReassignments(Duration timeout) throws InterruptedException {
-long deadlineNs = System.nanoTime() + timeout.toNanos();
-while (await(admin.listPartitionReassignments().reassignments()).value().filter(Map::isEmpty).isEmpty()) {
-if (System.nanoTime() > deadlineNs) { return false; }
-Thread.sleep(100);
-}
-return true;
-}
+    /** Waits until no partition is moving. Returns false on timeout. */
+    public boolean awaitReassignments(Duration timeout) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (await(admin.listPartitionReassignments().reassignments())
+                .value()
+                .filter(Map::isEmpty)
+                .isEmpty()) {
+            if (System.nanoTime() > deadlineNs) {
+                return false;
+            }
+            Thread.sleep(100);
+        }
+        return true;
+    }
 
-/** Triggers a preferred or unclean leader election for all partitions. */
+    /** Triggers a preferred or unclean leader election for all partitions. */
     public void elect(ElectionType type) throws InterruptedException {
         await(admin.electLeaders(type, null).all());
     }

@@ -21,7 +21,8 @@ public final class BraidFaults {
 
     private final BraidMachines cluster;
     private final ClusterAdmin admin;
-    private final ShardMoves moves; private final PartitionMoves partitions;
+    private final ShardMoves moves;
+    private final PartitionMoves partitions;
     private final Optional<NodeClocks> clocks;
     private final SharedStore store;
     private final FaultLog log;
@@ -30,13 +31,15 @@ public final class BraidFaults {
     public BraidFaults(
             BraidMachines cluster,
             ClusterAdmin admin,
-            ShardMoves moves, PartitionMoves partitions,
+            ShardMoves moves,
+            PartitionMoves partitions,
             Optional<NodeClocks> clocks,
             SharedStore store,
             FaultLog log) {
         this.cluster = cluster;
         this.admin = admin;
-        this.moves = moves; this.partitions = partitions;
+        this.moves = moves;
+        this.partitions = partitions;
         this.clocks = clocks;
         this.store = store;
         this.log = log;
@@ -58,7 +61,7 @@ public final class BraidFaults {
             case CUT, ISOLATE, ONE_WAY, DELAY, DROP -> breakNetwork(step);
             case MOVE -> log.note(step, moves.moveOne(step.chance()));
             case REASSIGN -> log.note(step, partitions.moveOne(step.chance()));
-case DISK -> {
+            case DISK -> {
                 return fillDisk(step);
             }
             case WIPE -> wipe(step);

@@ -24,7 +24,7 @@ public enum Fault {
     WIPE(2, 0, 2_000, "restarts a node with an empty disk and replaces its controller"),
     CLOCK(0, 0, 0, "the wall clock of a node jumps forward or back, every few seconds and alongside the other faults"),
     STORE(0, 500, 10_000, "makes the object store unavailable, alongside the other faults"),
-REASSIGN(0, 0, 0, "moves a partition to another shard, every few seconds and alongside the other faults");
+    REASSIGN(0, 0, 0, "moves a partition to another shard, every few seconds and alongside the other faults");
 
     private final int weight;
     private final int minDurationMs;

@@ -33,8 +33,11 @@ public record Schedule(List<Step> steps, long lengthMs) {
     public static Schedule of(long seed, int nodes, long lengthMs, Set<Fault> faults) {
         List<Step> steps = bouts(seed, nodes, lengthMs, faults);
         if (faults.contains(Fault.CLOCK)) {
-            steps.addAll(repeated(Fault.CLOCK, ~seed, nodes, lengthMs)); }
-if (faults.contains(Fault.REASSIGN)) { steps.addAll(repeated(Fault.REASSIGN, new Random(~seed).nextLong(), nodes, lengthMs)); }
+            steps.addAll(repeated(Fault.CLOCK, ~seed, nodes, lengthMs));
+        }
+        if (faults.contains(Fault.REASSIGN)) {
+            steps.addAll(repeated(Fault.REASSIGN, new Random(~seed).nextLong(), nodes, lengthMs));
+        }
         if (faults.contains(Fault.STORE)) {
             steps.addAll(storeOutages(seed, nodes, lengthMs, steps));
         }
@@ -43,7 +46,8 @@ if (faults.contains(Fault.REASSIGN)) { steps.addAll(repeated(Fault.REASSIGN, new
     }
 
     /** Generates steps from a separate random source, so that they do not change a seed's bouts. */
-    private static List<Step> repeated(Fault fault, long seed, int nodes, long lengthMs) { Random random = new Random(seed);
+    private static List<Step> repeated(Fault fault, long seed, int nodes, long lengthMs) {
+        Random random = new Random(seed);
         List<Step> steps = new ArrayList<>();
         for (long atMs = FIRST_MS; atMs < lengthMs; atMs += MIN_GAP_MS + random.nextInt(MAX_GAP_MS - MIN_GAP_MS)) {
             steps.add(step(random, fault, nodes, atMs));

@@ -1,13 +1,13 @@
 package io.braid.chaos.load;
 
-import java.util.function.LongConsumer;
-import java.util.Optional;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -27,8 +27,8 @@ public final class TransactionWriter implements Runnable {
     private final Random random;
     private volatile boolean stopping;
     private int sequence;
-/** Present if the writer is {@link #busy}. */
-private Optional<LongConsumer> onCommitted = Optional.empty();
+    /** Present if the writer is {@link #busy}. */
+    private Optional<LongConsumer> onCommitted = Optional.empty();
 
     /** @param number a producer number that is unique in the history */
     TransactionWriter(TransactionalLoad load, HistoryFile history, int number, long seed) {
@@ -44,9 +44,12 @@ private Optional<LongConsumer> onCommitted = Optional.empty();
     }
 
     /** Makes the writer commit every transaction, without pauses and only in partition 0. */
-TransactionWriter busy(LongConsumer listener) { onCommitted = Optional.of(listener); return this; }
+    TransactionWriter busy(LongConsumer listener) {
+        onCommitted = Optional.of(listener);
+        return this;
+    }
 
-void stop() {
+    void stop() {
         stopping = true;
     }
 
@@ -57,7 +60,8 @@ void stop() {
                 producer.initTransactions();
                 boolean usable = true;
                 while (usable && !stopping) {
-                    usable = write(producer, Value.of(number, sequence++)); TransactionalLoad.pause(onCommitted.isPresent() ? 0 : PAUSE_MS);
+                    usable = write(producer, Value.of(number, sequence++));
+                    TransactionalLoad.pause(onCommitted.isPresent() ? 0 : PAUSE_MS);
                 }
             } catch (KafkaException e) {
                 history.note(Op.Note.Kind.ERROR, name(), Errors.text(e));
@@ -91,7 +95,8 @@ void stop() {
             if (commits) {
                 producer.flush();
                 commitRequested = true;
-                commit(producer); onCommitted.ifPresent(listener -> listener.accept(history.nowMs()));
+                commit(producer);
+                onCommitted.ifPresent(listener -> listener.accept(history.nowMs()));
             } else {
                 producer.abortTransaction();
             }

@@ -1,6 +1,5 @@
 package io.braid.chaos.load;
 
-import java.util.function.LongConsumer;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -90,16 +90,16 @@ public final class TransactionalLoad implements AutoCloseable {
     }
 
     /**
- * Adds a producer that commits one record after another to the returned partition. Call before {@link #start}.
- *
- * @param onCommitted receives the time of each commit
- */
-public TopicPartition addBusyWriter(LongConsumer onCommitted) {
-writers.add(new TransactionWriter(this, history, FIRST_NUMBER + writers.size(), 0).busy(onCommitted));
-return new TopicPartition(inputTopic(), 0);
-}
+     * Adds a producer that commits one record after another to the returned partition. Call before {@link #start}.
+     *
+     * @param onCommitted receives the time of each commit
+     */
+    public TopicPartition addBusyWriter(LongConsumer onCommitted) {
+        writers.add(new TransactionWriter(this, history, FIRST_NUMBER + writers.size(), 0).busy(onCommitted));
+        return new TopicPartition(inputTopic(), 0);
+    }
 
-public void start() {
+    public void start() {
         writers.forEach(writer -> writing.add(start(writer)));
         transformers.forEach(transformer -> transforming.add(start(transformer)));
     }

@@ -26,11 +26,13 @@ final class FinalRead {
     }
 
     private final MixClients clients;
-    private final int viewPartitions; private final long deadlineMs;
+    private final int viewPartitions;
+    private final long deadlineMs;
     private int readers;
 
     /** @param viewPartitions the view's partition count before moves added to it */
-FinalRead(MixClients clients, int viewPartitions, Duration timeout) { this.viewPartitions = viewPartitions;
+    FinalRead(MixClients clients, int viewPartitions, Duration timeout) {
+        this.viewPartitions = viewPartitions;
         this.clients = clients;
         this.deadlineMs = clients.history().nowMs() + timeout.toMillis();
     }
@@ -77,7 +79,8 @@ FinalRead(MixClients clients, int viewPartitions, Duration timeout) { this.viewP
                 }
                 reader.poll();
             }
-            int partitions = source.equals(MixTopics.ALL_VIEW) ? viewPartitions : ends.size(); Map<String, Object> fields = Map.of("source", source, "prefix", prefix, "partitions", partitions);
+            int partitions = source.equals(MixTopics.ALL_VIEW) ? viewPartitions : ends.size();
+            Map<String, Object> fields = Map.of("source", source, "prefix", prefix, "partitions", partitions);
             clients.history().add(new Op.Event(clients.history().nowMs(), process, "read-all", fields));
         }
     }

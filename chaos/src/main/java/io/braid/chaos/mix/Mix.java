@@ -1,8 +1,5 @@
 package io.braid.chaos.mix;
 
-import java.util.Collections;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import static io.braid.chaos.mix.MixClients.Route.DIRECT;
 import static io.braid.chaos.mix.MixClients.Route.GATEWAY;
 
@@ -11,9 +8,12 @@ import io.braid.chaos.history.Op;
 import io.braid.chaos.mix.SeekingReader.Style;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 
 /** Runs the workloads of the feature mix. A new feature adds its {@link Workload} to {@link #workloads}. Used by one thread. */
@@ -22,12 +22,13 @@ public final class Mix implements AutoCloseable {
     public static final String TRANSIENT_PREFIX = MixTopics.PREFIX;
 
     /** The partition counts of the movable topics that a view covers. Expiring records stay in the view's first partitions, where readers check them in time. */
-public static final SortedMap<String, Integer> VIEWED_TOPICS = Collections.unmodifiableSortedMap(new TreeMap<>(Map.of(MixTopics.JOBS, MixTopics.JOBS_PARTITIONS, MixTopics.KEPT_LOG, MixTopics.KEPT_PARTITIONS)));
+    public static final SortedMap<String, Integer> VIEWED_TOPICS = Collections.unmodifiableSortedMap(new TreeMap<>(
+            Map.of(MixTopics.JOBS, MixTopics.JOBS_PARTITIONS, MixTopics.KEPT_LOG, MixTopics.KEPT_PARTITIONS)));
 
-/** Like {@link #VIEWED_TOPICS}, for the topics outside the views. */
-public static final Map<String, Integer> OTHER_TOPICS = Map.of(MixTopics.TABLE, MixTopics.TABLE_PARTITIONS);
+    /** Like {@link #VIEWED_TOPICS}, for the topics outside the views. */
+    public static final Map<String, Integer> OTHER_TOPICS = Map.of(MixTopics.TABLE, MixTopics.TABLE_PARTITIONS);
 
-/** Makes retention, compaction, segment merges and share group rebalances run many times in a short run. */
+    /** Makes retention, compaction, segment merges and share group rebalances run many times in a short run. */
     public static final Map<String, String> NODE_SETTINGS = Map.of(
             "log.retention.check.interval.ms",
             "300",
@@ -50,7 +51,8 @@ public static final Map<String, Integer> OTHER_TOPICS = Map.of(MixTopics.TABLE, 
     private final MixClients clients;
     private final List<QueueGroup> queues;
     private final List<Workload> running = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>(); private int viewPartitions;
+    private final List<Thread> threads = new ArrayList<>();
+    private int viewPartitions;
 
     /**
      * Creates no topics yet.
@@ -99,7 +101,8 @@ public static final Map<String, Integer> OTHER_TOPICS = Map.of(MixTopics.TABLE, 
         for (QueueGroup group : queues) {
             group.create(queueSettings); // A leader that knows the topics then also knows these settings.
         }
-        MixTopics.create(clients.admin()); viewPartitions = MixTopics.partitionCount(clients.admin(), MixTopics.ALL_VIEW);
+        MixTopics.create(clients.admin());
+        viewPartitions = MixTopics.partitionCount(clients.admin(), MixTopics.ALL_VIEW);
         boolean delaysIgnored = "false".equals(queueSettings.get("share.delay.enable"));
         for (Workload workload : workloads(new Random(seed), transactions, delaysIgnored)) {
             Thread thread = new Thread(() -> keepRunning(workload), "chaos-" + workload.name());

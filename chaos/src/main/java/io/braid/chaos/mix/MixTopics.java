@@ -1,12 +1,12 @@
 package io.braid.chaos.mix;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.braid.chaos.clock.NodeClocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -37,7 +37,10 @@ final class MixTopics {
     /** A topic without records. The transactions commit consumer offsets for its partitions. */
     static final String INPUT = PREFIX + "input";
 
-    static final int INPUT_PARTITIONS = 1_000; static final int JOBS_PARTITIONS = 3; static final int KEPT_PARTITIONS = 4;  static final int TABLE_PARTITIONS = 2;
+    static final int INPUT_PARTITIONS = 1_000;
+    static final int JOBS_PARTITIONS = 3;
+    static final int KEPT_PARTITIONS = 4;
+    static final int TABLE_PARTITIONS = 2;
 
     static final long EMPTY_RETENTION_MS = 2_000;
     static final long RETENTION_MS = 5_000;
@@ -91,12 +94,15 @@ final class MixTopics {
     }
 
     static int partitionCount(Admin admin, String topic) throws InterruptedException {
-AtomicInteger count = new AtomicInteger();
-retry(() -> admin.describeTopics(List.of(topic)).allTopicNames().thenApply(found -> { count.set(found.get(topic).partitions().size()); return null; }));
-return count.get();
-}
+        AtomicInteger count = new AtomicInteger();
+        retry(() -> admin.describeTopics(List.of(topic)).allTopicNames().thenApply(found -> {
+            count.set(found.get(topic).partitions().size());
+            return null;
+        }));
+        return count.get();
+    }
 
-private static void rule(Admin admin, String prefix, String key, Object value) throws InterruptedException {
+    private static void rule(Admin admin, String prefix, String key, Object value) throws InterruptedException {
         configure(admin, new ConfigResource(ConfigResource.Type.TOPIC, prefix + "*"), Map.of(key, value.toString()));
     }
 

@@ -75,9 +75,11 @@ final class QueueGroup {
         MixTopics.configure(clients.admin(), new ConfigResource(ConfigResource.Type.GROUP, name), settings);
     }
 
-    private static String orderOf(ConsumerRecord<byte[], byte[]> record) { return record.partition() + "/" + new String(record.key(), UTF_8); }
+    private static String orderOf(ConsumerRecord<byte[], byte[]> record) {
+        return record.partition() + "/" + new String(record.key(), UTF_8);
+    }
 
-void onDelivered(ConsumerRecord<byte[], byte[]> record) {
+    void onDelivered(ConsumerRecord<byte[], byte[]> record) {
         if (record.key() != null) {
             newestOffsets.merge(orderOf(record), record.offset(), Math::max);
         }

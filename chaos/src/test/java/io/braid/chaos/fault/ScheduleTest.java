@@ -72,7 +72,9 @@ class ScheduleTest {
             for (Step step : steps) {
                 if (step.fault().isExclusive()) {
                     assertThat(steps)
-                            .filteredOn(other -> !other.equals(step) && other.fault() != Fault.CLOCK && other.fault() != Fault.REASSIGN)
+                            .filteredOn(other -> !other.equals(step)
+                                    && other.fault() != Fault.CLOCK
+                                    && other.fault() != Fault.REASSIGN)
                             .noneMatch(other -> other.atMs() <= step.endMs() && other.endMs() >= step.atMs());
                 }
             }

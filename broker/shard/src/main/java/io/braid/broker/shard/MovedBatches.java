@@ -1,8 +1,8 @@
 package io.braid.broker.shard;
 
-import io.braid.log.read.ReadableRecords;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.read.PartitionView;
+import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
 import io.braid.protocol.records.BatchHeader;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -21,7 +21,8 @@ final class MovedBatches {
                 .thenComposeAsync(
                         ignored -> {
                             try {
-                                return CompletableFuture.completedFuture(readNow(view, view.compactedEnd(), from, end, maxBytes));
+                                return CompletableFuture.completedFuture(
+                                        readNow(view, view.compactedEnd(), from, end, maxBytes));
                             } catch (NotCachedException e) {
                                 return e.loaded().thenCompose(loaded -> read(view, from, end, maxBytes, readers));
                             } catch (IOException e) {
@@ -31,7 +32,8 @@ final class MovedBatches {
                         readers);
     }
 
-    static byte[] readNow(ReadableRecords view, long compactedEnd, long from, long end, int maxBytes) throws IOException {
+    static byte[] readNow(ReadableRecords view, long compactedEnd, long from, long end, int maxBytes)
+            throws IOException {
         byte[] batches = EntryRun.takeBytes(view.read(from, maxBytes, true, end, PooledByteBufAllocator.DEFAULT))
                 .array();
         ByteBuffer bytes = ByteBuffer.wrap(batches);
