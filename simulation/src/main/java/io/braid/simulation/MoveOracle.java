@@ -156,7 +156,7 @@ final class MoveOracle {
             checkBatches(copy, history);
             history.onMoved(partition, copy.logStart, copy.moved);
         }
-        cluster.oracle.transactions().onMoved(partition, partition.at(from));
+        cluster.oracle.transactions().onMoved(partition, partition.at(from), copy.moved);
         cluster.workloads().forEach(workload -> workload.onMoved(from.shardId(), to.shardId()));
     }
 

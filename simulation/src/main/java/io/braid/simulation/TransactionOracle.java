@@ -157,8 +157,8 @@ final class TransactionOracle {
         partition.open.computeIfAbsent(producer, p -> new ArrayList<>()).add(entry);
     }
 
-    /** Called when a partition has moved. Its open transactions must end in both copies. */
-    void onMoved(Partition partition, Partition formerHome) {
+    /** Called when a partition has moved. Its open transactions must end in both copies, unless all their batches were deleted before. */
+    void onMoved(Partition partition, Partition formerHome, Map<Long, LogEntry> arrived) {
         Map<Long, List<LogEntry>> open = new HashMap<>();
         PartitionTransactions of = partitions.getOrDefault(partition, new PartitionTransactions());
         of.open.forEach((producer, batches) -> {
@@ -167,6 +167,7 @@ final class TransactionOracle {
             of.carried.addAll(batches);
         });
         leftOpen.put(formerHome, open);
+of.open.entrySet().removeIf(transaction -> transaction.getValue().stream().map(batch -> arrived.get(batch.offset())).noneMatch(moved -> moved != null && BatchHeader.producerId(moved.payload(), 0) == transaction.getKey()));
     }
 
     void onMarkerInLeftover(LogEntry marker) {

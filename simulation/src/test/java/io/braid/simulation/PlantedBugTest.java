@@ -66,27 +66,17 @@ class PlantedBugTest {
      * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
      * have made them ineffective.
      */
-    private static final Map<Bug, Long> CAUGHT = Map.of(
-            Bug.SAME_EPOCH_WITHOUT_REPLICA,
-            13L,
-            Bug.DEAD_INCARNATION_FETCH,
-            486L,
-            Bug.METADATA_BEHIND_EPOCH,
-            376L,
-            Bug.MARKER_LOST_AT_FAILOVER,
-            422L,
-            Bug.ACKNOWLEDGMENT_FORGOTTEN,
-            750L,
-            Bug.SWEEP_WITH_STALE_ISR,
-            83L,
-            Bug.SWEEP_WITHOUT_ALL_REPLICAS,
-            8L,
-            Bug.LATE_PIN_ACCEPTED,
-            12L,
-            Bug.APPLIED_CATALOG_TRUNCATED,
-            3L,
-            Bug.FAILED_PIN_KEPT,
-            1L);
+    private static final Map<Bug, Long> CAUGHT = Map.ofEntries(Map.entry(Bug.MOVE_WITHOUT_PAUSE, 9L), Map.entry(Bug.MOVE_WITHOUT_EPOCH_OFFSET, 1L), Map.entry(Bug.MOVE_WITHOUT_QUEUES, 1L),
+            Map.entry(Bug.SAME_EPOCH_WITHOUT_REPLICA, 13L),
+            Map.entry(Bug.DEAD_INCARNATION_FETCH, 486L),
+            Map.entry(Bug.METADATA_BEHIND_EPOCH, 376L),
+            Map.entry(Bug.MARKER_LOST_AT_FAILOVER, 422L),
+            Map.entry(Bug.ACKNOWLEDGMENT_FORGOTTEN, 750L),
+            Map.entry(Bug.SWEEP_WITH_STALE_ISR, 83L),
+            Map.entry(Bug.SWEEP_WITHOUT_ALL_REPLICAS, 8L),
+            Map.entry(Bug.LATE_PIN_ACCEPTED, 12L),
+            Map.entry(Bug.APPLIED_CATALOG_TRUNCATED, 3L),
+            Map.entry(Bug.FAILED_PIN_KEPT, 1L));
 
     @ParameterizedTest
     @EnumSource(
