@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
@@ -38,7 +39,8 @@ final class ManualShard implements AutoCloseable {
     final ArrayDeque<Runnable> background = new ArrayDeque<>();
     final ShardThread thread = new ShardThread("manual", () -> 0);
     final int brokerId;
-    private final Path path;
+    private final MoveEnvironment moves;
+private final Path path;
     private final LogDirectory directory;
     ShardHost host;
     long nowMs = 1_700_000_000_000L;
@@ -47,6 +49,11 @@ final class ManualShard implements AutoCloseable {
     long stamp = 1;
 
     ManualShard(Path parent, int brokerId) throws Exception {
+this(parent, brokerId, new WithoutMoves());
+}
+
+ManualShard(Path parent, int brokerId, MoveEnvironment moves) throws Exception {
+this.moves = moves;
         this.brokerId = brokerId;
         this.path = Files.createDirectories(parent.resolve("broker-" + brokerId));
         this.directory = LogDirectory.open(
@@ -73,7 +80,7 @@ final class ManualShard implements AutoCloseable {
                         join -> CompletableFuture.completedFuture(new Joined(Errors.NONE, stamp)),
                         transactionLimit,
                         counters,
-                        WithoutMoves::new,
+                        () -> moves,
                         reads::add));
         thread.add(host);
     }

@@ -1,0 +1,177 @@
+package io.braid.broker.shard;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import io.braid.broker.move.CarriedState;
+import io.braid.image.ClusterImage;
+import java.util.concurrent.CompletableFuture;
+import io.braid.image.Configs;
+import org.apache.kafka.common.protocol.Errors;
+import java.io.IOException;
+import java.util.List;
+import io.braid.image.Location;
+import io.braid.image.MetadataRecord;
+import io.braid.broker.move.MoveEnvironment;
+import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.peer.MoveResponse;
+import io.braid.controller.MoveStep;
+import io.braid.broker.move.MoveWork;
+import java.util.Optional;
+import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.log.index.PartitionKey;
+import java.nio.file.Path;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.PoolClass;
+import io.braid.image.Relocation;
+import io.braid.image.ShardImage;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import io.braid.image.TopicImage;
+import org.apache.kafka.common.Uuid;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.braid.broker.shard.replica.TestBatches.TOPIC;
+import io.braid.broker.shard.replica.TestBatches;
+/** Runs the source of a move on a real log, step by step. The test plays the target and the controller. */
+class DepartureTest {
+    private final Surroundings surroundings = new Surroundings();
+    private ManualShard source;
+    private ManualShard follower;
+
+    private static final class Surroundings implements MoveEnvironment, CarriedState {
+        final MoveWork work = new MoveWork();
+        final List<MoveStep.Action> steps = new ArrayList<>();
+        ClusterImage image = ClusterImage.EMPTY;
+        MoveRequest.Chunk chunk;
+        CompletableFuture<MoveResponse> response;
+        boolean throttled;
+
+        @Override public ClusterImage image() { return image; }
+
+        @Override public MoveWork work() { return work; }
+
+        @Override public CarriedState carried() { return this; }
+
+        @Override public CompletableFuture<?> submit(MoveStep step) { steps.add(step.action()); return new CompletableFuture<>(); }
+
+        @Override public CompletableFuture<MoveResponse> send(MoveRequest request) {
+            chunk = request.chunk().orElseThrow();
+            response = new CompletableFuture<>();
+            return response;
+        }
+
+        @Override public int minInSyncReplicas(Uuid topicId) { return 1; }
+
+        @Override public Optional<MoveEnvironment.Allowance> reserve(Uuid topicId, int partition, boolean urgent) {
+            return throttled ? Optional.empty() : Optional.of(new MoveEnvironment.Allowance(1, bytes -> {}));
+        }
+
+        @Override public CompletableFuture<byte[]> suspend(Uuid topicId, Location copy) { return CompletableFuture.completedFuture(new byte[0]); }
+
+        @Override public void resume(Uuid topicId, Location copy) {}
+
+        @Override public CompletableFuture<Void> replace(Uuid topicId, Location copy, byte[] state) { return CompletableFuture.completedFuture(null); }
+    }
+
+    /** Writes three batches of one record, and lets the source send the first. */
+    @BeforeEach
+    void beginMove(@TempDir Path data) throws Exception {
+        source = new ManualShard(data, 1, surroundings);
+        follower = new ManualShard(data, 2);
+        source.assign(ManualShard.assignment(1, 0, 1, 2));
+        follower.assign(ManualShard.assignment(1, 0, 1, 2));
+        for (int i = 0; i < 3; i++) {
+            write();
+        }
+        replicate();
+        Relocation moving = Relocation.at(0, 0).movingTo(1, false).begun(PartitionKey.FIRST_MOVED, 0);
+        apply(
+                new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 1, false), shard(0, 0), shard(1, 0),
+                new MetadataRecord.TopicCreated(new TopicImage(TOPIC, "t", 1, false, Placements.of(new Placement(0, 0, 0, 1, 2)), Configs.EMPTY)),
+                new MetadataRecord.RelocationsChanged(TOPIC, List.of(moving), PartitionKey.FIRST_MOVED + 1));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        source.close();
+        follower.close();
+    }
+
+    @Test
+    void deletionThatOutrunsTheCopyBeginsANewOneInsteadOfSkippingRecords() {
+        source.host.deletions().moveLogStart(TOPIC, 0, 2, source.nowMs, (error, offset) -> {});
+        acknowledge(1);
+        replicate();
+
+        assertThat(surroundings.chunk.endOffset()).isEqualTo(1);
+        assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Begin.class);
+    }
+
+    @Test
+    void slowHandoverResumesWritesAndIsWithdrawnDespiteAThrottle() {
+        acknowledge(3);
+        PartitionAppend held = write();
+        assertThat(surroundings.chunk.handover()).isPresent();
+        assertThat(held.baseOffset()).isEqualTo(-1);
+
+        surroundings.throttled = true;
+        pass(1_000);
+
+        assertThat(held.baseOffset()).isEqualTo(3);
+        assertThat(surroundings.chunk.handover()).isEmpty();
+    }
+
+    @Test
+    void partitionStaysClosedAcrossARebuildUntilTheSwitchIsVoid() throws IOException {
+        acknowledge(4);
+        assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Switch.class);
+        pass(60_000);
+        assertThat(write().error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+        ShardHost previous = source.reopen();
+        source.host.assignAfter(previous, ManualShard.assignment(1, 0, 1, 2), source.nowMs);
+        assertThat(write().error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+        apply(shard(1, 1));
+        assertThat(write().baseOffset()).isEqualTo(3);
+    }
+
+    private static MetadataRecord shard(int id, int epoch) {
+        return new MetadataRecord.ShardChanged(new ShardImage(id, List.of(1), List.of(1), 1, epoch, epoch, 1));
+    }
+
+    private void apply(MetadataRecord... records) {
+        surroundings.image = surroundings.image.apply(surroundings.image.version() + 1, List.of(records));
+        surroundings.work.apply(surroundings.image);
+        pass(200);
+    }
+
+    private void pass(long ms) {
+        source.advance(ms);
+        source.settle();
+    }
+
+    private PartitionAppend write() {
+        PartitionAppend append = TestBatches.plain(0, 1, 0);
+        var unused = source.append(append);
+        source.settle();
+        return append;
+    }
+
+    private void replicate() {
+        for (int i = 0; i < 2; i++) {
+            var unused = follower.fetchFrom(source);
+            follower.settle();
+        }
+        source.settle();
+    }
+
+    private void acknowledge(int chunks) {
+        for (int i = 0; i < chunks; i++) {
+            MoveRequest.Chunk chunk = surroundings.chunk;
+            surroundings.response.complete(new MoveResponse(0, chunk.endOffset(), chunk.handover().isPresent() ? 0 : MoveResponse.NOT_READY));
+            source.settle();
+        }
+    }
+}
