@@ -92,7 +92,7 @@ class PartitionMoveTest {
     }
 
     @Test
-    void deletedRecordsStayDeleted() throws Exception {
+    void deletedRecordsStayDeletedAndTheirProducerStaysKnown() throws Exception {
         cluster.createTopic("deleted", 1, Map.of());
         moves.move("deleted", 0);
         try (var producer = producer(client())) {
@@ -102,6 +102,14 @@ class PartitionMoveTest {
             assertThat(read("deleted")).extracting(ConsumerRecord::offset).containsExactly(2L);
             deleteBefore("deleted", 3);
             moves.move("deleted", 0);
+            TopicPartition partition = new TopicPartition("deleted", 0);
+            assertThat(cluster.admin()
+                            .describeProducers(List.of(partition))
+                            .partitionResult(partition)
+                            .get()
+                            .activeProducers())
+                    .extracting(state -> state.lastSequence())
+                    .containsExactly(2);
             send(producer, "deleted", "d");
         }
         assertThat(read("deleted")).extracting(ConsumerRecord::offset).containsExactly(3L);

@@ -10,6 +10,7 @@ import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
+import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -215,26 +216,34 @@ final class Departure extends MoveTask {
                 failure == null && batches.length > 0 && BatchHeader.baseOffset(ByteBuffer.wrap(batches), 0) > first
                         ? first
                         : NO_GAP);
-        CompletableFuture<MoveResponse> sent = gap.thenCompose(ignored -> read).thenCompose(batches -> {
-            if (batches.length == 0 && first < highWatermark) {
-                return CompletableFuture.failedFuture(new IOException("the log has no batch at offset " + first));
-            }
-            long end = endOffset(batches, first);
-            Chunk chunk = new Chunk(
-                    round,
-                    from,
-                    end,
-                    logStart,
-                    position.copy().endOffset(),
-                    leaderEpoch + relocation.epochOffset(),
-                    batches,
-                    handover.filter(last -> end == position.endOffset()));
-            return send(chunk);
-        });
+        CompletableFuture<byte[]> complete = from < logStart ? withDeletedProducers(read, logStart) : read;
+        CompletableFuture<MoveResponse> sent = gap.thenCompose(ignored -> complete)
+                .thenCompose(batches -> {
+                    if (read.join().length == 0 && first < highWatermark) {
+                        return CompletableFuture.failedFuture(
+                                new IOException("the log has no batch at offset " + first));
+                    }
+                    long end = endOffset(read.join(), first);
+                    Chunk chunk = new Chunk(
+                            round,
+                            from,
+                            end,
+                            logStart,
+                            position.copy().endOffset(),
+                            leaderEpoch + relocation.epochOffset(),
+                            batches,
+                            handover.filter(last -> end == position.endOffset()));
+                    return send(chunk);
+                });
         after(
                 sent.whenComplete((response, failure) ->
                         allowance.release().accept(read.isCompletedExceptionally() ? 0 : read.join().length)),
                 (response, nowMs) -> onResponse(response, highWatermark, nowMs));
+    }
+
+    private CompletableFuture<byte[]> withDeletedProducers(CompletableFuture<byte[]> read, long logStart) {
+        TableSnapshot tables = host.log().tableSnapshot();
+        return read.thenApplyAsync(batches -> DeletedProducers.prepend(tables, key, logStart, batches), host.readers());
     }
 
     private static long endOffset(byte[] batches, long ifEmpty) {

@@ -6,6 +6,7 @@ import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.ObjLongConsumer;
 
 /** The local replica of a shard, as moves use it. All methods except {@link #then} are called on its thread. */
@@ -30,6 +31,9 @@ public interface MoveHost {
 
     /** Reads complete batches of a partition: at least one, unless their deletion has begun. */
     CompletableFuture<byte[]> read(int row, long fromOffset, long endOffset, int maxBytes);
+
+    /** Returns an executor for work that reads files. */
+    Executor readers();
 
     /** Appends a copy, and completes when it has a result. */
     CompletableFuture<Void> append(PartitionCopy copy, long nowMs);

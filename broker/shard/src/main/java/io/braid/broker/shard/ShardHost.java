@@ -115,7 +115,7 @@ final class ShardHost implements TransactionParticipant.Host {
                 store,
                 replica,
                 transactions,
-                new ShardMoves.Paths(reader, appends::add, appends::proceed),
+                new ShardMoves.Paths(reader, context.moveReaders(), appends::add, appends::proceed),
                 context.moves().get());
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(

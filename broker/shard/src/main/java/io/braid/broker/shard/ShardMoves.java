@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
@@ -47,7 +48,8 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
      * @param append receives the copies of moves, like a client's appends
      * @param proceed receives each held append again, and must pass it to {@link #holds} first
      */
-    public record Paths(Reader reader, ObjLongConsumer<AppendTask> append, ObjLongConsumer<AppendTask> proceed) {}
+    public record Paths(
+            Reader reader, Executor readers, ObjLongConsumer<AppendTask> append, ObjLongConsumer<AppendTask> proceed) {}
 
     private record WaitingEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long untilMs) {}
 
@@ -250,6 +252,11 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
     @Override
     public CompletableFuture<byte[]> read(int row, long fromOffset, long endOffset, int maxBytes) {
         return paths.reader().read(row, fromOffset, endOffset, maxBytes);
+    }
+
+    @Override
+    public Executor readers() {
+        return paths.readers();
     }
 
     @Override

@@ -1,38 +1,40 @@
 package io.braid.broker.shard;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
+import static io.braid.broker.shard.replica.TestBatches.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.braid.broker.move.CarriedState;
-import io.braid.image.ClusterImage;
-import java.util.concurrent.CompletableFuture;
-import io.braid.image.Configs;
-import org.apache.kafka.common.protocol.Errors;
-import java.io.IOException;
-import java.util.List;
-import io.braid.image.Location;
-import io.braid.image.MetadataRecord;
 import io.braid.broker.move.MoveEnvironment;
+import io.braid.broker.move.MoveWork;
 import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
-import io.braid.controller.MoveStep;
-import io.braid.broker.move.MoveWork;
-import java.util.Optional;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.log.index.PartitionKey;
-import java.nio.file.Path;
+import io.braid.broker.shard.replica.TestBatches;
+import io.braid.controller.MoveStep;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.Location;
+import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.PoolClass;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import io.braid.image.TopicImage;
+import io.braid.log.index.PartitionKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.braid.broker.shard.replica.TestBatches.TOPIC;
-import io.braid.broker.shard.replica.TestBatches;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Runs the source of a move on a real log, step by step. The test plays the target and the controller. */
 class DepartureTest {
     private final Surroundings surroundings = new Surroundings();
@@ -47,31 +49,56 @@ class DepartureTest {
         CompletableFuture<MoveResponse> response;
         boolean throttled;
 
-        @Override public ClusterImage image() { return image; }
+        @Override
+        public ClusterImage image() {
+            return image;
+        }
 
-        @Override public MoveWork work() { return work; }
+        @Override
+        public MoveWork work() {
+            return work;
+        }
 
-        @Override public CarriedState carried() { return this; }
+        @Override
+        public CarriedState carried() {
+            return this;
+        }
 
-        @Override public CompletableFuture<?> submit(MoveStep step) { steps.add(step.action()); return new CompletableFuture<>(); }
+        @Override
+        public CompletableFuture<?> submit(MoveStep step) {
+            steps.add(step.action());
+            return new CompletableFuture<>();
+        }
 
-        @Override public CompletableFuture<MoveResponse> send(MoveRequest request) {
+        @Override
+        public CompletableFuture<MoveResponse> send(MoveRequest request) {
             chunk = request.chunk().orElseThrow();
             response = new CompletableFuture<>();
             return response;
         }
 
-        @Override public int minInSyncReplicas(Uuid topicId) { return 1; }
+        @Override
+        public int minInSyncReplicas(Uuid topicId) {
+            return 1;
+        }
 
-        @Override public Optional<MoveEnvironment.Allowance> reserve(Uuid topicId, int partition, boolean urgent) {
+        @Override
+        public Optional<MoveEnvironment.Allowance> reserve(Uuid topicId, int partition, boolean urgent) {
             return throttled ? Optional.empty() : Optional.of(new MoveEnvironment.Allowance(1, bytes -> {}));
         }
 
-        @Override public CompletableFuture<byte[]> suspend(Uuid topicId, Location copy) { return CompletableFuture.completedFuture(new byte[0]); }
+        @Override
+        public CompletableFuture<byte[]> suspend(Uuid topicId, Location copy) {
+            return CompletableFuture.completedFuture(new byte[0]);
+        }
 
-        @Override public void resume(Uuid topicId, Location copy) {}
+        @Override
+        public void resume(Uuid topicId, Location copy) {}
 
-        @Override public CompletableFuture<Void> replace(Uuid topicId, Location copy, byte[] state) { return CompletableFuture.completedFuture(null); }
+        @Override
+        public CompletableFuture<Void> replace(Uuid topicId, Location copy, byte[] state) {
+            return CompletableFuture.completedFuture(null);
+        }
     }
 
     /** Writes three batches of one record, and lets the source send the first. */
@@ -87,8 +114,11 @@ class DepartureTest {
         replicate();
         Relocation moving = Relocation.at(0, 0).movingTo(1, false).begun(PartitionKey.FIRST_MOVED, 0);
         apply(
-                new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 1, false), shard(0, 0), shard(1, 0),
-                new MetadataRecord.TopicCreated(new TopicImage(TOPIC, "t", 1, false, Placements.of(new Placement(0, 0, 0, 1, 2)), Configs.EMPTY)),
+                new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 1, false),
+                shard(0, 0),
+                shard(1, 0),
+                new MetadataRecord.TopicCreated(new TopicImage(
+                        TOPIC, "t", 1, false, Placements.of(new Placement(0, 0, 0, 1, 2)), Configs.EMPTY)),
                 new MetadataRecord.RelocationsChanged(TOPIC, List.of(moving), PartitionKey.FIRST_MOVED + 1));
     }
 
@@ -170,7 +200,8 @@ class DepartureTest {
     private void acknowledge(int chunks) {
         for (int i = 0; i < chunks; i++) {
             MoveRequest.Chunk chunk = surroundings.chunk;
-            surroundings.response.complete(new MoveResponse(0, chunk.endOffset(), chunk.handover().isPresent() ? 0 : MoveResponse.NOT_READY));
+            surroundings.response.complete(
+                    new MoveResponse(0, chunk.endOffset(), chunk.handover().isPresent() ? 0 : MoveResponse.NOT_READY));
             source.settle();
         }
     }

@@ -40,7 +40,7 @@ final class ManualShard implements AutoCloseable {
     final ShardThread thread = new ShardThread("manual", () -> 0);
     final int brokerId;
     private final MoveEnvironment moves;
-private final Path path;
+    private final Path path;
     private final LogDirectory directory;
     ShardHost host;
     long nowMs = 1_700_000_000_000L;
@@ -49,11 +49,11 @@ private final Path path;
     long stamp = 1;
 
     ManualShard(Path parent, int brokerId) throws Exception {
-this(parent, brokerId, new WithoutMoves());
-}
+        this(parent, brokerId, new WithoutMoves());
+    }
 
-ManualShard(Path parent, int brokerId, MoveEnvironment moves) throws Exception {
-this.moves = moves;
+    ManualShard(Path parent, int brokerId, MoveEnvironment moves) throws Exception {
+        this.moves = moves;
         this.brokerId = brokerId;
         this.path = Files.createDirectories(parent.resolve("broker-" + brokerId));
         this.directory = LogDirectory.open(
