@@ -9,6 +9,7 @@ import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,11 @@ final class MoveWorkload implements Workload {
                 .filter(shard -> shard.poolId() == topic.placements().last().poolId()
                         && shard.id() != topic.shardOf(partition.index()))
                 .toList();
-        if (!others.isEmpty()) {
+        if (cluster.chance.percent(15)) {
+            List<Integer> brokers = cluster.brokerIds();
+            Collections.rotate(brokers, cluster.chance.below(2));
+            propose(partition, new MoveStep.ToReplicas(brokers.subList(0, cluster.settings.replicationFactor())));
+        } else if (!others.isEmpty()) {
             propose(partition, new MoveStep.ToShard(cluster.chance.pick(others).id(), cluster.chance.percent(10)));
         }
     }

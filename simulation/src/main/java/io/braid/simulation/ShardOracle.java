@@ -36,7 +36,7 @@ final class ShardOracle {
         long expiredBelow;
         final TreeMap<Long, LogEntry> byOffset = new TreeMap<>();
         final Map<ProducerEpoch, Integer> nextSequence = new HashMap<>();
-        
+
         /** The producers with any batch that was deleted before a move. The new shard cannot recognize its retry. */
         final Set<Long> partlyForgotten = new HashSet<>();
         /** The last high watermark that each leader reported, by process and epoch. */
@@ -156,19 +156,18 @@ final class ShardOracle {
     void onMoved(Partition partition, long logStart, Map<Long, LogEntry> arrived) {
         PartitionOracle of = of(partition);
         of.logStart = Math.max(of.logStart, logStart);
-        
+
         for (LogEntry batch : of.byOffset.values()) {
             if (!BatchHeader.isControl(batch.payload(), 0)) {
                 long producer = BatchHeader.producerId(batch.payload(), 0);
                 LogEntry moved = arrived.get(batch.offset());
                 boolean present = moved != null && BatchHeader.producerId(moved.payload(), 0) == producer;
-                
+
                 if (!present) {
                     of.partlyForgotten.add(producer);
                 }
             }
         }
-        
     }
 
     /** Returns whether the shard must recognize every retry of a producer. */
@@ -310,7 +309,7 @@ final class ShardOracle {
         }
         int sequence = BatchHeader.baseSequence(entry.payload(), 0);
         int expected = of.nextSequence.getOrDefault(producer, 0);
-        if (sequence != expected ) {
+        if (sequence != expected) {
             throw Oracle.violation(
                     "each record is written once, in order",
                     "shard %d: broker %d commits %s, but the next sequence is %d",

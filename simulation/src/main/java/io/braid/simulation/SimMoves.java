@@ -1,6 +1,5 @@
 package io.braid.simulation;
 
-import io.braid.broker.queue.core.Allowance;
 import io.braid.broker.move.CarriedState;
 import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.move.MoveWork;
@@ -54,7 +53,9 @@ final class SimMoves implements MoveEnvironment {
     /** Creates the mover of a replica. */
     ShardMoves open(SimShard shard) {
         ShardMoves.Paths paths = new ShardMoves.Paths(
-                (row, from, end, maxBytes) -> read(shard.store(), row, from, end, maxBytes), Runnable::run, shard::append,
+                (row, from, end, maxBytes) -> read(shard.store(), row, from, end, maxBytes),
+                Runnable::run,
+                shard::append,
                 shard::append);
         ShardMoves moves = new ShardMoves(shard, shard.store(), shard.replica(), shard.participation(), paths, this);
         shard.replica().onMoves(cluster.bugs.restrictions(moves));

@@ -167,7 +167,9 @@ final class TransactionOracle {
             of.carried.addAll(batches);
         });
         leftOpen.put(formerHome, open);
-of.open.entrySet().removeIf(transaction -> transaction.getValue().stream().map(batch -> arrived.get(batch.offset())).noneMatch(moved -> moved != null && BatchHeader.isTransactional(moved.payload(), 0)));
+        of.open.entrySet().removeIf(transaction -> transaction.getValue().stream()
+                .map(batch -> arrived.get(batch.offset()))
+                .noneMatch(moved -> moved != null && BatchHeader.isTransactional(moved.payload(), 0)));
     }
 
     void onMarkerInLeftover(LogEntry marker) {

@@ -66,7 +66,10 @@ class PlantedBugTest {
      * Known seeds for bugs that few seeds detect. The test tries them first, and searches other seeds if code changes
      * have made them ineffective.
      */
-    private static final Map<Bug, Long> CAUGHT = Map.ofEntries(Map.entry(Bug.MOVE_WITHOUT_PAUSE, 9L), Map.entry(Bug.MOVE_WITHOUT_EPOCH_OFFSET, 1L), Map.entry(Bug.MOVE_WITHOUT_QUEUES, 1L),
+    private static final Map<Bug, Long> CAUGHT = Map.ofEntries(
+            Map.entry(Bug.MOVE_WITHOUT_PAUSE, 11L),
+            Map.entry(Bug.MOVE_WITHOUT_EPOCH_OFFSET, 3L),
+            Map.entry(Bug.MOVE_WITHOUT_QUEUES, 1L),
             Map.entry(Bug.SAME_EPOCH_WITHOUT_REPLICA, 13L),
             Map.entry(Bug.DEAD_INCARNATION_FETCH, 486L),
             Map.entry(Bug.METADATA_BEHIND_EPOCH, 376L),

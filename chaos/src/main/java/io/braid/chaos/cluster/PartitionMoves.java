@@ -55,8 +55,11 @@ public final class PartitionMoves {
                 .mapToObj(i -> 1 + i % nodes)
                 .toList();
         boolean cancels = random.nextInt(5) == 0;
-        var unused = admin.reassign(partition, Optional.of(target))
-                .thenApply(accepted -> cancels ? admin.reassign(partition, Optional.empty()) : null);
+        var unused = admin.reassign(partition, Optional.of(target)).whenComplete((accepted, failure) -> {
+            if (cancels) {
+                var unusedCancellation = admin.reassign(partition, Optional.empty());
+            }
+        });
         return "moving " + partition + " to " + target + (cancels ? ", then cancelling" : "");
     }
 }

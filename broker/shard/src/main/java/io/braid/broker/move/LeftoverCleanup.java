@@ -16,15 +16,18 @@ final class LeftoverCleanup extends MoveTask {
     private final Relocation.Leftover leftover;
     private final Location home;
     /** The offset from which views read a later copy. From there on, this copy has only transaction markers. */
-private final long viewUntil;
+    private final long viewUntil;
 
-private boolean done;
+    private boolean done;
 
     LeftoverCleanup(MoveHost host, MoveEnvironment environment, CopyKey key, Relocation relocation) {
         super(host, environment, key, relocation.partition(), host.leaderEpoch());
         this.leftover = new Relocation.Leftover(location(), relocation.viewFrom(key.storedAs()));
         this.home = relocation.home();
-this.viewUntil = relocation.leftovers().stream().mapToLong(Relocation.Leftover::viewFrom).filter(from -> from > leftover.viewFrom()).reduce(relocation.viewFrom(), Math::min);
+        this.viewUntil = relocation.leftovers().stream()
+                .mapToLong(Relocation.Leftover::viewFrom)
+                .filter(from -> from > leftover.viewFrom())
+                .reduce(relocation.viewFrom(), Math::min);
     }
 
     @Override
@@ -55,7 +58,7 @@ this.viewUntil = relocation.leftovers().stream().mapToLong(Relocation.Leftover::
         host.appendPending(nowMs);
         int row = row();
         boolean unread = Math.max(offset, host.replica().copies().position(row).logStartOffset()) >= viewUntil;
-if (row >= 0 && !host.retire(row, unread ? Long.MAX_VALUE : offset, nowMs)) {
+        if (row >= 0 && !host.retire(row, unread ? Long.MAX_VALUE : offset, nowMs)) {
             backOff("the log accepts no entries", nowMs);
             return;
         }
