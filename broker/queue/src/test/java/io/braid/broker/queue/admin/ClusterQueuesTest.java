@@ -8,6 +8,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operator.ListQueuesRequest;
 import io.braid.broker.operator.ListQueuesResponse;
 import io.braid.broker.peer.LedQueuesRequest;
+import io.braid.broker.queue.core.QueueMoves;
 import io.braid.broker.share.LedQueues;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStateTopic;
@@ -20,6 +21,8 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.PoolClass;
+import io.braid.image.Relocation;
+import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
@@ -28,6 +31,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +41,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.junit.jupiter.api.Test;
 
 /** Runs operations from broker 1 on two shards, of which broker 2 leads the second. */
@@ -57,6 +62,21 @@ class ClusterQueuesTest {
         metadata.image = metadata.image.apply(2, List.of(shard(1, 1)));
 
         assertThat(finish(redrive)).isEqualTo(new ClusterQueues.Result<>(2L, Map.of()));
+    }
+
+    @Test
+    void resetFollowsAMoveOrFailsWithARetriableError() {
+        leader.switchingShard = 0;
+        QueueId id = id("g", 0);
+        assertThat(finish(queues.reset("g", Map.of(id, 1L))).get(id).error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+        var reset = queues.reset("g", Map.of(id, 1L));
+        int copy = Relocations.NONE.nextStoredAs();
+        Relocation moved = Relocation.at(0, 0).movingTo(1, false).begun(copy, 5).switched(5, 0);
+        metadata.image =
+                metadata.image.apply(2, List.of(new MetadataRecord.RelocationsChanged(JOBS, List.of(moved), copy + 1)));
+        assertThat(finish(reset)).containsEntry(id, ApiError.NONE);
+        assertThat(leader.resetShards).containsExactly(1);
     }
 
     @Test
@@ -152,6 +172,8 @@ class ClusterQueuesTest {
     /** Every shard has the groups "1000" to "1999", whose backlog equals their id. */
     private static final class Leader implements LedQueues {
         int queuesPerShard = 1;
+        int switchingShard = -1;
+        final List<Integer> resetShards = new ArrayList<>();
 
         @Override
         public CompletableFuture<List<String>> groups(int shardId) {
@@ -169,6 +191,10 @@ class ClusterQueuesTest {
 
         @Override
         public CompletableFuture<Void> reset(int shardId, Map<QueueId, Long> startOffsets) {
+            if (shardId == switchingShard) {
+                return CompletableFuture.failedFuture(QueueMoves.SWITCHING.exception());
+            }
+            resetShards.add(shardId);
             return CompletableFuture.completedFuture(null);
         }
 
