@@ -48,8 +48,8 @@ final class Imbalance {
         nowMs = draft.nowMs;
         mean = brokers.stream().mapToDouble(load).average().orElse(0);
         // A correction lowers the highest load, which must not end it halfway.
-double floor = brokers.stream().anyMatch(this::isProgressing) ? minimum / 2 : minimum;
-significant = mean > 0 && brokers.stream().anyMatch(broker -> of(broker) >= floor);
+        double floor = brokers.stream().anyMatch(this::isProgressing) ? minimum / 2 : minimum;
+        significant = mean > 0 && brokers.stream().anyMatch(broker -> of(broker) >= floor);
         Map<Integer, Deviation> next = new HashMap<>();
         for (PlannedBroker broker : brokers) {
             Deviation old = deviations.get(broker.id);

@@ -1,6 +1,5 @@
 package io.braid.simulation.scale;
 
-import java.util.TreeMap;
 import io.braid.controller.SnapshotCodec;
 import io.braid.controller.balance.LoadReport.HotPartition;
 import io.braid.controller.balance.Remedy;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 
 /** Balances a large cluster with skewed load, and measures the exceptions that partition moves add to the metadata. */
 final class BalanceRun {
@@ -38,14 +38,21 @@ final class BalanceRun {
         line.putAll(size.withClients(0).describe());
         line.put("hotPartitions", cluster.hot.size());
         describe(line, "Before");
-        Map<Long, Integer> perHalfHour = new TreeMap<>(); while (!isQuiet() && cluster.nowMs < LIMIT.toMillis()) {
-            long period = cluster.nowMs / Duration.ofMinutes(30).toMillis(); perHalfHour.merge(period, cluster.run(Duration.ofMinutes(1)).size(), Integer::sum);
+        Map<Long, Integer> perHalfHour = new TreeMap<>();
+        while (!isQuiet() && cluster.nowMs < LIMIT.toMillis()) {
+            long period = cluster.nowMs / Duration.ofMinutes(30).toMillis();
+            perHalfHour.merge(period, cluster.run(Duration.ofMinutes(1)).size(), Integer::sum);
             if (LoadedCluster.peak(cluster.traffic()) <= 1.2) {
                 line.putIfAbsent("within20PercentAfterS", cluster.nowMs / 1000);
             }
         }
         describe(line, "After");
-        line.put("converged", isQuiet()); line.put("movesPerHalfHour", List.copyOf(perHalfHour.values())); line.put("repeatedMoves", cluster.moves.size() - cluster.moves.stream().map(Remedy::action).distinct().count());
+        line.put("converged", isQuiet());
+        line.put("movesPerHalfHour", List.copyOf(perHalfHour.values()));
+        line.put(
+                "repeatedMoves",
+                cluster.moves.size()
+                        - cluster.moves.stream().map(Remedy::action).distinct().count());
         line.put("lastMoveAfterS", cluster.lastMoveMs / 1000);
         for (Remedy.Kind kind : Remedy.Kind.values()) {
             line.put(

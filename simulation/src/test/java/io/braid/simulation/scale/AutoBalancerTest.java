@@ -113,11 +113,16 @@ class AutoBalancerTest {
         assertThat(cluster.run(ofMinutes(60))).allMatch(move -> move.kind() == Kind.LEADERSHIP);
     }
 
-    @Test void fillingContinuesWhenTheOthersFallBelowTheMinimumSize() { LoadedCluster cluster = cluster(3, 4, 0, 0);
-cluster.shards.replaceAll((id, load) -> new ShardLoad(18 * MB, 0)); cluster.start(3); cluster.run(ofMinutes(10));
-assertThat(shardsOn(cluster, 3)).hasSizeBetween(42, 45); }
+    @Test
+    void fillingContinuesWhenTheOthersFallBelowTheMinimumSize() {
+        LoadedCluster cluster = cluster(3, 4, 0, 0);
+        cluster.shards.replaceAll((id, load) -> new ShardLoad(18 * MB, 0));
+        cluster.start(3);
+        cluster.run(ofMinutes(10));
+        assertThat(shardsOn(cluster, 3)).hasSizeBetween(42, 45);
+    }
 
-@Test
+    @Test
     void leadershipAloneMovesIfThatIsEnough() {
         LoadedCluster cluster = cluster(6, 6, 0, 0);
         shardsOn(cluster, 0).stream()
