@@ -126,7 +126,17 @@ final class ArchivedShard implements AutoCloseable {
         epochStartLsn = leader.log().nextLsn();
     }
 
-    /** Lets time pass, and runs all work that is due. */
+    /** Loses all replicas, and elects one that left the shard earlier. */
+void electUncleanly(Replica stale) throws IOException {
+close();
+replicas.clear();
+replicas.add(stale);
+leader = stale;
+commitLsn = stale.log().nextLsn();
+elect(stale);
+}
+
+/** Lets time pass, and runs all work that is due. */
     void settle(long ms) throws IOException {
         nowMs += ms;
         replicas.forEach(replica -> replica.log().archive().policy(policy));
@@ -150,8 +160,7 @@ final class ArchivedShard implements AutoCloseable {
     @Override
     public void close() throws IOException {
         for (Replica replica : replicas) {
-            replica.files.close();
-            replica.remote.close();
+            replica.close();
         }
     }
 
@@ -219,7 +228,12 @@ final class ArchivedShard implements AutoCloseable {
             }
         }
 
-        void kill() throws IOException {
+        void close() throws IOException {
+files.close();
+remote.close();
+}
+
+void kill() throws IOException {
             files.kill(newDirectory());
             onOpened();
         }

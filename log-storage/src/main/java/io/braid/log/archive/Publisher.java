@@ -1,5 +1,12 @@
 package io.braid.log.archive;
 
+import io.braid.log.table.ArchiveMarks;
+import java.util.HashSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.braid.log.remote.ObjectName;
+import java.util.Set;
+import io.braid.log.remote.ShardKeys;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.merge.ObjectWriter;
@@ -18,7 +25,9 @@ import java.util.Optional;
  * are not prepared in vain.
  */
 final class Publisher extends ArchiveJob {
-    final ReplicaArchive replica;
+    private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
+
+final ReplicaArchive replica;
     final ObjectWriter writer;
 
     private Catalog proposed;
@@ -32,11 +41,7 @@ final class Publisher extends ArchiveJob {
 
     /** Returns whether a job may derive the next catalog from the applied one. */
     boolean canPublish() {
-        return verified && isSettled();
-    }
-
-    private boolean isSettled() {
-        return proposed == null && replica.isCurrent();
+        return verified && proposed == null && replica.isCurrent();
     }
 
     /** Saves the next catalog, and returns the step that proposes it. Called by a task. */
@@ -84,25 +89,68 @@ final class Publisher extends ArchiveJob {
 
     @Override
     boolean isDue(long nowMs) {
-        return !verified && isSettled() && replica.log.nextLsn() > 0;
+        return !verified && proposed == null && replica.log.nextLsn() > 0;
     }
 
     @Override
     Task start(long nowMs) {
-        if (!replica.open().state().exists()) {
-            return () -> publish(Catalog.empty(replica.remote().newName(writer.leaderEpoch())));
-        }
-        return () -> {
-            String key = writer.objects().keys().catalog(replica.catalog().name());
-            List<ObjectStore.Listed> found = new ArrayList<>();
-            replica.remote().store().list(key, found::add);
-            if (found.isEmpty()) {
-                throw new StoreException(
-                        StoreException.Kind.MISCONFIGURED,
-                        "the store lacks this shard's catalog " + key
-                                + "; remote.storage.url must name the same store on all nodes, and must not change");
-            }
+        Optional<ArchiveMarks.CatalogMark> last = replica.log.marks().catalog();
+        return () -> last.isEmpty() ? createArchive() : verify(last.get());
+    }
+
+    private Runnable createArchive() throws IOException {
+        return publish(Catalog.empty(replica.remote().newName(writer.leaderEpoch())));
+    }
+
+    private Runnable verify(ArchiveMarks.CatalogMark last) throws IOException {
+        String key = writer.objects().keys().catalog(last.name());
+        if (!list(key).isEmpty()) {
             return () -> verified = true;
-        };
+        }
+        Set<String> stored = list(writer.objects().keys().prefix());
+        if (!hasLaterCatalog(last, stored)) {
+            throw new StoreException(
+                    StoreException.Kind.MISCONFIGURED,
+                    "the store lacks this shard's catalog " + key
+                            + "; remote.storage.url must name the same store on all nodes, and must not change");
+        }
+        return replaceDeleted(last.name(), stored);
+    }
+
+    private Set<String> list(String prefix) throws StoreException {
+        Set<String> keys = new HashSet<>();
+        replica.remote().store().list(prefix, object -> keys.add(object.key()));
+        return keys;
+    }
+
+    /** Distinguishes a catalog that an earlier leader replaced from a wrong store or an outdated copy of the store. */
+    private boolean hasLaterCatalog(ArchiveMarks.CatalogMark last, Set<String> stored) throws StoreException {
+        ShardKeys keys = writer.objects().keys();
+        for (String key : stored) {
+            Optional<ObjectName> name = keys.objectOf(key)
+                    .filter(one -> one.epoch() >= last.name().epoch() && keys.catalog(one).equals(key));
+            if (name.isPresent() && Catalog.load(replica.remote().store(), keys, name.get()).endLsn() > last.lsn()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Continues after the unclean election of a replica that the {@link Sweeper} did not wait for. */
+    private Runnable replaceDeleted(ObjectName deleted, Set<String> stored) throws IOException {
+        if (!replica.needsObjects()) {
+            LOG.warn("event=archive_restarted shard={} deleted_catalog={}", replica.context.shard(), deleted);
+            return createArchive();
+        }
+        Catalog applied = replica.catalog();
+        ShardKeys keys = writer.objects().keys();
+        if (applied.name().equals(deleted)
+                && applied.entries().stream().allMatch(entry -> stored.contains(keys.segment(entry.name())))) {
+            return publish(applied.endLsn(), List.of(), List.of());
+        }
+        throw new StoreException(
+                StoreException.Kind.MISSING,
+                "the leader's log is outdated and needs deleted objects of " + keys.catalog(deleted)
+                        + "; restore a backup");
     }
 }
