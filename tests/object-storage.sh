@@ -118,10 +118,12 @@ wrong_settings() {
   start_node --set remote.storage.s3.secret.key=wrong-secret
   "$braid" topics create orders --partitions 1 --config remote.storage.enable=true --config local.retention.ms=1 > /dev/null
   produce 1 50000
+  "$braid" topics create other-shards --partitions 4 > /dev/null
+  for partition in 0 1 2 3; do echo record | kcat -b "$BRAID_BOOTSTRAP" -P -t other-shards -p "$partition"; done
   eventually at_least braid_archive_request_errors_total 3
   eventually logged 'event=archive_failed.*rejects the credentials'
   check_records
-  [ -z "$(grep -o 'event=.*rejects the credentials' "$work/node.log" | sort | uniq -d)" ] || fail "the node logs every retry"
+  [ -z "$(grep 'rejects the credentials' "$work/node.log" | grep -o 'event=[a-z_]*' | sort | uniq -d)" ] || fail "the node repeats the message"
   if logged wrong-secret; then fail "the node logs its secret key"; fi
   kill_node
   echo "ok: a missing bucket and a wrong secret give one message, and the node keeps its records, $SECONDS s"

@@ -65,6 +65,8 @@ class ArchiveModelTest {
                     .hasSize(status.objects());
             for (ArchivedShard.Replica replica : shard.replicas) {
                 assertThat(replica.status().failure()).isNull();
+                assertThat(replica.corruptFiles())
+                        .noneMatch(file -> file.toString().endsWith(".blocks"));
                 assertThat(replica.status().archivedLsn()).isEqualTo(status.archivedLsn());
                 assertThat(replica.status().frontierLsn()).isPositive();
             }

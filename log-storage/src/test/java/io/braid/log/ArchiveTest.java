@@ -141,62 +141,62 @@ class ArchiveTest {
     }
 
     @Test
-void anUncleanLeaderThatNeverGotItsCatalogStartsANewArchive() throws IOException {
-write(TIERED, 1);
-shard.replicas.remove(follower);
-ArchivedShard.Replica replaying = shard.new Replica(1, false);
-shard.replicas.add(replaying);
-shard.commit();
-follower.close();
+    void anUncleanLeaderThatNeverGotItsCatalogStartsANewArchive() throws IOException {
+        write(TIERED, 1);
+        shard.replicas.remove(follower);
+        ArchivedShard.Replica replaying = shard.new Replica(1, false);
+        shard.replicas.add(replaying);
+        shard.commit();
+        follower.close();
 
-List<String> oldSegments = electAfterDeletionOfItsCatalog(replaying);
+        List<String> oldSegments = electAfterDeletionOfItsCatalog(replaying);
 
-assertArchivesAgain();
-assertThat(shard.store.keys()).as("left for an operator").containsAll(oldSegments);
-}
+        assertArchivesAgain();
+        assertThat(shard.store.keys()).as("left for an operator").containsAll(oldSegments);
+    }
 
-@Test
-void anUncleanLeaderReplacesItsDeletedCatalog() throws IOException {
-write(TIERED, 40);
-shard.settle();
-electAfterDeletionOfItsCatalog(follower);
-assertArchivesAgain();
-}
+    @Test
+    void anUncleanLeaderReplacesItsDeletedCatalog() throws IOException {
+        write(TIERED, 40);
+        shard.settle();
+        electAfterDeletionOfItsCatalog(follower);
+        assertArchivesAgain();
+    }
 
-@Test
-void anUncleanLeaderReportsThatItsSegmentsAreDeleted() throws IOException {
-write(TIERED, 40);
-shard.settle();
-shard.store.delete(electAfterDeletionOfItsCatalog(follower));
-shard.settle();
-assertThat(follower.status().failure()).contains("restore a backup");
-}
+    @Test
+    void anUncleanLeaderReportsThatItsSegmentsAreDeleted() throws IOException {
+        write(TIERED, 40);
+        shard.settle();
+        shard.store.delete(electAfterDeletionOfItsCatalog(follower));
+        shard.settle();
+        assertThat(follower.status().failure()).contains("restore a backup");
+    }
 
-/** Lets the leader continue alone, and then loses it. Returns the keys of its segments. */
-private List<String> electAfterDeletionOfItsCatalog(ArchivedShard.Replica stale) throws IOException {
-List<String> catalogs = keysEndingWith(".catalog");
-shard.replicas.remove(stale);
-new ArchivedRecords(shard).write(LOCAL, "lost", 10);
-shard.settle();
-assertThat(shard.store.keys()).doesNotContainAnyElementsOf(catalogs);
-shard.electUncleanly(stale);
-return keysEndingWith(".segment");
-}
+    /** Lets the leader continue alone, and then loses it. Returns the keys of its segments. */
+    private List<String> electAfterDeletionOfItsCatalog(ArchivedShard.Replica stale) throws IOException {
+        List<String> catalogs = keysEndingWith(".catalog");
+        shard.replicas.remove(stale);
+        new ArchivedRecords(shard).write(LOCAL, "lost", 10);
+        shard.settle();
+        assertThat(shard.store.keys()).doesNotContainAnyElementsOf(catalogs);
+        shard.electUncleanly(stale);
+        return keysEndingWith(".segment");
+    }
 
-private List<String> keysEndingWith(String suffix) {
-return shard.store.keys().stream().filter(key -> key.endsWith(suffix)).toList();
-}
+    private List<String> keysEndingWith(String suffix) {
+        return shard.store.keys().stream().filter(key -> key.endsWith(suffix)).toList();
+    }
 
-private void assertArchivesAgain() throws IOException {
-write(TIERED, 40);
-shard.settle();
-assertThat(shard.leader.status().failure()).isNull();
-assertThat(shard.leader.status().pendingBytes()).isZero();
-shard.leader.kill();
-records.checkAll();
-}
+    private void assertArchivesAgain() throws IOException {
+        write(TIERED, 40);
+        shard.settle();
+        assertThat(shard.leader.status().failure()).isNull();
+        assertThat(shard.leader.status().pendingBytes()).isZero();
+        shard.leader.kill();
+        records.checkAll();
+    }
 
-@Test
+    @Test
     void anIdleShardMakesNoRequests() throws IOException {
         write(TIERED, 40);
         shard.settle();
@@ -323,7 +323,9 @@ records.checkAll();
         write(LOCAL, 3);
         write(TIERED, 40);
         shard.settle();
+        assertThat(follower.corruptFiles()).isEmpty();
         corruptFirstValue(follower, ".blocks", LOCAL);
+        assertThat(follower.corruptFiles()).singleElement().asString().endsWith(".blocks");
 
         assertThatThrownBy(() -> records.check(follower, LOCAL)).hasCauseInstanceOf(CorruptBatchException.class);
         records.check(follower);

@@ -15,6 +15,9 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryRun;
+import io.braid.log.inspect.LogInspection;
+import io.braid.log.inspect.LogProblem;
+import io.braid.log.inspect.LogVisitor;
 import io.braid.log.read.EntryReader;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.RemoteSettings;
@@ -127,16 +130,16 @@ final class ArchivedShard implements AutoCloseable {
     }
 
     /** Loses all replicas, and elects one that left the shard earlier. */
-void electUncleanly(Replica stale) throws IOException {
-close();
-replicas.clear();
-replicas.add(stale);
-leader = stale;
-commitLsn = stale.log().nextLsn();
-elect(stale);
-}
+    void electUncleanly(Replica stale) throws IOException {
+        close();
+        replicas.clear();
+        replicas.add(stale);
+        leader = stale;
+        commitLsn = stale.log().nextLsn();
+        elect(stale);
+    }
 
-/** Lets time pass, and runs all work that is due. */
+    /** Lets time pass, and runs all work that is due. */
     void settle(long ms) throws IOException {
         nowMs += ms;
         replicas.forEach(replica -> replica.log().archive().policy(policy));
@@ -229,11 +232,23 @@ elect(stale);
         }
 
         void close() throws IOException {
-files.close();
-remote.close();
-}
+            files.close();
+            remote.close();
+        }
 
-void kill() throws IOException {
+        /** Returns the files in which an inspection finds problems. */
+        List<Path> corruptFiles() throws IOException {
+            List<Path> found = new ArrayList<>();
+            LogInspection.inspect(directory(), new LogVisitor() {
+                @Override
+                public void onProblem(LogProblem problem) {
+                    found.add(problem.file());
+                }
+            });
+            return found;
+        }
+
+        void kill() throws IOException {
             files.kill(newDirectory());
             onOpened();
         }

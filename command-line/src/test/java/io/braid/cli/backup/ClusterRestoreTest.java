@@ -98,36 +98,40 @@ class ClusterRestoreTest {
     }
 
     @Test
-@Tag("manual")
-void pointsSucceedWhileManyShardsUploadContinuously() throws Exception {
-int shards = 24;
-String[] settings = BackupSupport.settings(store, "shards.per.pool", "" + shards, "remote.storage.upload.interval.ms", "100");
-try (var source = TestCluster.inThisJvm(dir.resolve("source"), 2, settings);
-var producer = source.node(1).producer()) {
-source.createTopic("t", shards, Map.of());
-AtomicBoolean stop = new AtomicBoolean();
-var load = CompletableFuture.runAsync(() -> {
-while (!stop.get()) {
-for (int partition = 0; partition < shards; partition++) {
-var unused = producer.send(record("t", partition, "busy"));
-}
-producer.flush();
-}
-}, Parallel::start);
-try {
-for (int i = 0; i < 5; i++) {
-int catalogs = BackupSupport.objects(store, ".catalog").size() + 2 * shards;
-WAIT.until(() -> BackupSupport.objects(store, ".catalog").size() >= catalogs);
-assertThat(braid(source.node(1), "backup verify " + BackupSupport.create(source.node(2)))).contains("status=intact");
-}
-} finally {
-stop.set(true);
-}
-load.get();
-}
-}
+    @Tag("manual")
+    void pointsSucceedWhileManyShardsUploadContinuously() throws Exception {
+        int shards = 24;
+        String[] settings = BackupSupport.settings(
+                store, "shards.per.pool", "" + shards, "remote.storage.upload.interval.ms", "100");
+        try (var source = TestCluster.inThisJvm(dir.resolve("source"), 2, settings);
+                var producer = source.node(1).producer()) {
+            source.createTopic("t", shards, Map.of());
+            AtomicBoolean stop = new AtomicBoolean();
+            var load = CompletableFuture.runAsync(
+                    () -> {
+                        while (!stop.get()) {
+                            for (int partition = 0; partition < shards; partition++) {
+                                var unused = producer.send(record("t", partition, "busy"));
+                            }
+                            producer.flush();
+                        }
+                    },
+                    Parallel::start);
+            try {
+                for (int i = 0; i < 5; i++) {
+                    int catalogs = BackupSupport.objects(store, ".catalog").size() + 2 * shards;
+                    WAIT.until(() -> BackupSupport.objects(store, ".catalog").size() >= catalogs);
+                    assertThat(braid(source.node(1), "backup verify " + BackupSupport.create(source.node(2))))
+                            .contains("status=intact");
+                }
+            } finally {
+                stop.set(true);
+            }
+            load.get();
+        }
+    }
 
-/** Writes each number to every partition, and commits it as an offset. */
+    /** Writes each number to every partition, and commits it as an offset. */
     @SuppressWarnings("removal")
     private static void transact(TestNode node, AtomicInteger committed, AtomicBoolean stop) {
         try (var producer = node.producer("transactional.id", "load", "linger.ms", "0")) {

@@ -65,9 +65,12 @@ final class CatalogFollower extends ArchiveJob {
             };
         }
         if (known.firstEpoch() != replica.catalog().firstEpoch() && replica.needsObjects()) {
-return () -> { throw new IOException("the leader has started a new archive, but this log needs the old one; replace this replica"); };
-}
-replica.log.requestCheckpoint(known.endLsn());
+            return () -> {
+                throw new IOException(
+                        "the leader has started a new archive, but this log needs the old one; replace this replica");
+            };
+        }
+        replica.log.requestCheckpoint(known.endLsn());
         ArchiveState state = replica.open().state().with(known, mark.lsn());
         long frontier = state.boundaryFrom(state.frontierLsn(), replica.log.segments());
         if (frontier > state.frontierLsn() && frontier > Math.min(known.endLsn(), replica.log.replaceableLsn())) {

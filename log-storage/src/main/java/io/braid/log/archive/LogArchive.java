@@ -171,7 +171,7 @@ public final class LogArchive {
         boolean outdated = cause instanceof SegmentDeletedException || cause instanceof ClosedChannelException;
         String reason =
                 outdated ? job.failure() : cause instanceof StoreException ? cause.getMessage() : cause.toString();
-        if (reason != null && failure() == null) {
+        if (reason != null && failure() == null && remote.settingsErrors().shouldLog(cause, remote.monotonicMs())) {
             LOG.atWarn()
                     .setCause(cause instanceof RuntimeException ? cause : null)
                     .log("event=archive_failed shard={} reason=\"{}\"", replica.context.shard(), reason);

@@ -1,21 +1,19 @@
 package io.braid.log.archive;
 
-import io.braid.log.table.ArchiveMarks;
-import java.util.HashSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.braid.log.remote.ObjectName;
-import java.util.Set;
-import io.braid.log.remote.ShardKeys;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.merge.ObjectWriter;
-import io.braid.log.store.ObjectStore;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.StoreException;
+import io.braid.log.table.ArchiveMarks;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the catalogs of one leader epoch: a job saves the next catalog in the store, and the shard thread then
@@ -27,7 +25,7 @@ import java.util.Optional;
 final class Publisher extends ArchiveJob {
     private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
 
-final ReplicaArchive replica;
+    final ReplicaArchive replica;
     final ObjectWriter writer;
 
     private Catalog proposed;
@@ -128,8 +126,10 @@ final ReplicaArchive replica;
         ShardKeys keys = writer.objects().keys();
         for (String key : stored) {
             Optional<ObjectName> name = keys.objectOf(key)
-                    .filter(one -> one.epoch() >= last.name().epoch() && keys.catalog(one).equals(key));
-            if (name.isPresent() && Catalog.load(replica.remote().store(), keys, name.get()).endLsn() > last.lsn()) {
+                    .filter(one -> one.epoch() >= last.name().epoch()
+                            && keys.catalog(one).equals(key));
+            if (name.isPresent()
+                    && Catalog.load(replica.remote().store(), keys, name.get()).endLsn() > last.lsn()) {
                 return true;
             }
         }

@@ -54,11 +54,11 @@ final class ReplicaArchive extends ArchiveJob {
     }
 
     /** Returns whether objects have replaced any part of the replica's own log. */
-boolean needsObjects() {
-return open.state().frontierLsn() > 0 || !open.compacted().isEmpty();
-}
+    boolean needsObjects() {
+        return open.state().frontierLsn() > 0 || !open.compacted().isEmpty();
+    }
 
-/** Makes a state durable, and returns the step that switches readers to it. Any thread. */
+    /** Makes a state durable, and returns the step that switches readers to it. Any thread. */
     Runnable save(OpenArchive next, List<Compactor.Change> changes) throws IOException {
         log.flush(); // the catalog's entry, and those that made the omitted batches dead
         unlessStopped(() -> {

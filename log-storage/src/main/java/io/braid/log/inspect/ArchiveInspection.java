@@ -2,20 +2,29 @@ package io.braid.log.inspect;
 
 import io.braid.log.catalog.ArchiveState;
 import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.disk.RangeReader;
 import io.braid.log.files.LogFiles;
+import io.braid.log.index.BatchLocation;
 import io.braid.log.index.SegmentIndex;
+import io.braid.log.remote.KeptBlocks;
+import io.braid.log.remote.ObjectFormat;
 import io.braid.log.remote.StoredObject;
+import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
-/** Lists a log's archive and verifies its local index files, without the object store. Used by one thread; blocks. */
+/** Lists a log's archive and verifies its local indexes and blocks, without the object store. Used by one thread; blocks. */
 final class ArchiveInspection {
+    private static final String CORRUPT = "corrupt; delete it, and the node will download it";
+
     private final LogFiles files;
     private final LogVisitor visitor;
     private final ArchiveState state;
@@ -68,12 +77,50 @@ final class ArchiveInspection {
             in.transferTo(OutputStream.nullOutputStream());
         }
         if ((int) crc.getValue() != entry.object().tailCrc()) {
-            visitor.onProblem(new LogProblem(path, 0, "corrupt; delete it, and the node will download it"));
-        } else if (entry.isCompacted()) {
+            visitor.onProblem(new LogProblem(path, 0, CORRUPT));
+        } else {
             try (SegmentIndex index =
                     SegmentIndex.open(path, files.open(path), 0, entry.object().indexBytes(), () -> {})) {
-                ends.add(entry.run(), index);
+                if (entry.isCompacted()) {
+                    ends.add(entry.run(), index);
+                }
+                verifyBlocks(entry, index);
             }
         }
+    }
+
+    private void verifyBlocks(CatalogEntry entry, SegmentIndex index) throws IOException {
+        Path path = files.directory().resolve("object-" + entry.name() + ".blocks");
+        try (RangeReader file = files.open(path)) {
+            Optional<BitSet> kept = KeptBlocks.bitmap(file, entry.object());
+            long position = kept.isEmpty() ? entry.object().dataBytes() : firstCorruptBatch(file, kept.get(), index);
+            if (position >= 0) {
+                visitor.onProblem(new LogProblem(path, position, CORRUPT));
+            }
+        } catch (NoSuchFileException e) {
+            // The replica keeps no block of this object.
+        }
+    }
+
+    /** Returns a position, or -1. Checks batches, because an object has checksums only for its compressed blocks. */
+    private static long firstCorruptBatch(RangeReader file, BitSet kept, SegmentIndex index) throws IOException {
+        for (int row = 0; row < index.batches(); row++) {
+            BatchLocation batch = index.batch(row);
+            int lastBlock = ObjectFormat.blockOf(batch.position() + batch.sizeBytes() - 1);
+            if (kept.nextClearBit(ObjectFormat.blockOf(batch.position())) > lastBlock && !isIntact(file, batch)) {
+                return batch.position();
+            }
+        }
+        return -1;
+    }
+
+    private static boolean isIntact(RangeReader file, BatchLocation batch) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(batch.sizeBytes());
+        return file.read(bytes, batch.position())
+                && BatchHeader.baseOffset(bytes, 0) == batch.baseOffset()
+                && BatchHeader.sizeInBytes(bytes, 0) == batch.sizeBytes()
+                && BatchHeader.magic(bytes, 0) == BatchHeader.MAGIC
+                && BatchHeader.leaderEpoch(bytes, 0) == batch.leaderEpoch()
+                && BatchHeader.verifyCrc(bytes, 0, batch.sizeBytes());
     }
 }

@@ -11,12 +11,13 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.Optional;
 
 /**
  * The blocks of an object that a replica keeps on its disk. The file is sparse, has the decompressed blocks at their
  * positions in the segment, and ends with their bitmap and its CRC32C. Immutable and thread-safe.
  */
-final class KeptBlocks implements Closeable {
+public final class KeptBlocks implements Closeable {
     static final KeptBlocks NONE = new KeptBlocks(new BitSet(), null);
 
     private final BitSet blocks;
@@ -33,15 +34,21 @@ final class KeptBlocks implements Closeable {
             return NONE;
         }
         RangeReader file = ReopeningReader.open(SegmentStore.LOCAL, path);
-        ByteBuffer trailer = trailer(new BitSet(), object);
-        boolean complete = file.read(trailer, object.dataBytes());
-        BitSet blocks = BitSet.valueOf(trailer.clear().slice(0, trailer.limit() - Integer.BYTES));
-        if (complete && trailer.equals(trailer(blocks, object))) {
-            return new KeptBlocks(blocks, file);
+        Optional<BitSet> blocks = bitmap(file, object);
+        if (blocks.isPresent()) {
+            return new KeptBlocks(blocks.get(), file);
         }
         file.close();
         Files.delete(path);
         return NONE;
+    }
+
+    /** Returns the blocks in a file, or empty if its trailer is corrupt. */
+    public static Optional<BitSet> bitmap(RangeReader file, StoredObject object) throws IOException {
+        ByteBuffer trailer = trailer(new BitSet(), object);
+        boolean complete = file.read(trailer, object.dataBytes());
+        BitSet blocks = BitSet.valueOf(trailer.clear().slice(0, trailer.limit() - Integer.BYTES));
+        return complete && trailer.equals(trailer(blocks, object)) ? Optional.of(blocks) : Optional.empty();
     }
 
     static ByteBuffer trailer(BitSet blocks, StoredObject object) {

@@ -36,6 +36,7 @@ public final class RemoteStorage implements AutoCloseable {
     private final Supplier<String> clusterId;
     private final LongSupplier monotonicMs;
     private final BlockCache cache;
+    private final SettingsErrors settingsErrors = new SettingsErrors();
     private final Semaphore uploads = new Semaphore(UPLOADS);
     private final Semaphore otherJobs = new Semaphore(OTHER_JOBS);
     private final ExecutorService requests = threads("braid-store", REQUEST_THREADS);
@@ -95,6 +96,10 @@ public final class RemoteStorage implements AutoCloseable {
 
     public BlockCache cache() {
         return cache;
+    }
+
+    public SettingsErrors settingsErrors() {
+        return settingsErrors;
     }
 
     public ShardKeys keys(int shard) {
