@@ -86,6 +86,22 @@ class ArchiveTest {
         records.checkAll();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void batchesOfAllSizesShareAnObject(boolean compress) throws IOException {
+        shard.close();
+        shard = new ArchivedShard(root.resolve("other"), 1, compress);
+        records = new ArchivedRecords(shard);
+        shard.enable();
+        for (int bytes : new int[] {40_000, 10, 10, 300_000, 9_000, 2_000, 140_000, 40_000}) {
+            records.write(TIERED, "k", bytes);
+        }
+        shard.settle();
+
+        assertThat(shard.leader.log().sizeBytes()).isLessThan(300_000);
+        records.checkAll();
+    }
+
     @Test
     void aLongerLocalRetentionBringsRecordsBack() throws IOException {
         write(TIERED, 80);
@@ -331,9 +347,11 @@ class ArchiveTest {
         records.check(follower);
     }
 
-    @Test
-    void aCorruptBatchStopsUploadsUntilItIsDeleted() throws IOException {
-        write(TIERED, 3);
+    @ParameterizedTest
+    @ValueSource(ints = {100, 40_000})
+    void aCorruptBatchStopsUploadsUntilItIsDeleted(int bytes) throws IOException {
+        records.write(TIERED, "k", bytes);
+        write(TIERED, 2);
         shard.leader.log().rollActive();
         shard.settle(0);
         corruptFirstValue(shard.leader, ".log", TIERED);

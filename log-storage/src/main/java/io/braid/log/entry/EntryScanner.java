@@ -30,6 +30,8 @@ public final class EntryScanner {
 
     private static final int WINDOW_BYTES = 1 << 20;
     private static final int MAX_ENTRY_BYTES = 1 << 29;
+    private static final int SKIPPED_BYTES = 32 << 10;
+    private static final int HEADERS_BYTES = 1024;
     private static final int FRAME_BYTES = 4;
     private static final int META = 0x4000_0000;
     private static final int NOT_COMPLETE = 0x8000_0000;
@@ -54,6 +56,7 @@ public final class EntryScanner {
     private ByteBuffer rest;
 
     private boolean buffersEntireEntries;
+    private boolean skipsRecords;
     private long windowStart;
     /** The next position to read: a frame header, or an entry if it is before {@link #documentEnd}. */
     private long position;
@@ -91,6 +94,11 @@ public final class EntryScanner {
     /** Makes {@link #buffer} hold each entry in full, regardless of its size. */
     public void bufferEntireEntries() {
         buffersEntireEntries = true;
+    }
+
+    /** Makes the scan verify and buffer only the headers of batches, for a caller that verifies the records later. */
+    public void skipRecords() {
+        skipsRecords = true;
     }
 
     /** Advances to the next entry, which must have {@code expectedLsn} unless that is negative. */
@@ -205,7 +213,9 @@ public final class EntryScanner {
         if (length > MAX_ENTRY_BYTES) {
             return false;
         }
-        if (length > WINDOW_BYTES && EntryHeader.type(window, i) == EntryType.BATCH && !buffersEntireEntries) {
+        if ((skipsRecords || length > WINDOW_BYTES)
+                && EntryHeader.type(window, i) == EntryType.BATCH
+                && !buffersEntireEntries) {
             return isLargeBatch(at, length);
         }
         i = fill(at, (int) length);
@@ -220,6 +230,9 @@ public final class EntryScanner {
         int i = at + length > size ? -1 : fill(at, headers);
         if (i < 0 || !EntryHeader.verifyCrc(window, i, crc) || !headersMatch(i)) {
             return false;
+        }
+        if (skipsRecords) {
+            return true;
         }
         crc.reset();
         long position = at + headers - BatchHeader.SIZE + BatchHeader.CRC_COVERED_FROM;
@@ -328,7 +341,10 @@ public final class EntryScanner {
         if (length > window.capacity()) {
             window = ByteBuffer.allocateDirect(Math.max(length, Math.min(WINDOW_BYTES, 2 * window.capacity())));
         }
-        window.clear().limit((int) Math.min(window.capacity(), size - at));
+        // A large batch is probably followed by another one, whose records need not be read.
+        boolean headersOnly = skipsRecords && endPosition - entryPosition >= SKIPPED_BYTES;
+        int wanted = headersOnly ? Math.max(length, Math.min(HEADERS_BYTES, window.capacity())) : window.capacity();
+        window.clear().limit((int) Math.min(wanted, size - at));
         reader.read(window, at); // a short read is detected below
         window.flip();
         windowStart = at;

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,8 +30,7 @@ final class AdjacentMerge implements MergeOutput {
     private final BatchSelector rule;
     private final TableReader partitions;
     private final SegmentList log;
-    private final List<Segment> retained = new ArrayList<>();
-    private final List<MergeSource> sources = new ArrayList<>();
+    private final MergeSources sources = new MergeSources();
 
     private int prepared;
     private long preparedBytes;
@@ -87,20 +85,20 @@ final class AdjacentMerge implements MergeOutput {
      * @param maxBytes the read limit, which may be exceeded by one batch
      */
     boolean advance(long maxBytes) throws IOException {
-        if (sources.isEmpty()) {
+        if (sources.all().isEmpty()) {
             retain();
         }
         long limit = bytesRead() + maxBytes;
-        while (prepared < sources.size() && bytesRead() < limit) {
-            long some = sources.get(prepared).prepare(limit - bytesRead());
+        while (prepared < inputs.size() && bytesRead() < limit) {
+            long some = sources.all().get(prepared).prepare(limit - bytesRead());
             preparedBytes += some;
             prepared += some == 0 ? 1 : 0;
         }
-        if (prepared < sources.size() || bytesRead() >= limit) {
+        if (prepared < inputs.size() || bytesRead() >= limit) {
             return false;
         }
         if (merge == null) {
-            batches = new AdjacentSegments(sources);
+            batches = new AdjacentSegments(sources.all());
             merge = new SegmentMerge(batches, rule, this);
         }
         boolean done = merge.advance(limit - bytesRead());
@@ -113,25 +111,15 @@ final class AdjacentMerge implements MergeOutput {
     private void retain() throws IOException {
         Segment oldest = log.all().get(0);
         for (Segment segment : inputs) {
-            if (!segment.file().tryRetain()) {
-                throw segment.deleted();
-            }
-            retained.add(segment);
             ControlFilter filter = new ControlFilter(partitions, segment == oldest, inputs.get(0) == oldest);
-            sources.add(
-                    segment.isSorted()
-                            ? new SortedSource(segment, logTag, filter)
-                            : new AppendedSource(segment, logTag, filter));
+            sources.add(segment, logTag, filter, false);
         }
     }
 
     private SegmentInfo info() {
         SegmentInfo first = inputs.get(0).info();
         SegmentInfo last = inputs.get(inputs.size() - 1).info();
-        long sealedMs = inputs.stream()
-                .mapToLong(segment -> segment.info().sealedMs())
-                .max()
-                .orElseThrow();
+        long sealedMs = MergeSources.sealedMs(inputs);
         return new SegmentInfo(
                 first.firstSegment(), last.lastSegment(), first.firstLsn(), last.endLsn(), 0, sealedMs, number);
     }
@@ -144,12 +132,9 @@ final class AdjacentMerge implements MergeOutput {
 
     /** Adds a batch. The file is created lazily, because no batch may survive. */
     @Override
-    public void add(long lsn, ByteBuffer batch) throws IOException {
+    public void add(SourceBatch batch) throws IOException {
         if (writer == null) {
-            List<ByteBuffer> controls = new ArrayList<>();
-            for (MergeSource source : sources) {
-                controls.addAll(source.controls());
-            }
+            List<ByteBuffer> controls = sources.controls();
             number = manifest.nextNumber();
             file = files.sorted(number);
             writer = new SortedWriter(
@@ -160,7 +145,7 @@ final class AdjacentMerge implements MergeOutput {
             writer.begin(partition, previousSegment, state == null ? CopyState.NONE : state.copy());
             partition = null;
         }
-        writer.add(lsn, batch);
+        writer.add(batch.lsn(), batch.bytes());
     }
 
     long bytesRead() {
@@ -185,10 +170,7 @@ final class AdjacentMerge implements MergeOutput {
 
     /** Releases the inputs. */
     void release() throws IOException {
-        for (Segment segment : retained) {
-            segment.file().release();
-        }
-        retained.clear();
+        sources.close();
         partitions.close();
         if (writer != null) {
             writer.close();

@@ -3,7 +3,6 @@ package io.braid.log.merge;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentWalk;
-import io.braid.log.retention.BatchSelector;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +93,7 @@ final class AdjacentSegments implements MergeInput {
     }
 
     @Override
-    public BatchSelector.Candidate batch() {
+    public SourceBatch batch() {
         return current;
     }
 

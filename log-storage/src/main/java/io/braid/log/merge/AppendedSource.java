@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.EntryType;
@@ -28,6 +29,7 @@ final class AppendedSource implements MergeSource {
 
     private final Segment segment;
     private final ControlFilter filter;
+    private final boolean skipsCorruption;
     private final EntryScanner scanner;
     private final List<ByteBuffer> controls = new ArrayList<>();
     /** The positions of the batches, ascending. */
@@ -36,18 +38,15 @@ final class AppendedSource implements MergeSource {
     private long[] lsns = new long[1024];
     private int batches;
     private boolean scanned;
-    private boolean skipsCorruption;
 
-    AppendedSource(Segment segment, int logTag, ControlFilter filter) throws IOException {
+    AppendedSource(Segment segment, int logTag, ControlFilter filter, boolean skipsCorruption) throws IOException {
         this.segment = segment;
         this.filter = filter;
         this.scanner = new EntryScanner(segment.file().reader(), logTag, 0, SCAN_BYTES);
-    }
-
-    /** Makes a corrupt entry fail the merge only if it is a live batch. */
-    AppendedSource skippingCorruption() {
-        skipsCorruption = true;
-        return this;
+        this.skipsCorruption = skipsCorruption;
+        if (skipsCorruption) {
+            scanner.skipRecords(); // The merge verifies the live batches.
+        }
     }
 
     @Override
@@ -124,6 +123,11 @@ final class AppendedSource implements MergeSource {
             }
         }
         throw new CorruptSegmentException(segment.ordinal(), position, "the index does not point to an entry");
+    }
+
+    @Override
+    public RangeReader reader() throws IOException {
+        return segment.file().reader();
     }
 
     @Override

@@ -12,13 +12,10 @@ import io.braid.log.retention.BatchSelector;
 import io.braid.log.retention.RetentionSelector;
 import io.braid.log.segment.ArchivedSegments;
 import io.braid.log.segment.Segment;
-import io.braid.log.segment.SegmentFile;
 import io.braid.log.sorted.SortedWriter;
-import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -39,8 +36,10 @@ public final class ArchiveMerge implements MergeOutput {
 
     private final boolean rewrites;
     private final SegmentInfo info;
-    private final List<MergeSource> sources = new ArrayList<>();
+    private final MergeSources sources = new MergeSources();
+    private final DeferredBatches deferred = new DeferredBatches();
     private TableReader partitions;
+    private RetentionSelector live;
     private SortedWriter writer;
     private PartitionKey partition;
     private int previousSegment;
@@ -63,28 +62,20 @@ public final class ArchiveMerge implements MergeOutput {
                 rewrites ? first.firstLsn() : Math.max(first.firstLsn(), catalog.endLsn()),
                 last.endLsn(),
                 0,
-                inputs.stream()
-                        .mapToLong(segment -> segment.info().sealedMs())
-                        .max()
-                        .orElseThrow(),
+                MergeSources.sealedMs(inputs),
                 CatalogEntry.SHARED);
     }
 
     /** Uploads the live batches. Returns empty if there are none. */
     public Optional<CatalogEntry> run(long nowMs, BooleanSupplier canceled) throws IOException {
-        List<SegmentFile> retained = new ArrayList<>();
-        try (TableReader reader = view.tables().reader()) {
+        try (TableReader reader = view.tables().reader();
+                sources) {
             partitions = reader;
             for (Segment segment : inputs) {
-                if (!segment.file().tryRetain()) {
-                    throw segment.deleted();
-                }
-                retained.add(segment.file());
                 prepare(segment);
             }
-            RetentionSelector live =
-                    new RetentionSelector(reader, view.segments().compacted());
-            SegmentMerge merge = new SegmentMerge(new AdjacentSegments(sources), batch -> keeps(live, batch), this);
+            live = new RetentionSelector(reader, view.segments().compacted());
+            SegmentMerge merge = new SegmentMerge(new AdjacentSegments(sources.all()), this::keeps, this);
             while (!merge.advance(STEP_BYTES)) {
                 if (canceled.getAsBoolean()) {
                     throw new SegmentDeletedException("the upload was canceled");
@@ -92,9 +83,8 @@ public final class ArchiveMerge implements MergeOutput {
             }
             return writer == null
                     ? Optional.empty()
-                    : Optional.of(objects.upload(writer, info, 0, this::olderIndex, replaceByMs(nowMs)));
+                    : Optional.of(objects.upload(writer, deferred, info, 0, this::olderIndex, replaceByMs(nowMs)));
         } finally {
-            retained.forEach(SegmentFile::release);
             if (writer != null) {
                 writer.close();
             }
@@ -106,18 +96,14 @@ public final class ArchiveMerge implements MergeOutput {
                 archived.segments().isEmpty() || archived.segments().get(0) == inputs.get(0);
         ControlFilter filter = new ControlFilter(partitions, false, atLogStart);
         int logTag = rewrites ? CatalogEntry.SHARED : view.logTag();
-        MergeSource source = segment.isSorted()
-                ? new SortedSource(segment, logTag, filter)
-                : new AppendedSource(segment, logTag, filter).skippingCorruption();
-        source.prepare(Long.MAX_VALUE);
-        sources.add(source);
+        sources.add(segment, logTag, filter, true).prepare(Long.MAX_VALUE);
     }
 
     private boolean overlapsArchive() {
         return inputs.get(0).firstLsn() < info.firstLsn();
     }
 
-    private boolean keeps(RetentionSelector live, BatchSelector.Candidate batch) throws IOException {
+    private boolean keeps(BatchSelector.Candidate batch) throws IOException {
         if (!live.keeps(batch)) {
             droppedBytes += batch.at().sizeBytes();
             return false;
@@ -146,21 +132,24 @@ public final class ArchiveMerge implements MergeOutput {
     }
 
     @Override
-    public void add(long lsn, ByteBuffer batch) throws IOException {
+    public void add(SourceBatch batch) throws IOException {
         if (writer == null) {
-            List<ByteBuffer> controls = new ArrayList<>();
-            for (MergeSource source : sources) {
-                controls.addAll(source.controls());
-            }
+            List<ByteBuffer> controls = sources.controls();
             controls.removeIf(entry -> EntryHeader.lsn(entry, 0) < info.firstLsn());
             writer = objects.create(info.firstSegment(), controls);
         }
         if (partition != null) {
-            PartitionState state = partitions.find(partition.idMsb(), partition.idLsb(), partition.partition());
-            writer.begin(partition, rewrites ? previousSegment : previousInArchive(), state.copy());
+            writer.begin(
+                    partition,
+                    rewrites ? previousSegment : previousInArchive(),
+                    live.state().copy());
             partition = null;
         }
-        writer.add(lsn, batch);
+        if (rewrites || batch.at().sizeBytes() < DeferredBatches.MIN_BYTES) {
+            writer.add(batch.lsn(), batch.bytes());
+        } else {
+            deferred.add(writer, batch);
+        }
     }
 
     /** Translates the current partition's link from the leader's ordinals to the archive's. */

@@ -1,7 +1,6 @@
 package io.braid.log.merge;
 
 import io.braid.log.index.PartitionKey;
-import io.braid.log.retention.BatchSelector;
 import java.io.IOException;
 
 /**
@@ -20,7 +19,7 @@ interface MergeInput {
     /** Advances to the current partition's next batch. Returns false at the end of the partition. */
     boolean nextBatch() throws IOException;
 
-    BatchSelector.Candidate batch();
+    SourceBatch batch();
 
     /** Returns the total size of the batches read. */
     long bytesRead();

@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.sorted.CorruptSegmentException;
@@ -35,6 +36,9 @@ interface MergeSource {
      * @param position the batch's position in the file
      */
     long lsn(int row, long position) throws IOException;
+
+    /** Returns the segment's file, for reads that need no buffering. */
+    RangeReader reader() throws IOException;
 
     /** Fills {@code target} from the segment's file. */
     void read(ByteBuffer target, long position) throws IOException;

@@ -5,6 +5,7 @@ import io.braid.log.disk.FileStep;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.remote.RemoteObject;
+import io.braid.log.remote.SegmentData;
 import io.braid.log.remote.ShardObjects;
 import io.braid.log.sorted.SortedWriter;
 import java.io.IOException;
@@ -24,10 +25,21 @@ public record ObjectWriter(ShardObjects objects, int leaderEpoch) {
     /** Completes and uploads a segment; see {@link SortedWriter#finish} and {@link CatalogEntry}. */
     public CatalogEntry upload(SortedWriter writer, SegmentInfo info, int run, SegmentIndexes older, long replaceByMs)
             throws IOException {
+        return upload(writer, SegmentData.FILE, info, run, older, replaceByMs);
+    }
+
+    /** Uploads a segment whose file may have holes. */
+    CatalogEntry upload(
+            SortedWriter writer, SegmentData data, SegmentInfo info, int run, SegmentIndexes older, long replaceByMs)
+            throws IOException {
         try (writer) {
             SortedWriter.Written written = writer.complete(info, run, older);
             RemoteObject object = objects.upload(
-                    written.file(), leaderEpoch, written.info().endPosition(), Math.toIntExact(written.indexBytes()));
+                    written.file(),
+                    data,
+                    leaderEpoch,
+                    written.info().endPosition(),
+                    Math.toIntExact(written.indexBytes()));
             return new CatalogEntry(object.stored(), written.info(), run, CatalogEntry.NEVER, replaceByMs);
         }
     }

@@ -1,10 +1,7 @@
 package io.braid.log.merge;
 
-import io.braid.log.index.BatchLocation;
 import io.braid.log.retention.BatchSelector;
-import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /**
  * Applies a selector to every input batch and writes the survivors. Each {@link #advance} reads a bounded number of bytes, so that the
@@ -50,21 +47,10 @@ final class SegmentMerge {
             inPartition = false;
             return true;
         }
-        BatchSelector.Candidate batch = input.batch();
+        SourceBatch batch = input.batch();
         if (rule.keeps(batch)) {
-            add(batch, batch.bytes());
+            output.add(batch);
         }
         return true;
-    }
-
-    private void add(BatchSelector.Candidate batch, ByteBuffer bytes) throws IOException {
-        int at = bytes.position();
-        BatchLocation was = batch.at();
-        if (BatchHeader.sizeInBytes(bytes, at) != bytes.remaining()
-                || BatchHeader.baseOffset(bytes, at) != was.baseOffset()
-                || BatchHeader.lastOffset(bytes, at) != was.lastOffset()) {
-            throw new IllegalArgumentException("the batch at " + was + " has different offsets or an invalid length");
-        }
-        output.add(batch.lsn(), bytes);
     }
 }

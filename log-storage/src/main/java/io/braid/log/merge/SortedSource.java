@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.ReadAhead;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.SegmentIndex;
@@ -79,6 +80,11 @@ final class SortedSource implements MergeSource {
     @Override
     public long lsn(int row, long position) {
         return lsns[row];
+    }
+
+    @Override
+    public RangeReader reader() throws IOException {
+        return segment.file().reader();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.retention.BatchSelector;
@@ -70,23 +71,39 @@ final class SourceBatch implements BatchSelector.Candidate {
             buffer.clear().limit(size);
             source.read(buffer, at.position());
             buffer.flip();
-            check();
+            if (!matchesIndex() || !BatchHeader.verifyCrc(buffer, 0, size)) {
+                throw corrupt(at);
+            }
             read = true;
             bytesRead += size;
         }
         return buffer.duplicate();
     }
 
-    private void check() throws CorruptSegmentException {
-        boolean good = at.sizeBytes() >= BatchHeader.SIZE
+    /** Reads only the header, and compares it with the index. The caller must verify the batch's CRC. */
+    ByteBuffer header() throws IOException {
+        read = false;
+        if (!reader().read(buffer.clear().limit(BatchHeader.SIZE), at.position()) || !matchesIndex()) {
+            throw corrupt(at);
+        }
+        bytesRead += at.sizeBytes();
+        return buffer.flip();
+    }
+
+    RangeReader reader() throws IOException {
+        return source.reader();
+    }
+
+    private boolean matchesIndex() {
+        return at.sizeBytes() >= BatchHeader.SIZE
                 && BatchHeader.sizeInBytes(buffer, 0) == at.sizeBytes()
                 && BatchHeader.baseOffset(buffer, 0) == at.baseOffset()
                 && BatchHeader.lastOffset(buffer, 0) == at.lastOffset()
-                && BatchHeader.leaderEpoch(buffer, 0) == at.leaderEpoch()
-                && BatchHeader.verifyCrc(buffer, 0, at.sizeBytes());
-        if (!good) {
-            throw new CorruptSegmentException(
-                    source.info().firstSegment(), at.position(), "no valid batch with base offset " + at.baseOffset());
-        }
+                && BatchHeader.leaderEpoch(buffer, 0) == at.leaderEpoch();
+    }
+
+    static CorruptSegmentException corrupt(BatchLocation at) {
+        return new CorruptSegmentException(
+                at.segment(), at.position(), "no valid batch with base offset " + at.baseOffset());
     }
 }

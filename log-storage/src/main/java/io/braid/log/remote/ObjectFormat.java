@@ -5,6 +5,7 @@ import com.github.luben.zstd.ZstdCompressCtx;
 import io.braid.log.disk.LocalFile;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.log.store.TransferBuffer;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.zip.CRC32C;
 public final class ObjectFormat {
     public static final int BLOCK_BYTES = 128 << 10;
 
-    /** The maximum number of blocks in one request. */
+    /** The maximum number of blocks in one request, which fit in a {@link TransferBuffer}. */
     static final int REQUEST_BLOCKS = 16;
 
     static final int ROW_BYTES = 16;
@@ -30,6 +31,8 @@ public final class ObjectFormat {
     private static final int ROW_CRC = 12;
     private static final int ZSTD_LEVEL = 1;
     private static final int TAIL_REQUEST_BYTES = 4 << 20;
+    private static final ThreadLocal<ByteBuffer> DECOMPRESSED =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BLOCK_BYTES));
 
     private ObjectFormat() {}
 
@@ -42,30 +45,43 @@ public final class ObjectFormat {
         return (int) (position / BLOCK_BYTES);
     }
 
+    static int tableBytes(long dataBytes) {
+        return (blockOf(dataBytes - 1) + 1) * ROW_BYTES;
+    }
+
     /** Converts a sorted segment's file in place, which is possible because no block grows. */
-    static StoredObject pack(FileChannel file, ObjectName name, long dataBytes, int indexBytes, boolean compress)
+    static StoredObject compress(FileChannel file, SegmentData segment, ObjectName name, long dataBytes, int indexBytes)
             throws IOException {
-        ByteBuffer table = ByteBuffer.allocate((blockOf(dataBytes - 1) + 1) * ROW_BYTES);
-        ByteBuffer data = ByteBuffer.allocateDirect(BLOCK_BYTES);
-        ByteBuffer frame = ByteBuffer.allocateDirect(compress ? (int) Zstd.compressBound(BLOCK_BYTES) : 0);
+        ByteBuffer table = ByteBuffer.allocate(tableBytes(dataBytes));
         long end = 0;
-        try (ZstdCompressCtx zstd = compress ? new ZstdCompressCtx().setLevel(ZSTD_LEVEL) : null) {
+        try (TransferBuffer buffer = TransferBuffer.acquire();
+                ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(ZSTD_LEVEL)) {
+            ByteBuffer frame = buffer.bytes().position(BLOCK_BYTES).slice();
             for (long at = 0; at < dataBytes; at += BLOCK_BYTES) {
-                read(file, data, at, dataBytes);
-                boolean shrinks = compress && zstd.compress(frame.clear(), data.duplicate()) < data.limit();
-                ByteBuffer block = shrinks ? frame.flip() : data;
+                ByteBuffer data = buffer.bytes().limit((int) Math.min(BLOCK_BYTES, dataBytes - at));
+                segment.read(file, data.duplicate(), at);
+                ByteBuffer block = zstd.compress(frame.clear(), data.duplicate()) < data.limit() ? frame.flip() : data;
                 table.putLong(end).putInt(block.limit()).putInt(crc(block));
-                if (shrinks || end < at) {
-                    write(file, block, end);
-                }
+                write(file, block, end);
                 end += block.limit();
             }
         }
+        return writeTail(file, name, dataBytes, indexBytes, table, end);
+    }
+
+    /** Moves the segment's index to the end of the stored blocks, and appends the filled table. */
+    static StoredObject writeTail(
+            FileChannel file, ObjectName name, long dataBytes, int indexBytes, ByteBuffer table, long blocksEnd)
+            throws IOException {
+        ByteBuffer data = ByteBuffer.allocate(BLOCK_BYTES);
         CRC32C tail = new CRC32C();
+        long end = blocksEnd;
         for (long at = dataBytes; at < dataBytes + indexBytes; at += BLOCK_BYTES) {
             read(file, data, at, dataBytes + indexBytes);
             tail.update(data.duplicate());
-            write(file, data, end);
+            if (end < at) {
+                write(file, data, end);
+            }
             end += data.limit();
         }
         tail.update(table.array());
@@ -90,18 +106,31 @@ public final class ObjectFormat {
             }
             length += size;
         }
-        ByteBuffer bytes = ByteBuffer.allocate(length);
-        store.read(key, rows.getLong(0), bytes);
-        byte[] data = new byte[BLOCK_BYTES];
-        for (int i = 0, at = 0; i < count; i++) {
+        long position = rows.getLong(0);
+        // An aligned range lets a directory store use direct I/O.
+        int before = length < BLOCK_BYTES ? 0 : (int) (position % TransferBuffer.ALIGNMENT);
+        int after = length < BLOCK_BYTES
+                ? 0
+                : Math.min(object.tailBytes(), Math.floorMod(-position - length, TransferBuffer.ALIGNMENT));
+        try (TransferBuffer buffer = TransferBuffer.acquire()) {
+            store.read(key, position - before, buffer.bytes().limit(before + length + after));
+            unpack(key, object, first, rows, buffer.bytes().slice(before, length), sink);
+        }
+    }
+
+    private static void unpack(
+            String key, StoredObject object, int first, ByteBuffer rows, ByteBuffer bytes, BlockSink sink)
+            throws IOException {
+        for (int i = 0, at = 0; at < bytes.limit(); i++) {
             int size = rows.getInt(i * ROW_BYTES + ROW_SIZE);
             ByteBuffer block = bytes.slice(at, size);
             if (crc(block) != rows.getInt(i * ROW_BYTES + ROW_CRC)) {
                 throw damaged(key, "block " + (first + i) + " has a CRC mismatch");
             }
             if (size < object.blockBytes(first + i)) {
-                block = ByteBuffer.wrap(
-                        data, 0, (int) Zstd.decompressByteArray(data, 0, data.length, bytes.array(), at, size));
+                ByteBuffer data = DECOMPRESSED.get().clear();
+                Zstd.decompress(data, block);
+                block = data.flip();
             }
             sink.accept(first + i, block);
             at += size;

@@ -92,16 +92,21 @@ public final class ShardObjects {
      *
      * @param dataBytes the position of the index in the segment's file
      */
-    public RemoteObject upload(Path segment, int leaderEpoch, long dataBytes, int indexBytes) throws IOException {
+    public RemoteObject upload(Path segment, SegmentData data, int leaderEpoch, long dataBytes, int indexBytes)
+            throws IOException {
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            StoredObject stored = ObjectFormat.pack(
-                    file,
-                    remote.newName(leaderEpoch),
-                    dataBytes,
-                    indexBytes,
-                    remote.settings().compress());
-            RemoteWaits.await(remote.request(() ->
-                    remote.store().put(keys().segment(stored.name()), new FileContent(segment, stored.sizeBytes()))));
+            ObjectName name = remote.newName(leaderEpoch);
+            String key = keys().segment(name);
+            StoredObject stored;
+            if (remote.settings().compress()) {
+                stored = ObjectFormat.compress(file, data, name, dataBytes, indexBytes);
+                RemoteWaits.await(
+                        remote.request(() -> remote.store().put(key, new FileContent(segment, stored.sizeBytes()))));
+            } else {
+                UncompressedObject content = new UncompressedObject(file, data, name, dataBytes, indexBytes);
+                RemoteWaits.await(remote.request(() -> content.put(remote.store(), key)));
+                stored = content.stored();
+            }
             RemoteObject object = register(stored);
             create(object.indexFile(), index -> {
                 ByteBuffer piece = ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES);

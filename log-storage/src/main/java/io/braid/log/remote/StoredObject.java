@@ -19,7 +19,7 @@ public record StoredObject(ObjectName name, long sizeBytes, long dataBytes, int 
 
     /** Returns the size of the index and the block table. */
     public int tailBytes() {
-        return indexBytes + blocks() * ObjectFormat.ROW_BYTES;
+        return indexBytes + ObjectFormat.tableBytes(dataBytes);
     }
 
     long tailPosition() {

@@ -19,6 +19,7 @@ public final class RetentionSelector implements BatchSelector {
     private long idLsb;
     private int partition = -1;
     private long startOffset;
+    private PartitionState state;
 
     public RetentionSelector(TableReader partitions, CompactedSet compacted) {
         this.partitions = partitions;
@@ -34,11 +35,16 @@ public final class RetentionSelector implements BatchSelector {
         return batch.at().lastOffset() >= startOffset;
     }
 
+    /** Returns the state of the last batch's partition, or null if it was deleted. */
+    public PartitionState state() {
+        return state;
+    }
+
     private void loadPartition(Candidate batch) throws IOException {
         idMsb = batch.topicIdMsb();
         idLsb = batch.topicIdLsb();
         partition = batch.partition();
-        PartitionState state = partitions.find(idMsb, idLsb, partition);
+        state = partitions.find(idMsb, idLsb, partition);
         startOffset = state == null
                 ? Long.MAX_VALUE
                 : Math.max(state.logStartOffset(), compacted.endOffset(idMsb, idLsb, partition));

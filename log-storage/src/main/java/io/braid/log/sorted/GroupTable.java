@@ -55,8 +55,8 @@ final class GroupTable {
         this.bytes = bytes;
     }
 
-    /** Appends the row of the batch between the buffer's position and limit. */
-    void add(PartitionKey owner, int previous, CopyState copy, long batchLsn, ByteBuffer batch) {
+    /** Appends the row of the batch whose header is at the buffer's position. */
+    void add(PartitionKey owner, int previous, CopyState copy, long batchLsn, ByteBuffer batch, int size) {
         if (bytes.remaining() < MAX_ROW_BYTES) {
             bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), 2 * bytes.capacity()))
                     .position(bytes.position());
@@ -68,7 +68,7 @@ final class GroupTable {
         int flags = (newPartition ? NEW_PARTITION : 0)
                 | (newTopic ? NEW_TOPIC : 0)
                 | (epoch != leaderEpoch ? NEW_EPOCH : 0);
-        put((long) (batch.remaining() - sizeBytes) << FLAG_BITS | flags);
+        put((long) (size - sizeBytes) << FLAG_BITS | flags);
         if (newTopic) {
             bytes.putLong(owner.idMsb()).putLong(owner.idLsb());
         }
@@ -89,7 +89,7 @@ final class GroupTable {
         }
         put(offset - baseOffset);
         put(batchLsn - lsn);
-        sizeBytes = batch.remaining();
+        sizeBytes = size;
         leaderEpoch = epoch;
         baseOffset = offset;
         lsn = batchLsn;

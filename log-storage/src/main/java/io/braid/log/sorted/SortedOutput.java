@@ -53,6 +53,12 @@ final class SortedOutput implements AutoCloseable {
         }
     }
 
+    /** Leaves a hole in the file. */
+    void skip(int count) throws IOException {
+        flush();
+        flushed += count;
+    }
+
     /** Overwrites a placeholder that was written as zeros. */
     void fill(long position, ByteBuffer bytes) throws IOException {
         if (position < flushed) {

@@ -109,6 +109,19 @@ public final class SortedWriter implements AutoCloseable {
      * @param batch the batch between position and limit
      */
     public void add(long lsn, ByteBuffer batch) throws IOException {
+        addRows(lsn, batch, batch.remaining());
+        out.write(batch.duplicate());
+    }
+
+    /** Like {@link #add}, but leaves a hole for the batch that has this header, and returns the hole's position. */
+    public long addHole(long lsn, ByteBuffer header) throws IOException {
+        int size = BatchHeader.sizeInBytes(header, header.position());
+        addRows(lsn, header, size);
+        out.skip(size);
+        return out.position() - size;
+    }
+
+    private void addRows(long lsn, ByteBuffer batch, int size) throws IOException {
         if (section < 0) {
             out.zeros(SortedFormat.align(out.position()) - out.position());
             section = out.position();
@@ -116,9 +129,8 @@ public final class SortedWriter implements AutoCloseable {
             group = packed ? new GroupTable(copy.endOffset() > 0) : null;
         }
         int at = batch.position();
-        int size = batch.remaining();
         if (packed) {
-            group.add(key, previousSegment, copy, lsn, batch);
+            group.add(key, previousSegment, copy, lsn, batch, size);
         } else {
             table = table.hasRemaining()
                     ? table
@@ -136,7 +148,6 @@ public final class SortedWriter implements AutoCloseable {
                 BatchHeader.leaderEpoch(batch, at),
                 BatchHeader.newestTimestamp(batch, at),
                 lsn);
-        out.write(batch.duplicate());
         batches++;
         bytes += size;
         firstLsn = lsn < 0 ? firstLsn : Math.min(firstLsn, lsn);

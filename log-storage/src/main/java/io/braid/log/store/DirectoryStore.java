@@ -1,11 +1,10 @@
 package io.braid.log.store;
 
 import io.braid.log.store.StoreException.Kind;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -34,9 +33,6 @@ public final class DirectoryStore implements ObjectStore {
     private static final String UPLOADS = ".uploads";
 
     private static final long ABANDONED_AFTER_MS = TimeUnit.HOURS.toMillis(1);
-    /** Limits the native buffer through which the JDK copies a heap buffer, and which each thread retains. */
-    private static final int CHUNK_BYTES = 256 << 10;
-
     private static final int RENAME_ATTEMPTS = 20;
 
     private final Path root;
@@ -68,23 +64,22 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     private static void write(Content content, Path file) throws IOException {
-        try (InputStream in = content.open();
-                FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            if (in.getClass() == FileInputStream.class) {
-                FileChannel source = ((FileInputStream) in).getChannel();
-                source.position(source.position() + source.transferTo(source.position(), content.size(), out));
-            }
-            byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, content.size() + 1)];
-            for (int length; (length = in.readNBytes(chunk, 0, chunk.length)) > 0; ) {
-                ByteBuffer buffer = ByteBuffer.wrap(chunk, 0, length);
-                while (buffer.hasRemaining()) {
-                    out.write(buffer);
+        try (ReadableByteChannel in = content.channel();
+                TransferBuffer buffer = TransferBuffer.acquire();
+                ObjectFile out = new ObjectFile(Files.createFile(file), StandardOpenOption.WRITE)) {
+            long size = 0;
+            for (boolean more = true; more; ) {
+                ByteBuffer chunk = buffer.bytes();
+                while (more && chunk.hasRemaining()) {
+                    more = in.read(chunk) >= 0;
                 }
+                out.transfer(chunk.flip(), size);
+                size += chunk.limit();
             }
-            if (out.size() != content.size()) {
-                throw new IOException("the content has " + out.size() + " bytes instead of " + content.size());
+            if (size != content.size()) {
+                throw new IOException("the content has " + size + " bytes instead of " + content.size());
             }
-            out.force(true);
+            out.fsync();
         }
     }
 
@@ -129,8 +124,8 @@ public final class DirectoryStore implements ObjectStore {
 
     @Override
     public void read(String key, long position, ByteBuffer target) throws StoreException {
-        try (FileChannel channel = FileChannel.open(file(key))) {
-            fill(key, channel, position, target.slice());
+        try (ObjectFile file = new ObjectFile(file(key), StandardOpenOption.READ)) {
+            fill(key, file, position, target);
             target.position(target.limit());
         } catch (IOException e) {
             throw readFailure(key, e);
@@ -139,27 +134,22 @@ public final class DirectoryStore implements ObjectStore {
 
     @Override
     public byte[] get(String key, int maxBytes) throws StoreException {
-        try (FileChannel channel = FileChannel.open(file(key))) {
-            long size = channel.size();
+        try (ObjectFile file = new ObjectFile(file(key), StandardOpenOption.READ)) {
+            long size = file.size();
             if (size > maxBytes) {
                 throw StoreException.tooLarge(key, maxBytes);
             }
             byte[] bytes = new byte[(int) size];
-            fill(key, channel, 0, ByteBuffer.wrap(bytes));
+            fill(key, file, 0, ByteBuffer.wrap(bytes));
             return bytes;
         } catch (IOException e) {
             throw readFailure(key, e);
         }
     }
 
-    private static void fill(String key, FileChannel channel, long position, ByteBuffer target) throws IOException {
-        for (int done = 0; done < target.capacity(); ) {
-            int read =
-                    channel.read(target.slice(done, Math.min(CHUNK_BYTES, target.capacity() - done)), position + done);
-            if (read < 0) {
-                throw StoreException.tooShort(key, position + target.capacity());
-            }
-            done += read;
+    private static void fill(String key, ObjectFile file, long position, ByteBuffer target) throws IOException {
+        if (!file.transfer(target, position)) {
+            throw StoreException.tooShort(key, position + target.remaining());
         }
     }
 

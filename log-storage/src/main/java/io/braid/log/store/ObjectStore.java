@@ -5,6 +5,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
 import java.util.Collection;
 import java.util.function.Consumer;
 
@@ -22,6 +24,11 @@ public interface ObjectStore extends Closeable {
         long size();
 
         InputStream open() throws IOException;
+
+        /** Like {@link #open}, for a store that reads into native buffers. */
+        default ReadableByteChannel channel() throws IOException {
+            return Channels.newChannel(open());
+        }
 
         static Content of(byte[] bytes) {
             return new Content() {

@@ -52,7 +52,8 @@ class BlockCacheTest {
         new Random(1).nextBytes(data);
         Path file = Files.write(directory.resolve("segment"), data);
         reader = new ObjectReader(
-                RemoteWaits.during(() -> false, () -> objects.upload(file, 0, data.length, 0)), remote.cache());
+                RemoteWaits.during(() -> false, () -> objects.upload(file, SegmentData.FILE, 0, data.length, 0)),
+                remote.cache());
     }
 
     @AfterEach

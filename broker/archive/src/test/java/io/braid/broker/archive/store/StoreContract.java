@@ -10,6 +10,7 @@ import io.braid.log.store.ObjectStore.Content;
 import io.braid.log.store.ObjectStore.Listed;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreException.Kind;
+import io.braid.log.store.TransferBuffer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,6 +66,20 @@ abstract class StoreContract {
 
             assertThat(target.position()).isEqualTo(600_010);
             assertThat(target.clear()).isEqualTo(ByteBuffer.allocate(600_020).put(10, BYTES, 100_001, 600_000));
+        }
+    }
+
+    @Test
+    void alignedRangesOfALargeObjectAreExact() throws IOException {
+        byte[] bytes = random(3_000_001);
+        int from = 1 << 20;
+        store.put("a", Content.of(bytes));
+        try (TransferBuffer buffer = TransferBuffer.acquire()) {
+            ByteBuffer target = buffer.bytes().limit(bytes.length - from);
+            store.read("a", from, target);
+
+            assertThat(target.flip()).isEqualTo(ByteBuffer.wrap(bytes).position(from));
+            failure(Kind.DAMAGED, () -> store.read("a", from, buffer.bytes()));
         }
     }
 
