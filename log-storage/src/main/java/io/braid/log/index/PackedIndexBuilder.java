@@ -7,19 +7,26 @@ import java.util.List;
 
 /**
  * Builds the packed index of a sorted segment. Batches are packed as they arrive, so the heap holds no more than the
- * size of the index. The older segments are known only at the end, when each page is packed again with its links.
+ * size of the index. If the older segments are known only at the end, each page is packed again with its links.
  */
 final class PackedIndexBuilder implements SortedIndexBuilder {
     private final int segment;
     private final SegmentIndexBuilder.PreviousSegment previous;
-    private final PagePacker unlinked;
+    private final PagePacker packer;
     private PartitionKey key;
     private int previousSegment;
+    /** Null unless the older segments are known from the start. */
+    private SegmentLinks earlyLinks;
 
     PackedIndexBuilder(int segment, SegmentIndexBuilder.PreviousSegment previous) {
         this.segment = segment;
         this.previous = previous;
-        this.unlinked = new PagePacker(segment);
+        this.packer = new PagePacker(segment);
+    }
+
+    @Override
+    public void linkTo(SegmentIndexes older) {
+        earlyLinks = new SegmentLinks(older);
     }
 
     @Override
@@ -40,12 +47,16 @@ final class PackedIndexBuilder implements SortedIndexBuilder {
             key = new PartitionKey(idMsb, idLsb, partition);
             previousSegment = previous.of(idMsb, idLsb, partition);
         }
-        unlinked.add(baseOffset, lastOffsetDelta, position, size, leaderEpoch, maxTimestamp, lsn);
+        packer.add(baseOffset, lastOffsetDelta, position, size, leaderEpoch, maxTimestamp, lsn);
     }
 
-    private void endPartition() {
+    private void endPartition() throws IOException {
         if (key != null) {
-            unlinked.endPartition(key, new SegmentLinks.Links(previousSegment, -1, 0, Long.MIN_VALUE));
+            packer.endPartition(
+                    key,
+                    earlyLinks != null
+                            ? earlyLinks.of(key, previousSegment)
+                            : new SegmentLinks.Links(previousSegment, -1, 0, Long.MIN_VALUE));
             key = null;
         }
     }
@@ -62,9 +73,12 @@ final class PackedIndexBuilder implements SortedIndexBuilder {
 
     private PackedIndexWriter link(SegmentInfo info, SegmentIndexes older) throws IOException {
         endPartition();
+        if (earlyLinks != null) {
+            return new PackedIndexWriter(info, packer, LsnMarks.NONE, true);
+        }
         SegmentLinks links = new SegmentLinks(older);
         PagePacker linked = new PagePacker(info.firstSegment());
-        List<byte[]> pages = unlinked.finish();
+        List<byte[]> pages = packer.finish();
         for (int i = 0; i < pages.size(); i++) {
             link(pages.set(i, null), links, linked);
         }

@@ -1,7 +1,10 @@
 package io.braid.log.index;
 
 import io.braid.log.rows.PackedTable;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * The layout of a page in a packed index. A page starts with the numbers of its first batch row and first directory
@@ -14,6 +17,8 @@ final class PackedPage {
     static final PackedTable ENTRIES = new PackedTable(BATCHES.end(), 10);
     static final PackedTable TOPICS = new PackedTable(ENTRIES.end(), 2);
     static final int FIRST_BIT = TOPICS.end() * Byte.SIZE;
+
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     // The columns of BATCHES.
     private static final int BASE_OFFSET = 0;
@@ -51,11 +56,11 @@ final class PackedPage {
     }
 
     static int firstRow(byte[] page) {
-        return ByteBuffer.wrap(page).getInt(0);
+        return (int) INT.get(page, 0);
     }
 
     static int firstEntry(byte[] page) {
-        return ByteBuffer.wrap(page).getInt(Integer.BYTES);
+        return (int) INT.get(page, Integer.BYTES);
     }
 
     static void addBatch(PackedTable.Builder batches, BatchRow batch) {

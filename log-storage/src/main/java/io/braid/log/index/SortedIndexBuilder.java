@@ -17,6 +17,9 @@ public interface SortedIndexBuilder {
         return packed ? new PackedIndexBuilder(segment, previous) : new SegmentIndexBuilder(segment, previous);
     }
 
+    /** Names the older segments before the first batch, which may save a pass. Writing must name the same ones. */
+    default void linkTo(SegmentIndexes older) {}
+
     /** Adds a batch. Batches must be added in order of partition key and offset. */
     void add(
             long idMsb,

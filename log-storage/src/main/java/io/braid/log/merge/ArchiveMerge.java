@@ -137,6 +137,7 @@ public final class ArchiveMerge implements MergeOutput {
             List<ByteBuffer> controls = sources.controls();
             controls.removeIf(entry -> EntryHeader.lsn(entry, 0) < info.firstLsn());
             writer = objects.create(info.firstSegment(), controls);
+            writer.linkTo(this::olderIndex);
         }
         if (partition != null) {
             writer.begin(

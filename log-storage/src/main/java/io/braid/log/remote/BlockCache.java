@@ -3,6 +3,8 @@ package io.braid.log.remote;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.remote.BlockTable.Block;
 import io.braid.log.store.StoreException;
+import io.braid.log.store.TransferBuffer;
+import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,11 +26,12 @@ import org.slf4j.LoggerFactory;
 public final class BlockCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BlockCache.class);
 
-    /** Leaves some of the request threads for uploads. */
-    private static final int MAX_DOWNLOADS = 28;
+    /** Leaves some of the request threads for uploads, and limits the buffers to about 1/16 of the direct memory. */
+    private static final int MAX_DOWNLOADS =
+            (int) Math.max(4, Math.min(28, PlatformDependent.maxDirectMemory() / 16 / TransferBuffer.BYTES));
 
     /** Leaves some of the downloads for readers that are waiting. */
-    private static final int MAX_READ_AHEAD_DOWNLOADS = 20;
+    private static final int MAX_READ_AHEAD_DOWNLOADS = MAX_DOWNLOADS * 5 / 7;
 
     private static final long PAUSE_MS = 100;
     private static final long STALLED_MS = 10_000;

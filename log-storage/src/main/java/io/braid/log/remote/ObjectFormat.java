@@ -84,7 +84,7 @@ public final class ObjectFormat {
             }
             end += data.limit();
         }
-        tail.update(table.array());
+        tail.update(table.flip());
         write(file, table.flip(), end);
         file.truncate(end + table.limit());
         return new StoredObject(name, file.size(), dataBytes, indexBytes, (int) tail.getValue());

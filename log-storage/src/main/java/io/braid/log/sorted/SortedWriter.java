@@ -79,6 +79,11 @@ public final class SortedWriter implements AutoCloseable {
         endSection(start, SortedFormat.CONTROLS, NO_KEY, controls.size(), -1, NO_TABLE);
     }
 
+    /** See {@link SortedIndexBuilder#linkTo}. */
+    public void linkTo(SegmentIndexes older) {
+        index.linkTo(older);
+    }
+
     /**
      * Starts a partition, whose key must be above all earlier keys.
      *

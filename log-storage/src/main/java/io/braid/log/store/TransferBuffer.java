@@ -14,7 +14,7 @@ public final class TransferBuffer implements AutoCloseable {
     public static final int ALIGNMENT = 4096;
 
     /** Holds a range of 2 MiB that has been extended to aligned positions. */
-    private static final int BYTES = (2 << 20) + ALIGNMENT;
+    public static final int BYTES = (2 << 20) + ALIGNMENT;
 
     private static final Deque<WeakReference<TransferBuffer>> FREE = new ConcurrentLinkedDeque<>();
 
