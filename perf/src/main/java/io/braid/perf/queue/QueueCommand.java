@@ -1,5 +1,6 @@
 package io.braid.perf.queue;
 
+import java.util.List;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
@@ -94,7 +95,7 @@ public final class QueueCommand extends QueueBenchmark {
     private void measureKafka(Series series) throws Exception {
         series.warmUp();
         for (int size : groupSizes) {
-            Result result = series.measure(size, false, 1, seconds);
+            Result result = series.measure(size, seconds);
             kafkaResults.put(size, result);
             print(result.line().put("good", result.good()));
         }
@@ -104,7 +105,7 @@ public final class QueueCommand extends QueueBenchmark {
         series.warmUp();
 
         for (int size : groupSizes) {
-            Result result = series.measure(size, false, 1, seconds);
+            Result result = series.measure(size, seconds);
             Result kafka = kafkaResults.get(size);
             if (kafka != null) {
                 result.line()
@@ -123,17 +124,24 @@ public final class QueueCommand extends QueueBenchmark {
         compareOrderings(series, groupSizes[groupSizes.length / 2]);
     }
 
-    /** Both modes get the same warm-up. The unordered one runs last, so that JIT compilation cannot raise the ratio. */
-    private void compareOrderings(Series series, int size) throws Exception {
-        Result ordered = series.measure(size, true, Math.max(1, warmUp), seconds);
-        Result unordered = series.measure(size, false, Math.max(1, warmUp), seconds);
-        QueueLoad.Drained baseline = unordered.drained();
-        ordered.line()
-                .put("unorderedRecordsPerS", baseline.recordsPerS())
-                .put("unorderedCpuMicrosPerRecord", baseline.cpuMicrosPerRecord())
-                .put("throughputOfUnordered", ordered.drained().recordsPerS() / baseline.recordsPerS());
-        report(ordered.line(), ordered.good() && unordered.good());
-    }
+/** The modes alternate as ABBA, in the warm-up too, so that neither JIT compilation nor a drift favors one of them. */
+private void compareOrderings(Series series, int size) throws Exception {
+try (Series.Group ordered = series.new Group(size, true); Series.Group unordered = series.new Group(size, false)) {
+ordered.start();
+unordered.start();
+for (Series.Group group : List.of(ordered, unordered, unordered, ordered)) { group.drain(Math.max(1, warmUp) / 2.0); }
+log("comparing the orderings");
+double half = seconds / 2.0;
+QueueLoad.Drained first = ordered.drain(half);
+QueueLoad.Drained baseline = unordered.drain(half).plus(unordered.drain(half));
+Result result = ordered.finish(first.plus(ordered.drain(half)), seconds);
+result.line()
+.put("unorderedRecordsPerS", baseline.recordsPerS())
+.put("unorderedCpuMicrosPerRecord", baseline.cpuMicrosPerRecord())
+.put("throughputOfUnordered", result.drained().recordsPerS() / baseline.recordsPerS());
+report(result.line(), result.good() && unordered.finish(baseline, 1).good());
+}
+}
 
     /** The measurements on one node, each with a new topic and group. */
     private final class Series {
@@ -152,24 +160,40 @@ public final class QueueCommand extends QueueBenchmark {
         void warmUp() throws Exception {
             if (warmUp > 0) {
                 log(broker + ": warming up");
-                measure(WARM_UP_WORKERS, false, 1, (warmUp + 1) / 2);
+                measure(WARM_UP_WORKERS, (warmUp + 1) / 2);
             }
         }
 
-        Result measure(int size, boolean ordered, int unmeasured, int duration) throws Exception {
-            log(broker + ": " + size + " workers" + (ordered ? ", ordered by key" : ""));
-            String name = "queue-" + queues++;
-            createQueue(
-                    admin,
-                    new NewTopic(name, partitions, (short) 1),
-                    ordered ? Map.of("share.ordering", "key") : Map.of());
-            QueueLoad load = new QueueLoad(name, partitions, keys, writer);
-            try (Workers workers = new Workers(name, load.ledger(), load::onDelivered)) {
-                workers.start(node, admin, size, properties);
-                load.atRate(workers, rate, 1); // opens every session
-                load.drain(workers, node.pids(), unmeasured);
-                QueueLoad.Drained drained = load.drain(workers, node.pids(), duration);
-                load.atRate(workers, rate, 1);
+        Result measure(int size, int duration) throws Exception {
+try (Group group = new Group(size, false)) {
+group.start();
+group.drain(1);
+return group.finish(group.drain(duration), duration);
+}
+}
+
+/** One topic and its workers. */
+final class Group implements AutoCloseable {
+private final String name = "queue-" + queues++;
+private final QueueLoad load = new QueueLoad(name, partitions, keys, writer);
+private final Workers workers = new Workers(name, load.ledger(), load::onDelivered);
+private final int size;
+private final boolean ordered;
+
+Group(int size, boolean ordered) { this.size = size; this.ordered = ordered; }
+
+void start() throws Exception {
+log(broker + ": " + size + " workers" + (ordered ? ", ordered by key" : ""));
+createQueue(admin, new NewTopic(name, partitions, (short) 1), ordered ? Map.of("share.ordering", "key") : Map.of());
+workers.start(node, admin, size, properties);
+load.atRate(workers, rate, 1); // opens every session
+}
+
+QueueLoad.Drained drain(double duration) throws Exception { return load.drain(workers, node.pids(), duration); }
+
+/** Measures the latency, and checks all deliveries. */
+Result finish(QueueLoad.Drained drained, int duration) throws Exception {
+load.atRate(workers, rate, 1);
                 UsageWindow window = UsageWindow.start(node.pids());
                 LatencyRecorder latencies = load.atRate(workers, rate, duration);
                 double cpuSeconds = window.stop().brokerCpuSeconds();
@@ -186,6 +210,8 @@ public final class QueueCommand extends QueueBenchmark {
                 return new Result(
                         drained, latencies.percentileMs(99), line, load.ledger().putInto(line, ordered));
             }
+
+@Override public void close() { workers.close(); }
         }
     }
 }

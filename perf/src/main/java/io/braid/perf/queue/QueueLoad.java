@@ -40,7 +40,9 @@ final class QueueLoad {
 
     /** The records that the workers drained, and the resources that this took. */
     record Drained(long records, UsageWindow.Usage usage) {
-        double recordsPerS() {
+        Drained plus(Drained other) { return new Drained(records + other.records, usage.plus(other.usage)); }
+
+double recordsPerS() {
             return records / usage.seconds();
         }
 
@@ -65,7 +67,7 @@ final class QueueLoad {
             workers.awaitRecords(ledger::pending);
             UsageWindow.Usage usage = window.stop();
             recordsPerS = backlog / usage.seconds();
-            total = new Drained(total.records() + backlog, total.usage().plus(usage));
+            total = total.plus(new Drained(backlog, usage));
         }
         return total;
     }
