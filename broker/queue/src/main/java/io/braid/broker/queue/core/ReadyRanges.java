@@ -7,13 +7,15 @@ import java.util.Queue;
 /** A tenant's ready ranges, lowest offset first. Ranges from the cursor arrive in order and bypass the heap. Owned by the shard thread. */
 final class ReadyRanges {
     private final ArrayDeque<RecordRange> ascending = new ArrayDeque<>(1);
-    private final PriorityQueue<RecordRange> others = new PriorityQueue<>(1, RecordRange.BY_OFFSET);
+    private PriorityQueue<RecordRange> others = new PriorityQueue<>(1, RecordRange.BY_OFFSET);
 
     void add(RecordRange range) {
         if (ascending.isEmpty() || ascending.getLast().first < range.first) {
             ascending.add(range);
         } else {
-            others.add(range);
+            if (others.isEmpty()) { // sifting in an old array pays the collector's write barrier at every level
+others = new PriorityQueue<>(RecordRange.BY_OFFSET); }
+others.add(range);
         }
     }
 

@@ -109,9 +109,9 @@ final class Tenants {
     /** Ends the turn of the tenant that {@link #next} returned: removes its first range, of which some records are now locked. */
     void endTurn(Tenant tenant, int lockedRecords) {
         boolean arrival = tenant == arrivals.peek();
-        (arrival ? arrivals : rotation).remove();
+        if (arrival || rotation.size() > 1 || tenant.ready.size() == 1) { // a lone tenant keeps its position
+(arrival ? arrivals : rotation).remove(); tenant.inRotation = false; }
         arrivalsInARow = arrival ? Math.min(MAX_ARRIVALS_IN_A_ROW, arrivalsInARow + 1) : 0;
-        tenant.inRotation = false;
         readyRecords -= tenant.ready.remove().count();
         tenant.lockedRecords += lockedRecords;
         update(tenant);

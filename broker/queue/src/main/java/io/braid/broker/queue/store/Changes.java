@@ -10,13 +10,10 @@ import java.util.List;
 public final class Changes {
     private static final long[] NO_FIELDS = {};
 
-    /** The ends of a list that is linked through the parts, or null. */
-    private Stored first;
+    /** Replaced at each write, because references are much cheaper to store into a young object than into an old one. */
+private List<Stored> parts = new ArrayList<>();
 
-    private Stored last;
-    private int size;
-
-    public void put(Stored part) {
+public void put(Stored part) {
         part.removed = false;
         mark(part);
     }
@@ -31,25 +28,18 @@ public final class Changes {
     private void mark(Stored part) {
         if (!part.changed) {
             part.changed = true;
-            if (size++ == 0) {
-                first = part;
-            } else {
-                last.nextChanged = part;
-            }
-            last = part;
+            parts.add(part);
         }
     }
 
     public int size() {
-        return size;
+        return parts.size();
     }
 
     /** Moves the changes to a list of rows. Deletions come first, because a new part may have the key of a removed one. */
     public void drainTo(List<Row> rows) {
-        List<Row> puts = new ArrayList<>(size);
-        while (first != null) {
-            Stored part = first;
-            first = part.nextChanged;
+        List<Row> puts = new ArrayList<>(size());
+        for (Stored part : parts) {
             if (!part.removed) {
                 puts.add(part.toRow());
             } else if (part.written) {
@@ -57,10 +47,8 @@ public final class Changes {
             }
             part.written = !part.removed;
             part.changed = false;
-            part.nextChanged = null;
         }
         rows.addAll(puts);
-        last = null;
-        size = 0;
+        parts = new ArrayList<>();
     }
 }

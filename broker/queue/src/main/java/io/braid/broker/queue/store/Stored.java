@@ -5,8 +5,7 @@ public abstract class Stored {
     boolean changed;
     boolean written;
     boolean removed;
-    /** The next part in {@link Changes}, or null. */
-    Stored nextChanged;
+    
 
     protected abstract Row.Table table();
 
