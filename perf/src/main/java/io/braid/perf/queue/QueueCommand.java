@@ -1,12 +1,12 @@
 package io.braid.perf.queue;
 
-import java.util.List;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.LocalCluster;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
@@ -124,24 +124,27 @@ public final class QueueCommand extends QueueBenchmark {
         compareOrderings(series, groupSizes[groupSizes.length / 2]);
     }
 
-/** The modes alternate as ABBA, in the warm-up too, so that neither JIT compilation nor a drift favors one of them. */
-private void compareOrderings(Series series, int size) throws Exception {
-try (Series.Group ordered = series.new Group(size, true); Series.Group unordered = series.new Group(size, false)) {
-ordered.start();
-unordered.start();
-for (Series.Group group : List.of(ordered, unordered, unordered, ordered)) { group.drain(Math.max(1, warmUp) / 2.0); }
-log("comparing the orderings");
-double half = seconds / 2.0;
-QueueLoad.Drained first = ordered.drain(half);
-QueueLoad.Drained baseline = unordered.drain(half).plus(unordered.drain(half));
-Result result = ordered.finish(first.plus(ordered.drain(half)), seconds);
-result.line()
-.put("unorderedRecordsPerS", baseline.recordsPerS())
-.put("unorderedCpuMicrosPerRecord", baseline.cpuMicrosPerRecord())
-.put("throughputOfUnordered", result.drained().recordsPerS() / baseline.recordsPerS());
-report(result.line(), result.good() && unordered.finish(baseline, 1).good());
-}
-}
+    /** The modes alternate as ABBA, in the warm-up too, so that neither JIT compilation nor a drift favors one of them. */
+    private void compareOrderings(Series series, int size) throws Exception {
+        try (Series.Group ordered = series.new Group(size, true);
+                Series.Group unordered = series.new Group(size, false)) {
+            ordered.start();
+            unordered.start();
+            for (Series.Group group : List.of(ordered, unordered, unordered, ordered)) {
+                group.drain(Math.max(1, warmUp) / 2.0);
+            }
+            log("comparing the orderings");
+            double half = seconds / 2.0;
+            QueueLoad.Drained first = ordered.drain(half);
+            QueueLoad.Drained baseline = unordered.drain(half).plus(unordered.drain(half));
+            Result result = ordered.finish(first.plus(ordered.drain(half)), seconds);
+            result.line()
+                    .put("unorderedRecordsPerS", baseline.recordsPerS())
+                    .put("unorderedCpuMicrosPerRecord", baseline.cpuMicrosPerRecord())
+                    .put("throughputOfUnordered", result.drained().recordsPerS() / baseline.recordsPerS());
+            report(result.line(), result.good() && unordered.finish(baseline, 1).good());
+        }
+    }
 
     /** The measurements on one node, each with a new topic and group. */
     private final class Series {
@@ -165,35 +168,43 @@ report(result.line(), result.good() && unordered.finish(baseline, 1).good());
         }
 
         Result measure(int size, int duration) throws Exception {
-try (Group group = new Group(size, false)) {
-group.start();
-group.drain(1);
-return group.finish(group.drain(duration), duration);
-}
-}
+            try (Group group = new Group(size, false)) {
+                group.start();
+                group.drain(1);
+                return group.finish(group.drain(duration), duration);
+            }
+        }
 
-/** One topic and its workers. */
-final class Group implements AutoCloseable {
-private final String name = "queue-" + queues++;
-private final QueueLoad load = new QueueLoad(name, partitions, keys, writer);
-private final Workers workers = new Workers(name, load.ledger(), load::onDelivered);
-private final int size;
-private final boolean ordered;
+        /** One topic and its workers. */
+        final class Group implements AutoCloseable {
+            private final String name = "queue-" + queues++;
+            private final QueueLoad load = new QueueLoad(name, partitions, keys, writer);
+            private final Workers workers = new Workers(name, load.ledger(), load::onDelivered);
+            private final int size;
+            private final boolean ordered;
 
-Group(int size, boolean ordered) { this.size = size; this.ordered = ordered; }
+            Group(int size, boolean ordered) {
+                this.size = size;
+                this.ordered = ordered;
+            }
 
-void start() throws Exception {
-log(broker + ": " + size + " workers" + (ordered ? ", ordered by key" : ""));
-createQueue(admin, new NewTopic(name, partitions, (short) 1), ordered ? Map.of("share.ordering", "key") : Map.of());
-workers.start(node, admin, size, properties);
-load.atRate(workers, rate, 1); // opens every session
-}
+            void start() throws Exception {
+                log(broker + ": " + size + " workers" + (ordered ? ", ordered by key" : ""));
+                createQueue(
+                        admin,
+                        new NewTopic(name, partitions, (short) 1),
+                        ordered ? Map.of("share.ordering", "key") : Map.of());
+                workers.start(node, admin, size, properties);
+                load.atRate(workers, rate, 1); // opens every session
+            }
 
-QueueLoad.Drained drain(double duration) throws Exception { return load.drain(workers, node.pids(), duration); }
+            QueueLoad.Drained drain(double duration) throws Exception {
+                return load.drain(workers, node.pids(), duration);
+            }
 
-/** Measures the latency, and checks all deliveries. */
-Result finish(QueueLoad.Drained drained, int duration) throws Exception {
-load.atRate(workers, rate, 1);
+            /** Measures the latency, and checks all deliveries. */
+            Result finish(QueueLoad.Drained drained, int duration) throws Exception {
+                load.atRate(workers, rate, 1);
                 UsageWindow window = UsageWindow.start(node.pids());
                 LatencyRecorder latencies = load.atRate(workers, rate, duration);
                 double cpuSeconds = window.stop().brokerCpuSeconds();
@@ -211,7 +222,10 @@ load.atRate(workers, rate, 1);
                         drained, latencies.percentileMs(99), line, load.ledger().putInto(line, ordered));
             }
 
-@Override public void close() { workers.close(); }
+            @Override
+            public void close() {
+                workers.close();
+            }
         }
     }
 }

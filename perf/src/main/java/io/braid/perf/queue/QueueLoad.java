@@ -40,9 +40,11 @@ final class QueueLoad {
 
     /** The records that the workers drained, and the resources that this took. */
     record Drained(long records, UsageWindow.Usage usage) {
-        Drained plus(Drained other) { return new Drained(records + other.records, usage.plus(other.usage)); }
+        Drained plus(Drained other) {
+            return new Drained(records + other.records, usage.plus(other.usage));
+        }
 
-double recordsPerS() {
+        double recordsPerS() {
             return records / usage.seconds();
         }
 

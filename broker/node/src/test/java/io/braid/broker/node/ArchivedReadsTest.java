@@ -233,27 +233,28 @@ class ArchivedReadsTest {
     }
 
     /** A view's default ordering allows only one record of a source partition in flight. */
-@Test
-void anUnorderedQueueOverAViewDeliversManyRecordsPerPoll() throws Exception {
-configure(ConfigResource.Type.GROUP, "unordered", "share.auto.offset.reset", "earliest");
-configure(ConfigResource.Type.GROUP, "unordered", "share.ordering", "none");
-Map<String, Object> config = Map.of("bootstrap.servers", node.bootstrap(), "group.id", "unordered", "fetch.max.wait.ms", 20);
-List<Integer> found = new ArrayList<>();
-List<Integer> sizes = new ArrayList<>();
-try (var worker = new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-worker.subscribe(List.of("view-a"));
-Waits.await("all records arrive").pollInterval(Duration.ofMillis(1)).until(() -> {
-var records = worker.poll(Duration.ofMillis(200));
-records.forEach(record -> found.add(numberOf(record)));
-sizes.add(records.count());
-return found.size() >= RECORDS;
-});
-}
-assertThat(found).containsExactlyInAnyOrderElementsOf(numbers(0, RECORDS));
-assertThat(sizes).filteredOn(size -> size > 0).hasSizeLessThan(RECORDS / 10);
-}
+    @Test
+    void anUnorderedQueueOverAViewDeliversManyRecordsPerPoll() throws Exception {
+        configure(ConfigResource.Type.GROUP, "unordered", "share.auto.offset.reset", "earliest");
+        configure(ConfigResource.Type.GROUP, "unordered", "share.ordering", "none");
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", node.bootstrap(), "group.id", "unordered", "fetch.max.wait.ms", 20);
+        List<Integer> found = new ArrayList<>();
+        List<Integer> sizes = new ArrayList<>();
+        try (var worker = new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            worker.subscribe(List.of("view-a"));
+            Waits.await("all records arrive").pollInterval(Duration.ofMillis(1)).until(() -> {
+                var records = worker.poll(Duration.ofMillis(200));
+                records.forEach(record -> found.add(numberOf(record)));
+                sizes.add(records.count());
+                return found.size() >= RECORDS;
+            });
+        }
+        assertThat(found).containsExactlyInAnyOrderElementsOf(numbers(0, RECORDS));
+        assertThat(sizes).filteredOn(size -> size > 0).hasSizeLessThan(RECORDS / 10);
+    }
 
-@Test
+    @Test
     void queuesDeliverEveryRecordDespiteAnOutage() throws Exception {
         for (String topic : List.of("a.plain", "view-a")) {
             configure(ConfigResource.Type.GROUP, topic, "share.auto.offset.reset", "earliest");

@@ -14,8 +14,9 @@ final class ReadyRanges {
             ascending.add(range);
         } else {
             if (others.isEmpty()) { // sifting in an old array pays the collector's write barrier at every level
-others = new PriorityQueue<>(RecordRange.BY_OFFSET); }
-others.add(range);
+                others = new PriorityQueue<>(RecordRange.BY_OFFSET);
+            }
+            others.add(range);
         }
     }
 

@@ -110,7 +110,9 @@ final class Tenants {
     void endTurn(Tenant tenant, int lockedRecords) {
         boolean arrival = tenant == arrivals.peek();
         if (arrival || rotation.size() > 1 || tenant.ready.size() == 1) { // a lone tenant keeps its position
-(arrival ? arrivals : rotation).remove(); tenant.inRotation = false; }
+            (arrival ? arrivals : rotation).remove();
+            tenant.inRotation = false;
+        }
         arrivalsInARow = arrival ? Math.min(MAX_ARRIVALS_IN_A_ROW, arrivalsInARow + 1) : 0;
         readyRecords -= tenant.ready.remove().count();
         tenant.lockedRecords += lockedRecords;

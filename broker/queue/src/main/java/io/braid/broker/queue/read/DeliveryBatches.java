@@ -70,45 +70,46 @@ final class DeliveryBatches implements AutoCloseable {
     private void copySelected(SourceBatch batch, int count) throws IOException {
         int start = out.writerIndex();
         ByteBuffer from = batch.bytes().slice(batch.at(), batch.sizeInBytes());
-ByteBuf source = Unpooled.wrappedBuffer(from);
-out.writeBytes(source, 0, BatchHeader.SIZE);
-int at = BatchHeader.SIZE;
-long offset = batch.offset();
-for (int left = count; left > 0; ) {
-long first = selection.ceiling(Math.max(offset, batch.firstOffset()));
-int run = (int) Math.min(left, selection.endOfRun(first, 0) - first);
-int runStart = skipRecords(from, at, (int) (first - offset));
-at = skipRecords(from, runStart, run);
-out.writeBytes(source, runStart, at - runStart);
-offset = first + run;
-selection.onFound(first, offset - 1);
-left -= run;
-}
-seal(start, count);
-}
+        ByteBuf source = Unpooled.wrappedBuffer(from);
+        out.writeBytes(source, 0, BatchHeader.SIZE);
+        int at = BatchHeader.SIZE;
+        long offset = batch.offset();
+        for (int left = count; left > 0; ) {
+            long first = selection.ceiling(Math.max(offset, batch.firstOffset()));
+            int run = (int) Math.min(left, selection.endOfRun(first, 0) - first);
+            int runStart = skipRecords(from, at, (int) (first - offset));
+            at = skipRecords(from, runStart, run);
+            out.writeBytes(source, runStart, at - runStart);
+            offset = first + run;
+            selection.onFound(first, offset - 1);
+            left -= run;
+        }
+        seal(start, count);
+    }
 
-/** Returns the index after a number of records. A repeated length needs no decoding, so the processor can load ahead. */
-private static int skipRecords(ByteBuffer batch, int start, int count) throws IOException {
-int at = start;
-int size = 0;
-int knownPrefix = Integer.MAX_VALUE;
-for (int i = 0; i < count; i++) {
-int firstBytes = batch.getShort(at);
-if (firstBytes != knownPrefix) {
-int length = ByteUtils.readVarint(batch.position(at));
-int lengthBytes = batch.position() - at;
-size = length < 0 ? -1 : lengthBytes + length;
-knownPrefix = lengthBytes <= Short.BYTES ? firstBytes : Integer.MAX_VALUE;
-}
-if (size < 0 || size > batch.limit() - at) {
-throw new IOException("the batch at offset " + BatchHeader.baseOffset(batch, 0) + " has a record with an invalid size of " + size);
-}
-at += size;
-}
-return at;
-}
+    /** Returns the index after a number of records. A repeated length needs no decoding, so the processor can load ahead. */
+    private static int skipRecords(ByteBuffer batch, int start, int count) throws IOException {
+        int at = start;
+        int size = 0;
+        int knownPrefix = Integer.MAX_VALUE;
+        for (int i = 0; i < count; i++) {
+            int firstBytes = batch.getShort(at);
+            if (firstBytes != knownPrefix) {
+                int length = ByteUtils.readVarint(batch.position(at));
+                int lengthBytes = batch.position() - at;
+                size = length < 0 ? -1 : lengthBytes + length;
+                knownPrefix = lengthBytes <= Short.BYTES ? firstBytes : Integer.MAX_VALUE;
+            }
+            if (size < 0 || size > batch.limit() - at) {
+                throw new IOException("the batch at offset " + BatchHeader.baseOffset(batch, 0)
+                        + " has a record with an invalid size of " + size);
+            }
+            at += size;
+        }
+        return at;
+    }
 
-/** Completes the header of the uncompressed batch at the end of the output. */
+    /** Completes the header of the uncompressed batch at the end of the output. */
     private void seal(int start, int count) {
         ByteBuffer written = out.nioBuffer(start, out.writerIndex() - start);
         BatchHeader.setUncompressed(written, 0, count, written.limit());

@@ -11,9 +11,9 @@ public final class Changes {
     private static final long[] NO_FIELDS = {};
 
     /** Replaced at each write, because references are much cheaper to store into a young object than into an old one. */
-private List<Stored> parts = new ArrayList<>();
+    private List<Stored> parts = new ArrayList<>();
 
-public void put(Stored part) {
+    public void put(Stored part) {
         part.removed = false;
         mark(part);
     }

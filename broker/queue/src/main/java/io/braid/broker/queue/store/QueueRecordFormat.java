@@ -23,7 +23,8 @@ public final class QueueRecordFormat implements RecordFormat<QueueRecord>, Recor
 
     private static final short VERSION = 0;
     private static final int HEADER_BYTES = Short.BYTES + 1;
-    private static final int MAX_VARLONG_BYTES = 10; private static final int TYPICAL_ROW_BYTES = 24;
+    private static final int MAX_VARLONG_BYTES = 10;
+    private static final int TYPICAL_ROW_BYTES = 24;
     private static final Row.Table[] TABLES = Row.Table.values();
 
     @Override
@@ -49,12 +50,16 @@ public final class QueueRecordFormat implements RecordFormat<QueueRecord>, Recor
         if (record.isDeletion()) {
             return null;
         }
-        byte[] value = new byte[HEADER_BYTES + TYPICAL_ROW_BYTES * (2 + record.rows().size())];
-ByteBuffer.wrap(value).putShort(VERSION).put((byte) (record.replaces() ? 1 : 0));
+        byte[] value =
+                new byte[HEADER_BYTES + TYPICAL_ROW_BYTES * (2 + record.rows().size())];
+        ByteBuffer.wrap(value).putShort(VERSION).put((byte) (record.replaces() ? 1 : 0));
         int at = HEADER_BYTES;
         for (Row row : record.rows()) {
-            int maxEnd = at + 1 + MAX_VARLONG_BYTES * (2 + row.width()); if (maxEnd > value.length) { value = Arrays.copyOf(value, 2 * maxEnd); }
-value[at++] = (byte) row.table().ordinal();
+            int maxEnd = at + 1 + MAX_VARLONG_BYTES * (2 + row.width());
+            if (maxEnd > value.length) {
+                value = Arrays.copyOf(value, 2 * maxEnd);
+            }
+            value[at++] = (byte) row.table().ordinal();
             at = writeVarlong(row.key(), value, at);
             at = writeVarlong(row.width(), value, at);
             for (int i = 0; i < row.width(); i++) {

@@ -5,7 +5,6 @@ public abstract class Stored {
     boolean changed;
     boolean written;
     boolean removed;
-    
 
     protected abstract Row.Table table();
 

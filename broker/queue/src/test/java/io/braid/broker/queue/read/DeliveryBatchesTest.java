@@ -22,8 +22,10 @@ class DeliveryBatchesTest {
     @ValueSource(strings = {"none", "gzip"})
     void extractsTheSelectedRecordsThatAreNotDeleted(String codec) throws IOException {
         // Neighbors have equal lengths, or long ones that differ only in their third byte.
-SimpleRecord[] written = IntStream.range(0, 200)
-                .mapToObj(i -> new SimpleRecord(5000 + i, "x".repeat(i / 3 == 50 ? 16_384 * (i - 149) : i / 3 * 3).getBytes(UTF_8)))
+        SimpleRecord[] written = IntStream.range(0, 200)
+                .mapToObj(i -> new SimpleRecord(
+                        5000 + i,
+                        "x".repeat(i / 3 == 50 ? 16_384 * (i - 149) : i / 3 * 3).getBytes(UTF_8)))
                 .toArray(SimpleRecord[]::new);
         ByteBuffer stored = MemoryRecords.withRecords(
                         1000L, Compression.of(codec).build(), written)
