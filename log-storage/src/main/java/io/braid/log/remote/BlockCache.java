@@ -1,5 +1,6 @@
 package io.braid.log.remote;
 
+import java.util.concurrent.Semaphore;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.remote.BlockTable.Block;
 import io.braid.log.store.StoreException;
@@ -41,6 +42,9 @@ public final class BlockCache implements AutoCloseable {
     private final BlockTable table;
     private final CacheFile file;
     private final ScanAdmission scans;
+/** Read-ahead responses arrive in bursts. Storing all of them concurrently would take every core from the producers. */
+private final Semaphore readAheadCores = new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+
     private final Set<RemoteObject> erased = Collections.newSetFromMap(new WeakHashMap<>());
     private final Map<StoreException.Kind, Long> loggedMs = new HashMap<>();
     private CompletableFuture<Void> pause = CompletableFuture.completedFuture(null);
@@ -245,17 +249,18 @@ public final class BlockCache implements AutoCloseable {
                 return;
             }
             downloads++;
-            var unused = remote.request(() -> download(request));
+            int cores = request.stream().anyMatch(block -> block.urgency == Urgency.NOW) ? 0 : 1;
+var unused = remote.request(() -> download(request, cores));
         }
     }
 
-    private void download(List<Block> request) {
+    private void download(List<Block> request, int cores) {
         Block first = request.get(0);
-        int[] stored = {0};
+        int[] stored = {0}; int[] held = {0};
         IOException failure = null;
         try {
             first.object.download(first.number, first.number + request.size(), (number, data) -> {
-                store(request.get(stored[0]), data);
+                readAheadCores.acquireUninterruptibly(cores - held[0]); held[0] = cores; store(request.get(stored[0]), data);
                 stored[0]++;
             });
         } catch (SegmentDeletedException e) {
@@ -268,7 +273,7 @@ public final class BlockCache implements AutoCloseable {
                     "cannot download object " + first.object.stored().name() + ": " + e,
                     e));
         } finally {
-            finish(request.subList(stored[0], request.size()), failure);
+            readAheadCores.release(held[0]); finish(request.subList(stored[0], request.size()), failure);
             wake(request);
         }
     }
