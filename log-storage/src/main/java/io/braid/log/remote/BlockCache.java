@@ -1,6 +1,5 @@
 package io.braid.log.remote;
 
-import java.util.concurrent.Semaphore;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.remote.BlockTable.Block;
 import io.braid.log.store.StoreException;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +42,9 @@ public final class BlockCache implements AutoCloseable {
     private final BlockTable table;
     private final CacheFile file;
     private final ScanAdmission scans;
-/** Read-ahead responses arrive in bursts. Storing all of them concurrently would take every core from the producers. */
-private final Semaphore readAheadCores = new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+    /** Read-ahead responses arrive in bursts. Storing all of them concurrently would take every core from the producers. */
+    private final Semaphore readAheadCores =
+            new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
     private final Set<RemoteObject> erased = Collections.newSetFromMap(new WeakHashMap<>());
     private final Map<StoreException.Kind, Long> loggedMs = new HashMap<>();
@@ -250,17 +251,20 @@ private final Semaphore readAheadCores = new Semaphore(Math.max(1, Runtime.getRu
             }
             downloads++;
             int cores = request.stream().anyMatch(block -> block.urgency == Urgency.NOW) ? 0 : 1;
-var unused = remote.request(() -> download(request, cores));
+            var unused = remote.request(() -> download(request, cores));
         }
     }
 
     private void download(List<Block> request, int cores) {
         Block first = request.get(0);
-        int[] stored = {0}; int[] held = {0};
+        int[] stored = {0};
+        int[] held = {0};
         IOException failure = null;
         try {
             first.object.download(first.number, first.number + request.size(), (number, data) -> {
-                readAheadCores.acquireUninterruptibly(cores - held[0]); held[0] = cores; store(request.get(stored[0]), data);
+                readAheadCores.acquireUninterruptibly(cores - held[0]);
+                held[0] = cores;
+                store(request.get(stored[0]), data);
                 stored[0]++;
             });
         } catch (SegmentDeletedException e) {
@@ -273,7 +277,8 @@ var unused = remote.request(() -> download(request, cores));
                     "cannot download object " + first.object.stored().name() + ": " + e,
                     e));
         } finally {
-            readAheadCores.release(held[0]); finish(request.subList(stored[0], request.size()), failure);
+            readAheadCores.release(held[0]);
+            finish(request.subList(stored[0], request.size()), failure);
             wake(request);
         }
     }
