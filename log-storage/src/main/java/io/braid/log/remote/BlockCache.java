@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,9 +41,6 @@ public final class BlockCache implements AutoCloseable {
     private final BlockTable table;
     private final CacheFile file;
     private final ScanAdmission scans;
-    /** Read-ahead responses arrive in bursts. Storing all of them concurrently would take every core from the producers. */
-    private final Semaphore readAheadCores =
-            new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
     private final Set<RemoteObject> erased = Collections.newSetFromMap(new WeakHashMap<>());
     private final Map<StoreException.Kind, Long> loggedMs = new HashMap<>();
@@ -250,20 +246,16 @@ public final class BlockCache implements AutoCloseable {
                 return;
             }
             downloads++;
-            int cores = request.stream().anyMatch(block -> block.urgency == Urgency.NOW) ? 0 : 1;
-            var unused = remote.request(() -> download(request, cores));
+            var unused = remote.request(() -> download(request));
         }
     }
 
-    private void download(List<Block> request, int cores) {
+    private void download(List<Block> request) {
         Block first = request.get(0);
         int[] stored = {0};
-        int[] held = {0};
         IOException failure = null;
         try {
             first.object.download(first.number, first.number + request.size(), (number, data) -> {
-                readAheadCores.acquireUninterruptibly(cores - held[0]);
-                held[0] = cores;
                 store(request.get(stored[0]), data);
                 stored[0]++;
             });
@@ -277,7 +269,6 @@ public final class BlockCache implements AutoCloseable {
                     "cannot download object " + first.object.stored().name() + ": " + e,
                     e));
         } finally {
-            readAheadCores.release(held[0]);
             finish(request.subList(stored[0], request.size()), failure);
             wake(request);
         }
