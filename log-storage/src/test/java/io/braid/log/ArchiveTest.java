@@ -86,6 +86,22 @@ class ArchiveTest {
         records.checkAll();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void batchesOfAllSizesShareAnObject(boolean compress) throws IOException {
+        shard.close();
+        shard = new ArchivedShard(root.resolve("other"), 1, compress);
+        records = new ArchivedRecords(shard);
+        shard.enable();
+        for (int bytes : new int[] {40_000, 10, 10, 300_000, 9_000, 2_000, 140_000, 40_000}) {
+            records.write(TIERED, "k", bytes);
+        }
+        shard.settle();
+
+        assertThat(shard.leader.log().sizeBytes()).isLessThan(300_000);
+        records.checkAll();
+    }
+
     @Test
     void aLongerLocalRetentionBringsRecordsBack() throws IOException {
         write(TIERED, 80);
@@ -137,6 +153,62 @@ class ArchiveTest {
 
         assertThat(follower.status().failure()).contains("remote.storage.url must name the same store");
         assertThat(shard.store.keys()).isEmpty();
+        records.checkAll();
+    }
+
+    @Test
+    void anUncleanLeaderThatNeverGotItsCatalogStartsANewArchive() throws IOException {
+        write(TIERED, 1);
+        shard.replicas.remove(follower);
+        ArchivedShard.Replica replaying = shard.new Replica(1, false);
+        shard.replicas.add(replaying);
+        shard.commit();
+        follower.close();
+
+        List<String> oldSegments = electAfterDeletionOfItsCatalog(replaying);
+
+        assertArchivesAgain();
+        assertThat(shard.store.keys()).as("left for an operator").containsAll(oldSegments);
+    }
+
+    @Test
+    void anUncleanLeaderReplacesItsDeletedCatalog() throws IOException {
+        write(TIERED, 40);
+        shard.settle();
+        electAfterDeletionOfItsCatalog(follower);
+        assertArchivesAgain();
+    }
+
+    @Test
+    void anUncleanLeaderReportsThatItsSegmentsAreDeleted() throws IOException {
+        write(TIERED, 40);
+        shard.settle();
+        shard.store.delete(electAfterDeletionOfItsCatalog(follower));
+        shard.settle();
+        assertThat(follower.status().failure()).contains("restore a backup");
+    }
+
+    /** Lets the leader continue alone, and then loses it. Returns the keys of its segments. */
+    private List<String> electAfterDeletionOfItsCatalog(ArchivedShard.Replica stale) throws IOException {
+        List<String> catalogs = keysEndingWith(".catalog");
+        shard.replicas.remove(stale);
+        new ArchivedRecords(shard).write(LOCAL, "lost", 10);
+        shard.settle();
+        assertThat(shard.store.keys()).doesNotContainAnyElementsOf(catalogs);
+        shard.electUncleanly(stale);
+        return keysEndingWith(".segment");
+    }
+
+    private List<String> keysEndingWith(String suffix) {
+        return shard.store.keys().stream().filter(key -> key.endsWith(suffix)).toList();
+    }
+
+    private void assertArchivesAgain() throws IOException {
+        write(TIERED, 40);
+        shard.settle();
+        assertThat(shard.leader.status().failure()).isNull();
+        assertThat(shard.leader.status().pendingBytes()).isZero();
+        shard.leader.kill();
         records.checkAll();
     }
 
@@ -267,15 +339,19 @@ class ArchiveTest {
         write(LOCAL, 3);
         write(TIERED, 40);
         shard.settle();
+        assertThat(follower.corruptFiles()).isEmpty();
         corruptFirstValue(follower, ".blocks", LOCAL);
+        assertThat(follower.corruptFiles()).singleElement().asString().endsWith(".blocks");
 
         assertThatThrownBy(() -> records.check(follower, LOCAL)).hasCauseInstanceOf(CorruptBatchException.class);
         records.check(follower);
     }
 
-    @Test
-    void aCorruptBatchStopsUploadsUntilItIsDeleted() throws IOException {
-        write(TIERED, 3);
+    @ParameterizedTest
+    @ValueSource(ints = {100, 40_000})
+    void aCorruptBatchStopsUploadsUntilItIsDeleted(int bytes) throws IOException {
+        records.write(TIERED, "k", bytes);
+        write(TIERED, 2);
         shard.leader.log().rollActive();
         shard.settle(0);
         corruptFirstValue(shard.leader, ".log", TIERED);

@@ -64,6 +64,12 @@ final class CatalogFollower extends ArchiveJob {
                 return () -> onKnown(loaded);
             };
         }
+        if (known.firstEpoch() != replica.catalog().firstEpoch() && replica.needsObjects()) {
+            return () -> {
+                throw new IOException(
+                        "the leader has started a new archive, but this log needs the old one; replace this replica");
+            };
+        }
         replica.log.requestCheckpoint(known.endLsn());
         ArchiveState state = replica.open().state().with(known, mark.lsn());
         long frontier = state.boundaryFrom(state.frontierLsn(), replica.log.segments());

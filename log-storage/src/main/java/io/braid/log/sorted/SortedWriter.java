@@ -79,6 +79,11 @@ public final class SortedWriter implements AutoCloseable {
         endSection(start, SortedFormat.CONTROLS, NO_KEY, controls.size(), -1, NO_TABLE);
     }
 
+    /** See {@link SortedIndexBuilder#linkTo}. */
+    public void linkTo(SegmentIndexes older) {
+        index.linkTo(older);
+    }
+
     /**
      * Starts a partition, whose key must be above all earlier keys.
      *
@@ -109,6 +114,19 @@ public final class SortedWriter implements AutoCloseable {
      * @param batch the batch between position and limit
      */
     public void add(long lsn, ByteBuffer batch) throws IOException {
+        addRows(lsn, batch, batch.remaining());
+        out.write(batch.duplicate());
+    }
+
+    /** Like {@link #add}, but leaves a hole for the batch that has this header, and returns the hole's position. */
+    public long addHole(long lsn, ByteBuffer header) throws IOException {
+        int size = BatchHeader.sizeInBytes(header, header.position());
+        addRows(lsn, header, size);
+        out.skip(size);
+        return out.position() - size;
+    }
+
+    private void addRows(long lsn, ByteBuffer batch, int size) throws IOException {
         if (section < 0) {
             out.zeros(SortedFormat.align(out.position()) - out.position());
             section = out.position();
@@ -116,9 +134,8 @@ public final class SortedWriter implements AutoCloseable {
             group = packed ? new GroupTable(copy.endOffset() > 0) : null;
         }
         int at = batch.position();
-        int size = batch.remaining();
         if (packed) {
-            group.add(key, previousSegment, copy, lsn, batch);
+            group.add(key, previousSegment, copy, lsn, batch, size);
         } else {
             table = table.hasRemaining()
                     ? table
@@ -136,7 +153,6 @@ public final class SortedWriter implements AutoCloseable {
                 BatchHeader.leaderEpoch(batch, at),
                 BatchHeader.newestTimestamp(batch, at),
                 lsn);
-        out.write(batch.duplicate());
         batches++;
         bytes += size;
         firstLsn = lsn < 0 ? firstLsn : Math.min(firstLsn, lsn);
