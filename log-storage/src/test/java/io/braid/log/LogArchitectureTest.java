@@ -63,6 +63,8 @@ class LogArchitectureTest {
                     DirectoryStore.class,
                     LogDirectory.class)
             .or(JavaClass.Predicates.resideInAPackage("io.braid.log.remote"))
+            .or(simpleName("ObjectFile"))
+            .or(simpleName("DeferredBatches"))
             .or(simpleName("SortedOutput"))
             .or(simpleName("PackedIndexBuilder"));
 
@@ -79,7 +81,7 @@ class LogArchitectureTest {
     @Test
     void onlyTheLocalReaderReadsFromFileChannel() {
         noClasses()
-                .that(not(belongToAnyOf(LocalFile.class, FileMapping.class, DirectoryStore.class)))
+                .that(not(belongToAnyOf(LocalFile.class, FileMapping.class).or(simpleName("ObjectFile"))))
                 .should()
                 .accessTargetWhere(
                         target(owner(assignableTo(FileChannel.class))).and(target(nameMatching("read|map|transferTo"))))
