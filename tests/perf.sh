@@ -73,6 +73,8 @@ check "tenants" 'x["aloneP99Ms"] > 0 and x["besideP99Ms"] > 0 and x["boundedMbPe
   tenants "${on[@]}" "${load[@]}" --rate 200 --quota 100000
 check "connections" 'x["aloneP99Ms"] > 0 and x["besideP99Ms"] > 0 and x["connections"] == 50 and x["openedSeconds"] > 0 and x["failed"] == 0' \
   connections "${on[@]}" "${load[@]}" --rate 200 --connections 50
+check "devices" 'x["records"] == 50 and 0 < x["p50Ms"] <= x["maxMs"]' \
+  devices --bootstrap "$boot" "${load[@]}" --connections 50
 check "spread" 'x["partitions"] == 2000 and x["records"] > 0 and x["mbPerS"] > 0 and x["failed"] == 0' \
   spread "${on[@]}" --partitions 2000 --per-topic 1000 --seconds 1 --warm-up 0
 check "soak" 'x["good"] and x["samples"] >= 6' soak "${on[@]}" --partitions 4 --minutes 0.15 --gb 0.002 \

@@ -2,6 +2,7 @@ package io.braid.perf;
 
 import io.braid.perf.balance.BalanceCommand;
 import io.braid.perf.compare.CompareCommand;
+import io.braid.perf.devices.DevicesCommand;
 import io.braid.perf.fleet.FleetCommand;
 import io.braid.perf.fleet.archive.ArchiveCommand;
 import io.braid.perf.groups.GroupLoadCommand;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Command;
             SoakCommand.class,
             ConnectionsCommand.class,
             OpenConnectionsCommand.class,
+            DevicesCommand.class,
             TenantsCommand.class,
             CatchUpCommand.class,
             ReadBacklogCommand.class,

@@ -8,6 +8,7 @@ import io.braid.client.routing.BrokerNode;
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.wire.BoringSslContext;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.PrintWriter;

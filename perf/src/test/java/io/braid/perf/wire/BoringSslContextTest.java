@@ -1,4 +1,4 @@
-package io.braid.perf.load;
+package io.braid.perf.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

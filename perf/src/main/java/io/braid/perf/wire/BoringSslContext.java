@@ -1,4 +1,4 @@
-package io.braid.perf.load;
+package io.braid.perf.wire;
 
 import io.braid.perf.measure.Brokers;
 import io.netty.handler.ssl.OpenSsl;
@@ -20,14 +20,14 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
  * Provides BoringSSL to clients that open thousands of connections. With the JDK's TLS, their handshakes would take
  * most of the CPU from the brokers.
  */
-final class BoringSslContext {
+public final class BoringSslContext {
     private BoringSslContext() {}
 
     /**
      * Returns a context that uses the client's truststore. Returns empty if TLS is off, BoringSSL is unavailable, or
      * the client has a certificate.
      */
-    static Optional<SslContext> of(Brokers brokers) throws IOException {
+    public static Optional<SslContext> of(Brokers brokers) throws IOException {
         AdminClientConfig config = new AdminClientConfig(brokers.forKafka());
         SecurityProtocol protocol =
                 SecurityProtocol.forName(config.getString(AdminClientConfig.SECURITY_PROTOCOL_CONFIG));

@@ -1,0 +1,149 @@
+package io.braid.perf.devices;
+
+import io.braid.perf.measure.BrokerOptions;
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.PartitionReadiness;
+import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.RecordValues;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.wire.BoringSslContext;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code braid perf devices}: measures many connections that each send one small record per second. */
+@Command(
+        name = "devices",
+        showDefaultValues = true,
+        description = {
+            "Measure many connections that each send one small record per second, evenly spaced, with acks=all.",
+            "Prints a JSON line with acknowledgment latency and, with --pid, broker CPU per record and memory per"
+                    + " connection. Supports PLAINTEXT, and SSL without client certificates."
+        })
+public final class DevicesCommand extends PerfCommand {
+    private static final int MAX_SIZE = 8 << 10;
+
+    /** One connection in this many is open before the first memory measurement. */
+    private static final int BASELINE_DIVISOR = 20;
+
+    @Mixin
+    private BrokerOptions cluster;
+
+    @Option(names = "--connections", paramLabel = "N", description = "Connections; must be below ulimit -n.")
+    private int connections = 10_000;
+
+    @Option(names = "--size", paramLabel = "BYTES", description = "Value size.")
+    private int size = 100;
+
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions; each connection writes to one.")
+    private int partitions = 16;
+
+    @Option(names = "--replicas", paramLabel = "N", description = "Replication factor.")
+    private int replicas = 1;
+
+    @Option(names = "--seconds", description = "Measurement time.")
+    private int seconds = 15;
+
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
+    private int warmUpSeconds = 30;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        require(connections >= 2, "--connections must be at least 2, but is " + connections);
+        require(
+                size >= RecordValues.MIN_BYTES && size <= MAX_SIZE,
+                "--size must be from " + RecordValues.MIN_BYTES + " to " + MAX_SIZE + ", but is " + size);
+        require(partitions >= 1 && replicas >= 1, "--partitions and --replicas must be at least 1");
+        require(seconds >= 1 && warmUpSeconds >= 0, "--seconds must be at least 1, and --warm-up at least 0");
+        Brokers brokers = cluster.brokers();
+        Optional<SslContext> tls = tls(brokers);
+        LoadTopics topics = new LoadTopics(
+                "perf-devices-" + Long.toString(System.nanoTime(), 36), partitions, partitions, replicas);
+        try (Admin admin = Admin.create(brokers.forKafka())) {
+            ResultLine line = cluster.line(spec.name(), admin)
+                    .put("client", "devices")
+                    .put("connections", connections)
+                    .put("tls", tls.isPresent())
+                    .put("size", size)
+                    .put("partitions", partitions)
+                    .put("replicas", replicas);
+            topics.create(admin);
+            try (Devices devices = new Devices(targets(admin, topics), tls)) {
+                measure(devices, line);
+                print(line);
+                return 0;
+            } catch (IOException e) {
+                log(e.getMessage());
+                return 1;
+            } finally {
+                topics.delete(admin);
+            }
+        }
+    }
+
+    private Optional<SslContext> tls(Brokers brokers) throws IOException {
+        String protocol = brokers.forKafka()
+                .getOrDefault("security.protocol", "PLAINTEXT")
+                .toString();
+        if (protocol.equalsIgnoreCase("PLAINTEXT")) {
+            return Optional.empty();
+        }
+        require(protocol.equalsIgnoreCase("SSL"), "security.protocol must be PLAINTEXT or SSL, but is " + protocol);
+        Optional<SslContext> tls = BoringSslContext.of(brokers);
+        require(tls.isPresent(), "SSL requires BoringSSL, host name verification and no client certificate");
+        return tls;
+    }
+
+    private List<Devices.Target> targets(Admin admin, LoadTopics topics)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        PartitionReadiness.await(cluster.brokers(), topics);
+        String topic = topics.topic(0);
+        byte[] value = new RecordValues(size).next(0, 0);
+        return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().stream()
+                .map(info -> new Devices.Target(
+                        new InetSocketAddress(
+                                info.leader().host(), info.leader().port()),
+                        DeviceRequests.produce(topic, info.partition(), value)))
+                .toList();
+    }
+
+    /**
+     * Starts with a few connections at the full rate, so that loaded classes and buffer pools are part of the baseline.
+     * Each connection sends only one record between the memory measurements, so that log indexes hardly grow.
+     */
+    private void measure(Devices devices, ResultLine line) throws IOException, InterruptedException {
+        int baseline = Math.max(1, connections / BASELINE_DIVISOR);
+        long halfWarmUp = (long) connections * warmUpSeconds / 2;
+        log("warming up");
+        devices.growTo(baseline);
+        devices.send(halfWarmUp, connections);
+        BrokerMemory before = BrokerMemory.of(cluster.pids());
+        log("opening " + connections + " connections");
+        devices.growTo(connections);
+        devices.send(connections, connections);
+        BrokerMemory.of(cluster.pids()).putGrowth(line, before, connections - baseline);
+        devices.send(halfWarmUp, connections);
+
+        log("measuring");
+        UsageWindow window = UsageWindow.start(cluster.pids());
+        LatencyRecorder latencies = devices.send((long) connections * seconds, connections);
+        UsageWindow.Usage usage = window.stop();
+        long records = latencies.count();
+        line.put("records", records).put("seconds", usage.seconds()).put("recordsPerS", records / usage.seconds());
+        latencies.putInto(line, "");
+        usage.putInto(line, records, records * size);
+        line.putAll(ProcessStats.processes(cluster.pids()));
+    }
+}
