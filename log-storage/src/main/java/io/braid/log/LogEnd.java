@@ -123,13 +123,21 @@ final class LogEnd {
 
     /** Returns whether an append of this size must start a new segment. If not, its disk space has been allocated. */
     boolean mustRoll(int batches, long bytes, long nowMs) {
-        if (active == null) {
-            return true;
+        return !accepts(batches, nowMs) || !space.reaches(neededFor(bytes));
+    }
+
+    /** See {@link SharedLog#hasRoom}. */
+    boolean hasRoom(int batches, long batchBytes, long nowMs) {
+        long headerBytes = (long) batches * (EntryHeader.SIZE + EntryHeader.ALIGNMENT);
+        return accepts(batches, nowMs) && space.covers(neededFor(batchBytes + headerBytes));
+    }
+
+    private boolean accepts(int batches, long nowMs) {
+        if (active == null || endsEarly(nowMs)) {
+            return false;
         }
         int rows = active.rows().rows();
-        return (rows > 0 && rows + batches > ActiveIndex.MAX_ROWS)
-                || endsEarly(nowMs)
-                || !space.reaches(neededFor(bytes));
+        return rows == 0 || rows + batches <= ActiveIndex.MAX_ROWS;
     }
 
     /** Returns the file size that the active segment needs for an append. */

@@ -170,13 +170,9 @@ final class MaintenanceLanes {
     Optional<Runnable> next(long nowMs) {
         memory.poll(nowMs, housekeepingInFlight);
         reclaim.tick(nowMs, directory.writable() ? log.tables().partitions.cachedRows() : 0);
-        Optional<Runnable> space = log.tail().spaceTask(nowMs);
-        if (space.isPresent()) {
-            return space;
-        }
-        if (!forcing && forceIsDue(nowMs)) {
-            forcing = true;
-            return Optional.of(this::force);
+        Optional<Runnable> urgent = nextForTail(nowMs);
+        if (urgent.isPresent()) {
+            return urgent;
         }
         if (!housekeepingInFlight && sealed.isEmpty() && dead.isEmpty() && !merger.hasResults()) {
             Optional<Merger.Task> work = housekeepingDue(nowMs);
@@ -187,6 +183,16 @@ final class MaintenanceLanes {
             }
         }
         return merger.next(nowMs, checkpoints.oldestLsn());
+    }
+
+    /** Returns a due task that prepares space for appends or flushes them. */
+    Optional<Runnable> nextForTail(long nowMs) {
+        Optional<Runnable> space = log.tail().spaceTask(nowMs);
+        if (space.isEmpty() && !forcing && forceIsDue(nowMs)) {
+            forcing = true;
+            return Optional.of(this::force);
+        }
+        return space;
     }
 
     private boolean forceIsDue(long nowMs) {

@@ -333,6 +333,16 @@ public final class SharedLog implements AutoCloseable {
         return maintenance.next(nowMs).or(compaction.changes()::poll);
     }
 
+    /** Like {@link #pollMaintenance}, but only for preallocation and flushing. Takes constant time. */
+    public Optional<Runnable> pollTail(long nowMs) {
+        return lifecycle.isOpen() && !tables.hasFailed() ? maintenance.nextForTail(nowMs) : Optional.empty();
+    }
+
+    /** Returns whether batches of this total size can be appended without rolling the segment or allocating blocks. */
+    public boolean hasRoom(int batches, long bytes, long nowMs) {
+        return tail.hasRoom(batches, bytes, nowMs);
+    }
+
     /** Rolls the active segment. The next append starts a new one. */
     void rollActive() {
         appender.rollActive();

@@ -42,6 +42,11 @@ public final class AllocatedSpace {
         return position <= bytes || (position <= capacityBytes && extendTo(position + WriteRate.MIN_AHEAD_BYTES));
     }
 
+    /** Returns whether all blocks below a position are already allocated. */
+    public boolean covers(long position) {
+        return position <= bytes;
+    }
+
     /** Returns a background task if less than half of {@code aheadBytes} is allocated after a position. */
     public Optional<Runnable> extension(long position, long aheadBytes) {
         if (taskPending || bytes >= Math.min(capacityBytes, position + aheadBytes / 2)) {

@@ -267,21 +267,55 @@ public final class ProduceHandler implements ApiHandler {
             return;
         }
         waiting.incrementAndGet();
-        AtomicInteger left = new AtomicInteger(byShard.size());
-        Runnable onDone = () -> {
-            if (left.decrementAndGet() == 0) {
-                waiting.decrementAndGet();
-                respond(ctx, topics);
-            }
-        };
+        Completion completion = new Completion(ctx, topics, byShard.size());
         long deadlineMs = SteadyClock.SYSTEM.nowMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
         Map<Integer, AppendTask> tasks = new LinkedHashMap<>();
         for (Map.Entry<Integer, List<PartitionAppend>> each : byShard.entrySet()) {
             MetadataFence fence = MetadataFence.of(validated, each.getKey(), image);
             each.getValue().forEach(append -> append.fencedBy(fence));
-            tasks.put(each.getKey(), new AppendTask(each.getValue(), allAcks, deadlineMs, writer, onDone));
+            tasks.put(each.getKey(), new AppendTask(each.getValue(), allAcks, deadlineMs, writer, completion));
         }
         shards.append(tasks);
+        completion.onSubmitted();
+    }
+
+    /**
+     * Responds once every shard has its results. On the event loop, a response can start the connection's next request,
+     * which must not happen in the middle of an append.
+     */
+    private final class Completion implements Runnable {
+        private final RequestContext ctx;
+        private final List<TopicProduce> topics;
+        private final AtomicInteger left;
+
+        Completion(RequestContext ctx, List<TopicProduce> topics, int shardCount) {
+            this.ctx = ctx;
+            this.topics = topics;
+            this.left = new AtomicInteger(shardCount + 1);
+        }
+
+        void onSubmitted() {
+            if (left.decrementAndGet() == 0) {
+                complete();
+            }
+        }
+
+        @Override
+        public void run() {
+            if (left.decrementAndGet() > 0) {
+                return;
+            }
+            if (ctx.connection().eventLoop().inEventLoop()) {
+                ctx.connection().eventLoop().execute(this::complete);
+            } else {
+                complete();
+            }
+        }
+
+        private void complete() {
+            waiting.decrementAndGet();
+            respond(ctx, topics);
+        }
     }
 
     private void count(List<TopicProduce> topics) {

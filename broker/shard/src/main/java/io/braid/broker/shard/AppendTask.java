@@ -32,6 +32,14 @@ public record AppendTask(
         this(appends, waitForCommit, Long.MAX_VALUE, onDone);
     }
 
+    long sizeBytes() {
+        long bytes = 0;
+        for (int i = 0; i < appends.size(); i++) {
+            bytes += appends.get(i).batch().remaining();
+        }
+        return bytes;
+    }
+
     /** Fails each batch that has not failed already. */
     void fail(Errors error, String message) {
         appends.forEach(append -> append.fail(error, message));

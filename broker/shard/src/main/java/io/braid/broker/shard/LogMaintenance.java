@@ -11,6 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * jobs run in the background. The log must not be closed before {@link #awaitJobs} has returned.
  */
 final class LogMaintenance {
+    /** The number of inline batches after which the shard thread polls without waiting for its timer. */
+    private static final int BATCHES_PER_POLL = 1024;
+
     private final SharedLog log;
     private final ShardReplica replica;
     private final Executor background;
@@ -20,7 +23,9 @@ final class LogMaintenance {
     /** Whether writes wait for a flush, whose next step must then start without waiting for a timer. */
     private volatile boolean urgent;
 
-    /** @param onProgress called on a background thread to request a {@link #poll} */
+    private int batchesSincePoll;
+
+    /** @param onProgress called on another thread to request a {@link #poll} */
     LogMaintenance(SharedLog log, ShardReplica replica, Executor background, Runnable onProgress) {
         this.log = log;
         this.replica = replica;
@@ -30,6 +35,7 @@ final class LogMaintenance {
 
     /** Submits the due work to the background executor. */
     void poll(long nowMs) {
+        batchesSincePoll = 0;
         log.rewriteBelow(replica.rewriteBelowLsn());
         Optional<Runnable> job = log.pollMaintenance(nowMs);
         boolean behind = log.isFlushBehind();
@@ -37,6 +43,16 @@ final class LogMaintenance {
             urgent = behind;
         }
         job.ifPresent(this::inBackground);
+    }
+
+    /** Submits only the work that the next appends depend on, and leaves the rest to the shard thread. */
+    void onInlineAppend(int batches, long nowMs) {
+        log.pollTail(nowMs).ifPresent(this::inBackground);
+        batchesSincePoll += batches;
+        if (batchesSincePoll >= BATCHES_PER_POLL) {
+            batchesSincePoll = 0;
+            onProgress.run();
+        }
     }
 
     private void inBackground(Runnable job) {

@@ -12,6 +12,7 @@ import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.transaction.TransactionJoins;
 import io.braid.log.SharedLog;
 import io.braid.log.compact.CompactionScan;
+import io.braid.log.config.FlushMode;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.LostEntries;
@@ -342,6 +343,32 @@ final class ShardHost implements TransactionParticipant.Host {
     /** Ends a poll: appends the pending batches, advances the commit LSN and completes the waiting requests. */
     void finish(long nowMs) {
         dirty = false;
+        appendAndCommit(nowMs);
+        maintain(nowMs);
+    }
+
+    /**
+     * Appends a client's batches in place of the idle shard thread; see {@link ShardThread#writeHere}.
+     *
+     * @return false, without any effect, if the append would have to wait for the file system
+     */
+    boolean appendHere(AppendTask task, long nowMs) {
+        int batches = task.appends().size();
+        boolean sharesFsync = context.config().flush() == FlushMode.GROUP;
+        if (dirty || sharesFsync || leaderEpoch() < 0 || !log.hasRoom(batches, task.sizeBytes(), nowMs)) {
+            return false;
+        }
+        dirty = true; // The append completes below, so the shard thread has nothing to finish.
+        thread.run(atMs -> appends.add(task, atMs), nowMs);
+        dirty = false;
+        appendAndCommit(nowMs);
+        if (!offline) {
+            maintenance.onInlineAppend(batches, nowMs);
+        }
+        return true;
+    }
+
+    private void appendAndCommit(long nowMs) {
         try {
             appendPending(nowMs);
             if (!offline) {
@@ -353,7 +380,6 @@ final class ShardHost implements TransactionParticipant.Host {
         } catch (UncheckedIOException e) {
             goOffline(e);
         }
-        maintain(nowMs);
     }
 
     private void publishCommits() {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.slf4j.Logger;
@@ -24,6 +25,12 @@ final class ShardThread implements Runnable {
     private static final long TICK_MS = 100;
     private static final long FULL_WAIT_NS = 100_000;
 
+    /** An inline write that takes this long has probably waited for the disk. */
+    static final long SLOW_WRITE_MS = 10;
+
+    /** After a slow inline write, this thread does all writes for this multiple of its duration. */
+    static final int SLOW_WRITE_BACKOFF = 20;
+
     private final ManyToOneConcurrentArrayQueue<ShardMessage> inbox =
             new ManyToOneConcurrentArrayQueue<>(INBOX_CAPACITY);
     // Messages from this thread to itself that overflowed the inbox.
@@ -39,6 +46,7 @@ final class ShardThread implements Runnable {
     private volatile boolean running = true;
     private volatile boolean ended;
     private long nextTickMs;
+    private long inlineWritesFromMs;
     private boolean pollEnding;
 
     ShardThread(String name, LongSupplier clockMs) {
@@ -76,17 +84,64 @@ final class ShardThread implements Runnable {
      * @return false if the task did not run and must be submitted
      */
     boolean runHere(Runnable task) {
-        if (!parked || ownership.isHeldByCurrentThread() || !ownership.tryLock()) {
+        if (!borrow()) {
             return false;
         }
         try {
-            if (inbox.size() > 0 || !running) {
-                return false;
-            }
             run(nowMs -> task.run(), 0);
             return true;
         } finally {
+            giveBack();
+        }
+    }
+
+    /**
+     * Like {@link #runHere} for a write to the page cache. The kernel can delay such a write, so a slow one suspends
+     * inline writes. If the write throws, the shard thread dies, because the state of its shard is unknown.
+     *
+     * @param write receives the time, and returns false if it did nothing
+     * @return false if the write must be submitted
+     */
+    boolean writeHere(LongPredicate write) {
+        if (!borrow()) {
+            return false;
+        }
+        try {
+            long startMs = clockMs.getAsLong();
+            if (startMs < inlineWritesFromMs || !write.test(startMs)) {
+                return false;
+            }
+            long tookMs = clockMs.getAsLong() - startMs;
+            if (tookMs >= SLOW_WRITE_MS) {
+                inlineWritesFromMs = startMs + tookMs * SLOW_WRITE_BACKOFF;
+            }
+        } catch (RuntimeException | Error e) {
+            overflow.addFirst(nowMs -> {
+                throw new AssertionError("an inline write failed", e);
+            });
+        } finally {
+            giveBack();
+        }
+        return true;
+    }
+
+    /** Takes ownership of the shards if this thread is idle. */
+    private boolean borrow() {
+        if (!parked || ownership.isHeldByCurrentThread() || !ownership.tryLock()) {
+            return false;
+        }
+        if (inbox.size() > 0 || !overflow.isEmpty() || !running) {
             ownership.unlock();
+            return false;
+        }
+        return true;
+    }
+
+    private void giveBack() {
+        boolean leftWork = !dirty.isEmpty() || !overflow.isEmpty();
+        ownership.unlock();
+        if (leftWork) {
+            wake();
         }
     }
 
@@ -104,7 +159,7 @@ final class ShardThread implements Runnable {
      */
     void submitBlocking(ShardMessage message) {
         while (!submit(message) && running) {
-            if (Thread.currentThread().equals(thread)) {
+            if (ownership.isHeldByCurrentThread()) {
                 overflow.add(message);
                 return;
             }

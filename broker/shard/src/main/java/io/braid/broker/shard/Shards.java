@@ -19,6 +19,7 @@ import io.braid.log.read.ReadableRecords;
 import io.braid.log.retention.RetentionPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,11 @@ import org.apache.kafka.common.protocol.Errors;
  * metadata image ({@link #apply}), which opens logs, assigns leadership to hosts and removes deleted topics.
  */
 public final class Shards implements ShardAccess, AutoCloseable {
+    /** The limits of a request that an event loop may append itself. */
+    private static final int MAX_INLINE_BATCHES = 128;
+
+    private static final int MAX_INLINE_BYTES = Integer.getInteger("x.inline", 64 << 10);
+
     private static final long MAX_QUIESCE_MS = 1000;
 
     /** The number of partitions of one request that a shard handles per poll, in about half a millisecond. */
@@ -302,13 +308,24 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** Appends a client's batches, and runs the task's {@code onDone} once they all have results. Any thread. */
     public void append(int shardId, AppendTask task) {
-        append(Map.of(shardId, task));
+        ShardThread thread =
+                enqueue(shardId, task, (host, nowMs) -> host.appends().add(task, nowMs));
+        if (thread != null) {
+            thread.wake();
+        }
     }
 
-    /** Like {@link #append(int, AppendTask)} for a task per shard id. Wakes each shard thread only once. */
+    /**
+     * Like {@link #append(int, AppendTask)} for a task per shard id. The calling event loop appends a small request itself
+     * to shards whose threads are idle, and wakes each other thread only once.
+     */
     public void append(Map<Integer, AppendTask> tasks) {
-        List<ShardThread> toWake = new ArrayList<>(open.threadCount());
+        boolean small = isSmall(tasks.values());
+        List<ShardThread> toWake = new ArrayList<>();
         tasks.forEach((shardId, task) -> {
+            if (small && appendHere(shardId, task)) {
+                return;
+            }
             ShardThread thread =
                     enqueue(shardId, task, (host, nowMs) -> host.appends().add(task, nowMs));
             if (thread != null && !toWake.contains(thread)) {
@@ -316,6 +333,21 @@ public final class Shards implements ShardAccess, AutoCloseable {
             }
         });
         toWake.forEach(ShardThread::wake);
+    }
+
+    private static boolean isSmall(Collection<AppendTask> tasks) {
+        int batches = 0;
+        long bytes = 0;
+        for (AppendTask task : tasks) {
+            batches += task.appends().size();
+            bytes += task.sizeBytes();
+        }
+        return batches <= MAX_INLINE_BATCHES && bytes <= MAX_INLINE_BYTES;
+    }
+
+    private boolean appendHere(int shardId, AppendTask task) {
+        ShardHost host = open.find(shardId);
+        return host != null && host.thread().writeHere(nowMs -> host.appendHere(task, nowMs));
     }
 
     /** Like {@link #append(int, AppendTask)} for a coordinator, whose appends keep their order with its reads. */

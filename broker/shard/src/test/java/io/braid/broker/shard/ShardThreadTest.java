@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,6 +91,57 @@ class ShardThreadTest {
         }
 
         assertThat(order).isEqualTo(IntStream.range(0, count).boxed().toList());
+    }
+
+    private static void writeWhenIdle(ShardThread idle, LongPredicate write) {
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> idle.writeHere(write));
+    }
+
+    @Test
+    void slowInlineWriteLeavesTheNextWritesToTheThread() {
+        AtomicLong clock = new AtomicLong();
+        ShardThread slow = new ShardThread("slow", clock::get);
+        slow.start();
+        try {
+            writeWhenIdle(slow, nowMs -> clock.addAndGet(ShardThread.SLOW_WRITE_MS) > 0);
+            clock.set(ShardThread.SLOW_WRITE_MS * ShardThread.SLOW_WRITE_BACKOFF - 1);
+            assertThat(slow.writeHere(nowMs -> true)).isFalse();
+            clock.incrementAndGet();
+            writeWhenIdle(slow, nowMs -> true);
+        } finally {
+            slow.stop();
+        }
+    }
+
+    @Test
+    void inlineWriteCanSubmitToTheFullInbox() throws Exception {
+        thread.start();
+        try {
+            writeWhenIdle(thread, nowMs -> {
+                fill();
+                thread.submitBlocking(later -> all.countDown());
+                thread.submitBlocking(later -> all.countDown());
+                return true;
+            });
+            assertThat(all.await(60, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            thread.stop();
+        }
+    }
+
+    @Test
+    void failedInlineWriteEndsTheThread() throws Exception {
+        CompletableFuture<Throwable> died = new CompletableFuture<>();
+        thread.submit(nowMs -> Thread.currentThread().setUncaughtExceptionHandler((ended, e) -> died.complete(e)));
+        thread.start();
+        writeWhenIdle(thread, nowMs -> {
+            throw new IllegalStateException("half applied");
+        });
+        assertThat(thread.writeHere(nowMs -> true)).isFalse();
+        assertThat(died.get(60, TimeUnit.SECONDS)).hasRootCauseMessage("half applied");
     }
 
     @Test
