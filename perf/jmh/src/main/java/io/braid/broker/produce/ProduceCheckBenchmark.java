@@ -26,7 +26,7 @@ public class ProduceCheckBenchmark {
     @Benchmark
     public PartitionAppend check() {
         PartitionProduce partition = new PartitionProduce(sent, false);
-        partition.routeTo(topic, 1, settings);
+        partition.routeTo(topic, 1, 0, settings);
         if (!partition.mustDecompress()) {
             partition.check(true, true, null, false, 1_700_000_000_000L);
         }
