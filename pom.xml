@@ -37,6 +37,7 @@
     <agrona.version>2.6.0</agrona.version>
     <!-- The version that kafka-clients uses. -->
     <zstd.version>1.5.7-17</zstd.version>
+    <lz4.version>1.11.2</lz4.version>
     <re2j.version>1.8</re2j.version>
     <archunit.version>1.4.1</archunit.version>
     <async-profiler.version>4.6</async-profiler.version>

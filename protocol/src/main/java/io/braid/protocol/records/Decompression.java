@@ -92,6 +92,11 @@ public final class Decompression {
         }
     }
 
+    /** Returns whether {@link #open} would grant the codec's memory to a batch in a request. */
+    public static boolean fitsBudget(CompressionType codec, ByteBuffer records) throws IOException {
+        return CodecMemory.of(codec, records) <= BUDGET_BYTES;
+    }
+
     private static InputStream decoder(CompressionType codec, ByteBuffer records, BufferSupplier buffers)
             throws IOException {
         try {

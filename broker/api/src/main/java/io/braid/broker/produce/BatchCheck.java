@@ -15,9 +15,14 @@ import org.apache.kafka.common.protocol.Errors;
 final class BatchCheck {
     private static final int ZSTD = 4;
 
+    /** The limits on what an event loop decompresses: bytes per batch, and bytes per byte received. */
+    private static final int MAX_QUICK_BYTES = 256 << 10;
+
+    private static final long MAX_QUICK_EXPANSION = 32;
+
     private BatchCheck() {}
 
-    /** Returns whether validation must decompress or recompress the batch, which is too slow for an event loop. */
+    /** Returns whether validation must decompress or recompress the batch, which may be too slow for an event loop. */
     static boolean mustDecompress(ByteBuffer records, BatchRules rules) {
         return records != null
                 && records.remaining() >= BatchHeader.SIZE
@@ -31,31 +36,61 @@ final class BatchCheck {
      * @param nowMs wall-clock time, for timestamp validation
      */
     static CheckedBatch check(ByteBuffer records, BatchRules rules, long nowMs) {
-        Optional<CheckedBatch> badFrame = checkFrame(records);
-        if (badFrame.isPresent()) {
-            return badFrame.get();
+        Optional<CheckedBatch> rejected = checkWithoutRecords(records, rules);
+        if (rejected.isPresent()) {
+            return rejected.get();
         }
         int at = records.position();
-        int size = records.remaining();
-        if (size > rules.maxBatchBytes()) {
-            return CheckedBatch.rejected(
-                    Errors.MESSAGE_TOO_LARGE,
-                    "the batch of " + size + " bytes exceeds max.message.bytes=" + rules.maxBatchBytes());
-        }
-        if (!BatchHeader.verifyCrc(records, at, size)) {
-            return CheckedBatch.rejected(Errors.CORRUPT_MESSAGE, "the batch's CRC does not match its contents");
-        }
-        Optional<CheckedBatch> badHeader = checkHeader(records, at);
-        if (badHeader.isPresent()) {
-            return badHeader.get();
-        }
+        Optional<RecordScan> buffered = BatchHeader.compression(records, at) == 0
+                ? Optional.empty()
+                : RecordScan.inBuffer(records, rules.maxRecordBytes(), Integer.MAX_VALUE);
         RecordScan scan;
         try {
-            scan = RecordScan.of(records, at, size, rules.maxRecordBytes());
+            scan = buffered.isPresent()
+                    ? buffered.get()
+                    : RecordScan.of(records, at, records.remaining(), rules.maxRecordBytes());
         } catch (InvalidRecordException e) {
             return CheckedBatch.rejected(Errors.INVALID_RECORD, e.getMessage());
         }
         return RecordRules.apply(records, scan, rules, nowMs);
+    }
+
+    /**
+     * Like {@link #check} on an event loop, for a small batch for which {@link #mustDecompress} is true.
+     *
+     * @return empty, with the batch unchanged, if it needs {@link #check} on another thread
+     */
+    static Optional<CheckedBatch> checkQuickly(ByteBuffer records, BatchRules rules, long nowMs) {
+        int codec = BatchHeader.compression(records, records.position());
+        if (rules.codec() != null && rules.codec().id != codec) {
+            return Optional.empty();
+        }
+        if (codec == 0) {
+            return Optional.of(check(records, rules, nowMs));
+        }
+        int maxBytes = (int) Math.min(MAX_QUICK_BYTES, MAX_QUICK_EXPANSION * records.remaining());
+        return checkWithoutRecords(records, rules)
+                .or(() -> RecordScan.inBuffer(records, rules.maxRecordBytes(), maxBytes)
+                        .filter(scan -> RecordRules.isAllowed(scan, rules, nowMs))
+                        .map(scan -> RecordRules.apply(records, scan, rules, nowMs)));
+    }
+
+    private static Optional<CheckedBatch> checkWithoutRecords(ByteBuffer records, BatchRules rules) {
+        Optional<CheckedBatch> badFrame = checkFrame(records);
+        if (badFrame.isPresent()) {
+            return badFrame;
+        }
+        int at = records.position();
+        int size = records.remaining();
+        if (size > rules.maxBatchBytes()) {
+            return Optional.of(CheckedBatch.rejected(
+                    Errors.MESSAGE_TOO_LARGE,
+                    "the batch of " + size + " bytes exceeds max.message.bytes=" + rules.maxBatchBytes()));
+        }
+        if (!BatchHeader.verifyCrc(records, at, size)) {
+            return corrupt("the batch's CRC does not match its contents");
+        }
+        return checkHeader(records, at);
     }
 
     private static Optional<CheckedBatch> checkFrame(ByteBuffer records) {

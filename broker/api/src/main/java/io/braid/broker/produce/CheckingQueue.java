@@ -2,6 +2,7 @@ package io.braid.broker.produce;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -13,8 +14,10 @@ import java.util.function.Consumer;
 final class CheckingQueue {
     private final Executor eventLoop;
     private final Executor pool;
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Job> waiting = new ArrayDeque<>();
     private boolean busy;
+
+    private record Job(BooleanSupplier quick, Runnable check, Runnable then, Consumer<RuntimeException> failed) {}
 
     CheckingQueue(Executor eventLoop, Executor pool) {
         this.eventLoop = eventLoop;
@@ -29,49 +32,60 @@ final class CheckingQueue {
     /**
      * Runs {@code check} on the pool and then {@code then} on the event loop, after all earlier requests.
      *
+     * @param quick called if the request had to wait for its turn, and returns whether the event loop may run the check
      * @param failed called on the event loop if the check throws or the pool rejects it
      */
-    void check(Runnable check, Runnable then, Consumer<RuntimeException> failed) {
-        Runnable job = () -> start(check, then, failed);
+    void check(BooleanSupplier quick, Runnable check, Runnable then, Consumer<RuntimeException> failed) {
+        Job job = new Job(quick, check, then, failed);
         if (busy) {
             waiting.add(job);
         } else {
-            job.run();
+            busy = true;
+            startOnPool(job);
         }
     }
 
-    private void start(Runnable check, Runnable then, Consumer<RuntimeException> failed) {
-        busy = true;
+    private void startOnPool(Job job) {
         try {
             pool.execute(() -> {
-                RuntimeException thrown = null;
-                try {
-                    check.run();
-                } catch (RuntimeException e) {
-                    thrown = e;
-                } catch (StackOverflowError | OutOfMemoryError e) { // OutOfMemoryError only for direct memory
-                    thrown = new IllegalStateException(e);
-                }
-                RuntimeException cause = thrown;
-                eventLoop.execute(() -> finish(then, failed, cause));
+                RuntimeException cause = failureOf(job.check());
+                eventLoop.execute(() -> onChecked(job, cause));
             });
         } catch (RuntimeException e) {
-            finish(then, failed, e);
+            onChecked(job, e);
         }
     }
 
-    private void finish(Runnable then, Consumer<RuntimeException> failed, RuntimeException cause) {
-        busy = false;
-        if (cause == null) {
-            then.run();
-        } else {
-            failed.accept(cause);
+    /** Stays busy until no request waits, because a response can make the connection read the next request. */
+    private void onChecked(Job job, RuntimeException cause) {
+        finish(job, cause);
+        for (Job next = waiting.poll(); next != null; next = waiting.poll()) {
+            if (!next.quick().getAsBoolean()) {
+                startOnPool(next);
+                return;
+            }
+            finish(next, failureOf(next.check()));
         }
-        Runnable next = waiting.poll();
-        if (next != null && !busy) {
-            next.run();
-        } else if (next != null) {
-            waiting.addFirst(next);
+        busy = false;
+    }
+
+    /** Returns null if the check succeeds. */
+    private static RuntimeException failureOf(Runnable check) {
+        try {
+            check.run();
+            return null;
+        } catch (RuntimeException e) {
+            return e;
+        } catch (StackOverflowError | OutOfMemoryError e) { // OutOfMemoryError only for direct memory
+            return new IllegalStateException(e);
+        }
+    }
+
+    private static void finish(Job job, RuntimeException cause) {
+        if (cause == null) {
+            job.then().run();
+        } else {
+            job.failed().accept(cause);
         }
     }
 }

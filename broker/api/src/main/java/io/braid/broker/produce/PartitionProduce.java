@@ -33,6 +33,7 @@ final class PartitionProduce {
     private Errors error = Errors.NONE;
     private String message;
     private List<CheckedBatch.BadRecord> badRecords = List.of();
+    private CheckedBatch checked;
     private PartitionAppend append;
     private Optional<TransactionalWriter> writer = Optional.empty();
 
@@ -83,6 +84,15 @@ final class PartitionProduce {
         return error == Errors.NONE && BatchCheck.mustDecompress(records, settings.batch());
     }
 
+    /** Tries to do the decompression that {@link #check} needs on the event loop, and returns whether none is left. */
+    boolean decompressQuickly(long nowMs) {
+        if (!mustDecompress()) {
+            return true;
+        }
+        checked = BatchCheck.checkQuickly(records, settings.batch(), nowMs).orElse(null);
+        return checked != null;
+    }
+
     /**
      * Validates the records, which yields either an append or an error.
      *
@@ -102,7 +112,9 @@ final class PartitionProduce {
                             : "a conditional append needs acks=all");
             return;
         }
-        CheckedBatch checked = BatchCheck.check(records, settings.batch(), nowMs);
+        if (checked == null) {
+            checked = BatchCheck.check(records, settings.batch(), nowMs);
+        }
         if (checked.error() != Errors.NONE) {
             reject(checked.error(), checked.message());
             badRecords = checked.badRecords();

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -59,6 +60,9 @@ public final class ProduceHandler implements ApiHandler {
 
     /** The estimated heap usage of a rejected record's entry in the response, including its message. */
     private static final long BAD_RECORD_BYTES = 256;
+
+    /** The largest request that the event loop decompresses itself. */
+    private static final int MAX_QUICK_REQUEST_BYTES = 64 << 10;
 
     private final int brokerId;
     private final Shards shards;
@@ -138,7 +142,11 @@ public final class ProduceHandler implements ApiHandler {
         }
         boolean allAcks = request.acks() == ACKS_ALL;
         Optional<CheckingQueue> queue = ctx.connection().get(CheckingQueue.class);
-        if (!mustUnpack && (queue.isEmpty() || queue.get().idle())) {
+        // A connection's first compressed request uses the pool, because it may have to load the codec's native
+        // library.
+        boolean here =
+                queue.isEmpty() ? !mustUnpack : queue.get().idle() && (!mustUnpack || decompressQuickly(ctx, topics));
+        if (here) {
             check(ctx, topics, allAcks);
             append(ctx, now, topics, allAcks);
             return;
@@ -148,11 +156,31 @@ public final class ProduceHandler implements ApiHandler {
             ctx.connection().put(created);
             return created;
         });
-        checking.check(() -> check(ctx, topics, allAcks), ctx.confined(() -> append(ctx, now, topics, allAcks)), e -> {
-            LOG.error("event=produce_check_failed {}", ctx.connection(), e);
-            topics.forEach(t -> t.partitions().forEach(p -> p.reject(Errors.UNKNOWN_SERVER_ERROR, null)));
-            respond(ctx, topics);
-        });
+        BooleanSupplier quickly = () -> decompressQuickly(ctx, topics);
+        checking.check(
+                quickly,
+                () -> check(ctx, topics, allAcks),
+                ctx.confined(() -> append(ctx, now, topics, allAcks)),
+                e -> {
+                    LOG.error("event=produce_check_failed {}", ctx.connection(), e);
+                    topics.forEach(t -> t.partitions().forEach(p -> p.reject(Errors.UNKNOWN_SERVER_ERROR, null)));
+                    respond(ctx, topics);
+                });
+    }
+
+    private boolean decompressQuickly(RequestContext ctx, List<TopicProduce> topics) {
+        if (ctx.sizeBytes() > MAX_QUICK_REQUEST_BYTES) {
+            return false;
+        }
+        long nowMs = clockMs.getAsLong();
+        for (TopicProduce topic : topics) {
+            for (PartitionProduce p : topic.partitions()) {
+                if (!p.decompressQuickly(nowMs)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private void awaitSwitch(RequestContext ctx, Uuid topicId, int partition) {

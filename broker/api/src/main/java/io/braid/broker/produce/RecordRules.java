@@ -68,7 +68,7 @@ final class RecordRules {
         }
     }
 
-    private static boolean isAllowed(RecordScan records, BatchRules rules, long nowMs) {
+    static boolean isAllowed(RecordScan records, BatchRules rules, long nowMs) {
         return (!rules.keysRequired() || records.allKeyed())
                 && (rules.logAppendTime()
                         || (!isTooOld(records.minTimestamp(), rules, nowMs)

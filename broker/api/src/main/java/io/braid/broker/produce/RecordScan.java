@@ -1,11 +1,13 @@
 package io.braid.broker.produce;
 
+import io.braid.broker.produce.codec.BatchDecompressor;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.DecompressionLimitException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -49,7 +51,7 @@ final class RecordScan {
         int end = at + sizeInBytes;
         try {
             if (codec == CompressionType.NONE) {
-                scan.readUncompressed(batch, from, end, count);
+                scan.readUncompressed(batch, from, end, count, Integer.MAX_VALUE);
             } else {
                 scan.readCompressed(batch.duplicate().limit(end).position(from), codec, count, maxRecordBytes);
             }
@@ -60,6 +62,24 @@ final class RecordScan {
             throw new InvalidRecordException("the records' offset deltas are not consecutive from 0");
         }
         return scan;
+    }
+
+    /**
+     * A faster {@link #of} for a compressed batch between position and limit, which never waits.
+     *
+     * @param maxBytes the decompressed size at which to give up
+     * @return empty if the batch is invalid or needs {@link #of} for another reason
+     */
+    static Optional<RecordScan> inBuffer(ByteBuffer batch, int maxRecordBytes, int maxBytes) {
+        int at = batch.position();
+        CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
+        ByteBuffer data = batch.duplicate().position(at + BatchHeader.SIZE);
+        Optional<RecordScan> scanned = BatchDecompressor.read(codec, data, maxBytes, records -> {
+            RecordScan scan = new RecordScan(BatchHeader.baseTimestamp(batch, at));
+            scan.readUncompressed(records, 0, records.limit(), BatchHeader.count(batch, at), maxRecordBytes);
+            return scan;
+        });
+        return scanned.filter(scan -> scan.offsetsInOrder);
     }
 
     /** Returns the largest timestamp, or {@link #NO_TIMESTAMP} if no record has one. */
@@ -76,7 +96,7 @@ final class RecordScan {
         return allKeyed;
     }
 
-    private void readUncompressed(ByteBuffer records, int from, int end, int count) {
+    private void readUncompressed(ByteBuffer records, int from, int end, int count, int maxRecordBytes) {
         int at = from;
         for (int i = 0; i < count; i++) {
             int length = records.get(at);
@@ -87,7 +107,7 @@ final class RecordScan {
             } else {
                 length = (length >>> 1) ^ -(length & 1);
             }
-            if (length < 0 || length > end - body) {
+            if (length < 0 || length > end - body || length > maxRecordBytes) {
                 throw new InvalidRecordException("record " + i + " has the invalid length " + length + " with "
                         + (end - body) + " bytes remaining");
             }

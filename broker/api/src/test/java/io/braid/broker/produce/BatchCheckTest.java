@@ -70,6 +70,33 @@ class BatchCheckTest {
         assertThat(error(resealed(b -> b.putLong(43, 5)))).isEqualTo(Errors.INVALID_RECORD);
     }
 
+    @ParameterizedTest
+    @EnumSource(value = CompressionType.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void eventLoopAcceptsOnlyValidBatchesThatExpandModerately(CompressionType codec) {
+        ByteBuffer batch = direct(batch(codec, 10));
+        assertThat(BatchCheck.checkQuickly(batch, RULES, NOW_MS).orElseThrow().error())
+                .isEqualTo(Errors.NONE);
+
+        BatchRules tinyRecords = new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, 3);
+        assertThat(BatchCheck.checkQuickly(batch, tinyRecords, NOW_MS)).isEmpty();
+        assertThat(BatchCheck.check(batch, tinyRecords, NOW_MS).message()).contains("max.decompressed.message.bytes=3");
+        assertThat(BatchCheck.checkQuickly(batch, uncompressed(1 << 20), NOW_MS))
+                .isEmpty();
+        assertThat(BatchCheck.checkQuickly(batch, RULES, 0))
+                .as("timestamps in the future")
+                .isEmpty();
+
+        SimpleRecord zeros = new SimpleRecord(NOW_MS, new byte[300_000]);
+        ByteBuffer large = direct(
+                MemoryRecords.withRecords(Compression.of(codec).build(), zeros).buffer());
+        assertThat(BatchCheck.checkQuickly(large, RULES, NOW_MS)).isEmpty();
+        assertThat(error(large)).isEqualTo(Errors.NONE);
+    }
+
+    private static ByteBuffer direct(ByteBuffer heap) {
+        return ByteBuffer.allocateDirect(heap.remaining()).put(heap).flip();
+    }
+
     @Test
     void rejectsWrongCrc() {
         assertThat(error(changed(b -> b.put(70, (byte) (b.get(70) ^ 1))))).isEqualTo(Errors.CORRUPT_MESSAGE);

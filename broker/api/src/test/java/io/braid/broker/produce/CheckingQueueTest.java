@@ -28,6 +28,7 @@ class CheckingQueueTest {
     @Test
     void failedCheckDoesNotBlockNextRequest() {
         queue.check(
+                () -> false,
                 () -> {
                     throw new IllegalStateException("broken");
                 },
@@ -42,6 +43,7 @@ class CheckingQueueTest {
     @Test
     void stackOverflowFailsOnlyItsRequest() {
         queue.check(
+                () -> false,
                 () -> {
                     throw new StackOverflowError();
                 },
@@ -53,8 +55,25 @@ class CheckingQueueTest {
         assertThat(done).containsExactly("failed", "second");
     }
 
+    @Test
+    void quickRequestsLeaveThePoolOnceItIsTheirTurn() {
+        submit("first");
+        queue.check(() -> true, () -> done.add("checked"), () -> done.add("second"), e -> done.add("failed"));
+        pool.remove().run();
+        assertThat(done).containsExactly("first", "checked", "second");
+        assertThat(queue.idle()).isTrue();
+    }
+
+    @Test
+    void requestThatArrivesDuringAResponseDoesNotOvertake() {
+        queue.check(() -> false, () -> {}, () -> submit("third"), e -> done.add("failed"));
+        submit("second");
+        runPool();
+        assertThat(done).containsExactly("second", "third");
+    }
+
     private void submit(String name) {
-        queue.check(() -> {}, () -> done.add(name), e -> done.add(name + " failed"));
+        queue.check(() -> false, () -> {}, () -> done.add(name), e -> done.add(name + " failed"));
     }
 
     private void runPool() {
