@@ -24,6 +24,7 @@ import io.braid.perf.profile.ProfileCommand;
 import io.braid.perf.queue.QueueCommand;
 import io.braid.perf.queue.QueueDelaysCommand;
 import io.braid.perf.queue.QueueTenantsCommand;
+import io.braid.perf.replay.ReplayCommand;
 import io.braid.perf.report.ReportCommand;
 import io.braid.perf.routing.RoutingCommand;
 import io.braid.perf.scaling.FillCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Command;
             ProduceLoadCommand.class,
             ConsumeLoadCommand.class,
             EndToEndCommand.class,
+            ReplayCommand.class,
             SpreadCommand.class,
             SoakCommand.class,
             ConnectionsCommand.class,

@@ -7,13 +7,24 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/** Frames over a plaintext socket. */
-final class PlainFrames implements Frames {
+/** Frames over a blocking plaintext socket. One thread may send while another receives. */
+public final class PlainFrames implements Frames {
+    /** Lets one system call read several small frames. */
+    private static final int READ_AHEAD = 8 << 10;
+
+    private static final int MAX_FRAME = 1 << 30;
+
     private final SocketChannel channel;
     private ByteBuffer in = ByteBuffer.allocateDirect(1 << 20);
+    private int consumed;
+    private int filled;
 
-    PlainFrames(InetSocketAddress address) throws IOException {
-        channel = SocketChannel.open(address);
+    public PlainFrames(InetSocketAddress address) throws IOException {
+        this(SocketChannel.open(address));
+    }
+
+    public PlainFrames(SocketChannel channel) throws IOException {
+        this.channel = channel;
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     }
 
@@ -26,23 +37,31 @@ final class PlainFrames implements Frames {
 
     @Override
     public ByteBuffer receive() throws IOException {
-        read(Integer.BYTES);
-        int bytes = in.getInt();
-        if (in.capacity() < bytes) {
-            in = ByteBuffer.allocateDirect(2 * bytes);
+        int bytes = read(Integer.BYTES).getInt();
+        if (bytes < 0 || bytes > MAX_FRAME) {
+            throw new IOException("received an invalid frame size of " + bytes + " bytes");
         }
-        read(bytes);
-        return in;
+        return read(bytes);
     }
 
-    private void read(int bytes) throws IOException {
-        in.clear().limit(bytes);
-        while (in.hasRemaining()) {
-            if (channel.read(in) < 0) {
-                throw new EOFException("the node closed the connection");
+    private ByteBuffer read(int bytes) throws IOException {
+        if (filled - consumed < bytes) {
+            in.limit(filled).position(consumed);
+            int wanted = bytes + READ_AHEAD;
+            in = in.capacity() < wanted
+                    ? ByteBuffer.allocateDirect(wanted + wanted / 2).put(in)
+                    : in.compact();
+            in.limit(wanted);
+            while (in.position() < bytes) {
+                if (channel.read(in) < 0) {
+                    throw new EOFException("the node closed the connection");
+                }
             }
+            consumed = 0;
+            filled = in.position();
         }
-        in.flip();
+        consumed += bytes;
+        return in.limit(consumed).position(consumed - bytes);
     }
 
     @Override

@@ -1,0 +1,102 @@
+package io.braid.perf.replay;
+
+import io.braid.perf.wire.Connection;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/**
+ * The partitions that one connection writes or reads, and the unmeasured requests for them. Immutable.
+ *
+ * @param partitions in ascending order
+ */
+record Assignment(InetSocketAddress leader, String topic, List<Integer> partitions) {
+    private static final short LIST_OFFSETS_VERSION = 7;
+    private static final short INIT_PRODUCER_ID_VERSION = 4;
+    private static final long RETRY_MS = 50;
+
+    /** Divides the partitions of each leader among at most the given number of connections. */
+    static List<Assignment> of(String topic, List<InetSocketAddress> leaders, int connections) {
+        List<Assignment> all = new ArrayList<>();
+        for (InetSocketAddress leader : new LinkedHashSet<>(leaders)) {
+            List<Integer> led = IntStream.range(0, leaders.size())
+                    .filter(i -> leaders.get(i).equals(leader))
+                    .boxed()
+                    .toList();
+            int parts = Math.min(connections, led.size());
+            for (int i = 0; i < parts; i++) {
+                all.add(new Assignment(
+                        leader, topic, led.subList(i * led.size() / parts, (i + 1) * led.size() / parts)));
+            }
+        }
+        return all;
+    }
+
+    /** Requests the end offsets, and returns them in an array that is indexed by partition. */
+    long[] endOffsets() throws IOException {
+        ListOffsetsTopic wanted = new ListOffsetsTopic().setName(topic);
+        for (int partition : partitions) {
+            wanted.partitions()
+                    .add(new ListOffsetsPartition()
+                            .setPartitionIndex(partition)
+                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+        }
+        ListOffsetsRequestData request =
+                new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(wanted));
+        long[] offsets = new long[Collections.max(partitions) + 1];
+        try (Connection connection = new Connection(leader)) {
+            var response = new ListOffsetsResponseData(
+                    connection.call(ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSION, request), LIST_OFFSETS_VERSION);
+            for (var partition : response.topics().get(0).partitions()) {
+                requireSuccess(partition.partitionIndex(), partition.errorCode());
+                offsets[partition.partitionIndex()] = partition.offset();
+            }
+        }
+        return offsets;
+    }
+
+    /** Requests a producer id, and retries while the broker has none. */
+    long newProducerId() throws IOException, InterruptedException {
+        InitProducerIdRequestData request = new InitProducerIdRequestData().setTransactionalId(null);
+        try (Connection connection = new Connection(leader)) {
+            while (true) {
+                var response = new InitProducerIdResponseData(
+                        connection.call(ApiKeys.INIT_PRODUCER_ID, INIT_PRODUCER_ID_VERSION, request),
+                        INIT_PRODUCER_ID_VERSION);
+                Errors error = Errors.forCode(response.errorCode());
+                if (!(error.exception() instanceof RetriableException)) {
+                    error.maybeThrow();
+                    return response.producerId();
+                }
+                Thread.sleep(RETRY_MS);
+            }
+        }
+    }
+
+    void requireSuccess(int partition, short errorCode) throws IOException {
+        if (errorCode != Errors.NONE.code()) {
+            throw new IOException("partition " + partition + " of " + topic + " returned " + Errors.forCode(errorCode));
+        }
+    }
+
+    void requireOffset(int partition, long actual, long expected) throws IOException {
+        if (actual != expected) {
+            throw new IOException("partition " + partition + " of " + topic + " returned offset " + actual
+                    + " instead of " + expected);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.braid.perf.replay;
+
+import io.braid.perf.measure.BrokerOptions;
+import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.UsageWindow;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options and steps that the replay commands share. */
+abstract class ReplayLoad extends PerfCommand {
+    private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
+    /** The maximum overhead of a record without a key and headers, in a batch of up to 1 MiB. */
+    private static final int RECORD_OVERHEAD = 13;
+
+    private static final long MAX_ENCODED_BYTES = 256 << 20;
+
+    @Mixin
+    private BrokerOptions cluster;
+
+    @Option(
+            names = "--limit",
+            description = "Measure the machine's limit: start a minimal server that only appends to temporary"
+                    + " files and reads them with sendfile, and use it instead of a broker.")
+    private boolean limit;
+
+    @Option(names = "--size", paramLabel = "BYTES", description = "Size of each JSON value.")
+    int size = 1024;
+
+    @Option(
+            names = "--batch",
+            paramLabel = "BYTES",
+            description = "Batch size before compression, from 1024 to 1048576.")
+    private int batchBytes = 128 << 10;
+
+    @Option(
+            names = "--batches",
+            paramLabel = "N",
+            description = "Maximum batches per Produce request, one per partition.")
+    private int batches = 1;
+
+    @Option(names = "--compression", paramLabel = "CODEC", description = "Codec: none, gzip, snappy, lz4 or zstd.")
+    private String compression = "none";
+
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions, divided among the connections.")
+    private int partitions = 16;
+
+    @Option(names = "--replicas", paramLabel = "N", description = "Replication factor.")
+    private int replicas = 1;
+
+    @Option(names = "--connections", paramLabel = "N", description = "Connections per broker.")
+    private int connections = 4;
+
+    @Option(names = "--seconds", description = "Measurement time.")
+    int seconds = 10;
+
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
+    int warmUpSeconds = 5;
+
+    @Option(names = "--gb", description = "Maximum data to write per step, after compression.")
+    private double gb = 2;
+
+    /** Returns the name of the workload in the result line. */
+    abstract String workload();
+
+    abstract void warmUp(Generator generator) throws IOException, InterruptedException;
+
+    abstract Traffic measure(Generator generator) throws IOException, InterruptedException;
+
+    /** Adds the results that only this load has. */
+    void putDetails(ResultLine line) {}
+
+    @Override
+    public final Integer call() throws ExecutionException, InterruptedException, TimeoutException {
+        validate();
+        RequestShape shape = shape();
+        long encodedBytes = (long) partitions * shape.records() * size;
+        require(
+                encodedBytes <= MAX_ENCODED_BYTES,
+                "one batch per partition needs " + encodedBytes + " bytes, but the limit is " + MAX_ENCODED_BYTES
+                        + "; reduce --partitions or --batch");
+        try (Target target = limit ? new LimitTarget(partitions) : new BrokerTarget(cluster, partitions, replicas);
+                Generator generator = new Generator()) {
+            ResultLine line = target.line(workload());
+            List<Assignment> assignments = Assignment.of(target.topic(), target.create(), connections);
+            putSettings(line, shape, assignments.size());
+            generator.connect(assignments, shape);
+            UsageWindow.start(target.pids()).stop(); // Loads its classes before the measurement.
+            warmUp(generator);
+            log("measuring");
+            UsageWindow window = UsageWindow.start(target.pids());
+            Traffic traffic = measure(generator);
+            putResults(line, traffic, window.stop());
+            generator.verifyEndOffsets();
+            print(line);
+            return 0;
+        } catch (IOException e) {
+            log(e.getMessage());
+            return 1;
+        }
+    }
+
+    void validate() {
+        requireRange("--size", size, JsonValues.MIN_BYTES, 1_000_000);
+        requireRange("--batch", batchBytes, 1 << 10, 1 << 20);
+        requireRange("--batches", batches, 1, 64);
+        requireRange("--partitions", partitions, 1, 2_000);
+        requireRange("--replicas", replicas, 1, Short.MAX_VALUE);
+        requireRange("--connections", connections, 1, 64);
+        requireRange("--seconds", seconds, 1, 86_400);
+        requireRange("--warm-up", warmUpSeconds, 0, 86_400);
+        require(gb > 0, "--gb must be positive, but is " + gb);
+        require(CODECS.contains(compression), "--compression must be one of " + CODECS + ", but is " + compression);
+        if (limit) {
+            rejectWith("--limit", "--bootstrap", "--command-config", "--broker", "--pid", "--replicas");
+        } else {
+            require(cluster.brokers().plain(), "replay supports only security.protocol=PLAINTEXT");
+        }
+    }
+
+    final void requireRange(String option, int value, int min, int max) {
+        require(value >= min && value <= max, option + " must be from " + min + " to " + max + ", but is " + value);
+    }
+
+    final void rejectWith(String option, String... others) {
+        for (String other : others) {
+            require(
+                    !spec.commandLine().getParseResult().hasMatchedOption(other),
+                    other + " cannot be combined with " + option);
+        }
+    }
+
+    RequestShape shape() {
+        int records = (batchBytes - DefaultRecordBatch.RECORD_BATCH_OVERHEAD) / (size + RECORD_OVERHEAD);
+        return new RequestShape(
+                size, Math.max(1, records), batches, Compression.of(compression).build());
+    }
+
+    final long maxBytes() {
+        return (long) (gb * 1e9);
+    }
+
+    private void putSettings(ResultLine line, RequestShape shape, int openConnections) {
+        line.put("client", "replay")
+                .put("size", size)
+                .put("recordsPerBatch", shape.records())
+                .put("batches", shape.batches())
+                .put("compression", compression)
+                .put("partitions", partitions)
+                .put("replicas", replicas)
+                .put("connections", openConnections);
+    }
+
+    private void putResults(ResultLine line, Traffic traffic, UsageWindow.Usage usage) {
+        long bytes = traffic.records() * size;
+        line.put("records", traffic.records())
+                .put("seconds", usage.seconds())
+                .put("recordsPerS", traffic.records() / usage.seconds())
+                .put("requestsPerS", traffic.requests() / usage.seconds())
+                .put("mbPerS", bytes / 1e6 / usage.seconds())
+                .put("wireMbPerS", traffic.wireBytes() / 1e6 / usage.seconds());
+        putDetails(line);
+        usage.putInto(line, traffic.records(), bytes);
+    }
+}
