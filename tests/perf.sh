@@ -73,6 +73,14 @@ check "tenants" 'x["aloneP99Ms"] > 0 and x["besideP99Ms"] > 0 and x["boundedMbPe
   tenants "${on[@]}" "${load[@]}" --rate 200 --quota 100000
 check "connections" 'x["aloneP99Ms"] > 0 and x["besideP99Ms"] > 0 and x["connections"] == 50 and x["openedSeconds"] > 0 and x["failed"] == 0' \
   connections "${on[@]}" "${load[@]}" --rate 200 --connections 50
+for codec in none gzip snappy lz4 zstd; do
+  check "replay produce $codec" 'x["broker"] == "braid" and x["records"] > 0 and (x["wireMbPerS"] > x["mbPerS"]) == (x["compression"] == "none")' \
+    replay produce "${on[@]}" "${load[@]}" --gb 0.01 --batch 1048576 --compression $codec
+done
+check "replay produce at a rate" 'x["records"] == x["latencies"] == 200 and 0 < x["p50Ms"] <= x["maxMs"]' \
+  replay produce "${on[@]}" "${load[@]}" --rate 200
+check "replay consume" 'x["mbPerS"] > 0 and x["cpuSecondsPerGb"] > 0' replay consume "${on[@]}" "${load[@]}" --gb 0.01 --batch 1024
+check "replay consume at the limit" 'x["broker"] == "limit" and x["mbPerS"] > 0' replay consume --limit "${load[@]}" --gb 0.01
 check "devices" 'x["records"] == 50 and 0 < x["p50Ms"] <= x["maxMs"]' \
   devices --bootstrap "$boot" "${load[@]}" --connections 50
 check "spread" 'x["partitions"] == 2000 and x["records"] > 0 and x["mbPerS"] > 0 and x["failed"] == 0' \
@@ -93,6 +101,8 @@ check "connections over SASL_SSL" 'x["connections"] == 50 and x["connectFailures
 check "profile" 'x["seconds"] > 0 and x["samples"] >= 0' profile --pid "$pid" --seconds 1
 kill "$pid"
 wait "$pid" && pid=
+check "regression" 'x["case"] == "replay-latency" and x["ratio"] > 0 and not x["regressed"]' \
+  regression --release "$braid" --tiny --rounds 1 --only replay-latency --tolerance 100000
 check "account" 'x["broker"] == "braid" and x["bytes"] > 0 and x["samples"] > 0 and x["cpuSecondsPerGb"] > 0 and abs(sum(x["partSecondsPerGb"]) / (x["userSecondsPerGb"] + x["kernelSecondsPerGb"]) - 1) < 0.01' \
   account --loads produce,consume --rounds 1 --seconds 1 --gb 0.01 --warm-up 0 --heap 512m
 check "routing" 'x["broker"] == "braid" and x["records"] > 0 and x["leaderChanges"] > 0 and x["failedRecords"] == 0' \

@@ -2,6 +2,7 @@ package io.braid.perf;
 
 import io.braid.perf.balance.BalanceCommand;
 import io.braid.perf.compare.CompareCommand;
+import io.braid.perf.compare.RegressionCommand;
 import io.braid.perf.devices.DevicesCommand;
 import io.braid.perf.fleet.FleetCommand;
 import io.braid.perf.fleet.archive.ArchiveCommand;
@@ -64,6 +65,7 @@ import picocli.CommandLine.Command;
             GroupLoadCommand.class,
             TransactionLoadCommand.class,
             CompareCommand.class,
+            RegressionCommand.class,
             MirrorCommand.class,
             PartitionsCommand.class,
             ReportCommand.class,

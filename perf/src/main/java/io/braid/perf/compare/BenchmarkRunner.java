@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,14 +31,18 @@ final class BenchmarkRunner {
     /**
      * The settings of a comparison.
      *
-     * @param braid the path of bin/braid
-     * @param kafkaHome the directory with the Apache Kafka jars
-     * @param heap the heap size per node
+     * @param installations the path of bin/braid, or the directory with the Apache Kafka jars, by broker
+     * @param heap the heap size per node, if it overrides the session's
      * @param quick whether to mark the results as a quick run
      * @param patience the maximum wait for the machine to become idle
-     * @param brokers braid, kafka or both, in order
+     * @param brokers the brokers to run, in order
      */
-    record Setup(Path braid, Path kafkaHome, String heap, boolean quick, Duration patience, List<String> brokers) {}
+    record Setup(
+            Map<String, Path> installations,
+            Optional<String> heap,
+            boolean quick,
+            Duration patience,
+            List<String> brokers) {}
 
     private final Setup setup;
     private final ResultFile raw;
@@ -65,8 +68,8 @@ final class BenchmarkRunner {
                 for (String broker : setup.brokers()) {
                     List<Workload> open = open(session, wanted, broker, round);
                     if (!open.isEmpty()) {
-                        failed += session.nodes() == 0
-                                ? own(open, broker, round)
+                        failed += session.nodes() == 0 || broker.equals(Workload.LIMIT)
+                                ? own(session, open, broker, round)
                                 : withNodes(session, open, broker, round);
                     }
                 }
@@ -116,13 +119,25 @@ final class BenchmarkRunner {
 
     private LocalCluster cluster(Session session, String broker, Path directory, Map<String, String> tls)
             throws IOException, InterruptedException {
-        Map<String, String> kafka = new HashMap<>(session.kafkaSettings());
-        kafka.putAll(tls);
+        Map<String, String> all = nodeSettings(session, broker);
+        all.putAll(tls);
+        Path installation = setup.installations().get(broker);
         return broker.equals(Workload.KAFKA)
-                ? KafkaNodes.cluster(
-                        new KafkaNodes.Setup(setup.kafkaHome(), directory, session.nodes(), setup.heap(), kafka))
+                ? KafkaNodes.cluster(new KafkaNodes.Setup(installation, directory, session.nodes(), heap(session), all))
                 : BraidNodes.cluster(
-                        new BraidNodes.Setup(setup.braid(), directory, session.nodes(), setup.heap(), tls));
+                        new BraidNodes.Setup(installation, directory, session.nodes(), heap(session), all));
+    }
+
+    private static Map<String, String> nodeSettings(Session session, String broker) {
+        Map<String, String> all = new TreeMap<>(session.settings());
+        if (broker.equals(Workload.KAFKA)) {
+            all.putAll(session.kafkaSettings());
+        }
+        return all;
+    }
+
+    private String heap(Session session) {
+        return setup.heap().orElse(session.heap());
     }
 
     /** Starts the nodes. Once per round, also records the startup time of a single node. */
@@ -148,10 +163,8 @@ final class BenchmarkRunner {
     }
 
     private ResultLine settings(Session session, String broker) {
-        List<String> all = new ArrayList<>(List.of("heap=" + setup.heap()));
-        if (broker.equals(Workload.KAFKA)) {
-            new TreeMap<>(session.kafkaSettings()).forEach((key, value) -> all.add(key + "=" + value));
-        }
+        List<String> all = new ArrayList<>(List.of("heap=" + heap(session)));
+        nodeSettings(session, broker).forEach((key, value) -> all.add(key + "=" + value));
         if (session.tls()) {
             all.add("ssl.enabled.protocols=TLSv1.3");
         }
@@ -161,13 +174,18 @@ final class BenchmarkRunner {
                 .put("settings", all);
     }
 
-    private int own(List<Workload> open, String broker, int round) throws IOException, InterruptedException {
+    private int own(Session session, List<Workload> open, String broker, int round)
+            throws IOException, InterruptedException {
         int failed = 0;
         for (Workload workload : open) {
             List<String> arguments = new ArrayList<>(workload.arguments());
-            arguments.addAll(List.of("--broker", broker, "--heap", setup.heap()));
+            arguments.addAll(broker.equals(Workload.LIMIT) ? List.of("--limit") : List.of("--heap", heap(session)));
             if (broker.equals(Workload.KAFKA)) {
-                arguments.addAll(List.of("--kafka-home", setup.kafkaHome().toString()));
+                arguments.addAll(List.of(
+                        "--broker",
+                        broker,
+                        "--kafka-home",
+                        setup.installations().get(broker).toString()));
             }
             failed += one(workload, broker, round, List.of(), arguments);
         }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,7 +34,7 @@ public final class CompareCommand extends PerfCommand {
             description = "Directory with the Apache Kafka jars.")
     private Path kafkaHome;
 
-    @Option(names = "--quick", description = "Run for 15 minutes instead of two hours.")
+    @Option(names = "--quick", description = "Run for 25 minutes instead of three hours.")
     private boolean quick;
 
     @Option(names = "--tiny", description = "Run a smoke test of a few minutes; the results are meaningless.")
@@ -46,6 +47,17 @@ public final class CompareCommand extends PerfCommand {
             description = "Run only these workloads; see --list.")
     private Set<String> only = Set.of();
 
+    @Option(
+            names = "--core",
+            description = "Run only the main throughput and latency workloads, plus those of --only: about 18 minutes.")
+    private boolean core;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "Rounds of the repeated workloads (default: 3, or 1 with --quick).")
+    private Optional<Integer> rounds = Optional.empty();
+
     @Option(names = "--list", description = "List the workloads and their commands, and exit.")
     private boolean list;
 
@@ -53,12 +65,12 @@ public final class CompareCommand extends PerfCommand {
             names = "--brokers",
             paramLabel = "NAME,...",
             split = ",",
-            defaultValue = "braid,kafka",
-            description = "Brokers to run, in order (default: ${DEFAULT-VALUE}).")
+            defaultValue = "braid,kafka,limit",
+            description = "Brokers to run, in order; limit is the minimal server (default: ${DEFAULT-VALUE}).")
     private List<String> brokers;
 
-    @Option(names = "--heap", defaultValue = "1g", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
-    private String heap;
+    @Option(names = "--heap", description = "Heap size per node (default: 1g, or 2g for the device workloads).")
+    private Optional<String> heap = Optional.empty();
 
     @Option(
             names = "--client-heap",
@@ -78,8 +90,10 @@ public final class CompareCommand extends PerfCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Session> sessions =
-                new Workloads(tiny ? BenchmarkSize.TINY : quick ? BenchmarkSize.QUICK : BenchmarkSize.FULL).sessions();
+        BenchmarkSize size = tiny ? BenchmarkSize.TINY : quick ? BenchmarkSize.QUICK : BenchmarkSize.FULL;
+        int count = rounds.orElse(size.rounds());
+        require(count >= 1, "--rounds must be at least 1, but is " + count);
+        List<Session> sessions = new Workloads(size.withRounds(count)).sessions();
         validate(sessions);
         if (list) {
             print(sessions);
@@ -94,15 +108,17 @@ public final class CompareCommand extends PerfCommand {
         PrintWriter progress = err();
         PerfProcess tool = new PerfProcess(braid, clientHeap, progress);
         BenchmarkRunner.Setup setup = new BenchmarkRunner.Setup(
-                braid,
-                kafkaHome.toAbsolutePath(),
+                Map.of(Workload.BRAID, braid, Workload.KAFKA, kafkaHome.toAbsolutePath()),
                 heap,
                 quick || tiny,
                 tiny ? Duration.ZERO : Duration.ofSeconds(60),
                 brokers);
-        int failed = new BenchmarkRunner(setup, raw, tool, progress)
-                .run(sessions, workload -> only.isEmpty() || only.contains(workload.name()));
+        int failed = new BenchmarkRunner(setup, raw, tool, progress).run(sessions, this::selected);
         return report(tool, raw.path(), out) && failed == 0 ? 0 : 1;
+    }
+
+    private boolean selected(Workload workload) {
+        return only.contains(workload.name()) || (core ? Workloads.CORE.contains(workload.name()) : only.isEmpty());
     }
 
     private boolean report(PerfProcess tool, Path raw, Path directory) throws IOException, InterruptedException {
@@ -123,18 +139,19 @@ public final class CompareCommand extends PerfCommand {
             throw new ParameterException(spec.commandLine(), "unknown workload '" + name + "'; see --list");
         });
         brokers.stream()
-                .filter(name -> !Workload.BOTH.contains(name))
+                .filter(name -> !Workload.WITH_LIMIT.contains(name))
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new ParameterException(spec.commandLine(), "--brokers accepts only braid and kafka");
+                    throw new ParameterException(spec.commandLine(), "--brokers accepts only braid, kafka and limit");
                 });
     }
 
     private void print(List<Session> sessions) {
         for (Session session : sessions) {
-            for (Workload workload : session.workloads()) {
+            for (Workload workload :
+                    session.workloads().stream().filter(this::selected).toList()) {
                 out().printf(
-                                "%-24s %-12s %d  %s%n",
+                                "%-24s %-17s %d  %s%n",
                                 workload.name(),
                                 String.join(",", workload.brokers()),
                                 workload.rounds(),

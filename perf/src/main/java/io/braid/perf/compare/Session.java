@@ -9,6 +9,8 @@ import java.util.Map;
  * @param name the display name
  * @param nodes the number of nodes to start, or 0 if the commands start their own
  * @param tls whether clients connect with TLS 1.3
+ * @param heap the default heap size per node
+ * @param settings additional settings for all nodes
  * @param kafkaSettings additional settings for Apache Kafka nodes
  * @param warmUp the commands whose results are discarded
  */
@@ -16,13 +18,28 @@ record Session(
         String name,
         int nodes,
         boolean tls,
+        String heap,
+        Map<String, String> settings,
         Map<String, String> kafkaSettings,
         List<List<String>> warmUp,
         List<Workload> workloads) {
+    static final String DEFAULT_HEAP = "1g";
+
     Session {
+        settings = Map.copyOf(settings);
         kafkaSettings = Map.copyOf(kafkaSettings);
         warmUp = List.copyOf(warmUp);
         workloads = List.copyOf(workloads);
+    }
+
+    Session(
+            String name,
+            int nodes,
+            boolean tls,
+            Map<String, String> kafkaSettings,
+            List<List<String>> warmUp,
+            List<Workload> workloads) {
+        this(name, nodes, tls, DEFAULT_HEAP, Map.of(), kafkaSettings, warmUp, workloads);
     }
 
     int rounds() {

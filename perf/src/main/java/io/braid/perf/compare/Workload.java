@@ -7,14 +7,20 @@ import java.util.List;
  *
  * @param name a stable identifier without spaces, used to resume a run
  * @param title the display name
- * @param brokers braid, kafka or both, in order
+ * @param brokers the servers that can run the workload
  * @param rounds the maximum number of rounds per broker
  * @param arguments the arguments of {@code braid perf}, except those that identify the nodes
  */
 record Workload(String name, String title, List<String> brokers, int rounds, List<String> arguments) {
     static final String BRAID = "braid";
     static final String KAFKA = "kafka";
+    /** The minimal server of {@code replay --limit}. */
+    static final String LIMIT = "limit";
+    /** An earlier build of Braid. */
+    static final String RELEASE = "release";
+
     static final List<String> BOTH = List.of(BRAID, KAFKA);
+    static final List<String> WITH_LIMIT = List.of(BRAID, KAFKA, LIMIT);
 
     Workload {
         brokers = List.copyOf(brokers);
@@ -27,6 +33,10 @@ record Workload(String name, String title, List<String> brokers, int rounds, Lis
 
     static Workload braidOnly(String name, String title, int rounds, String... arguments) {
         return new Workload(name, title, List.of(BRAID), rounds, List.of(arguments));
+    }
+
+    Workload on(List<String> others) {
+        return new Workload(name, title, others, rounds, arguments);
     }
 
     /** Returns the command line that reproduces the workload. */

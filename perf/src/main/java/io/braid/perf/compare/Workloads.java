@@ -13,10 +13,21 @@ final class Workloads {
      * Smaller index files for Apache Kafka. On disks with a large read-ahead, its sparse 10 MB index files fill the
      * page cache with zeros, and 10,000 partitions cause thrashing.
      */
-    private static final Map<String, String> SMALL_KAFKA_INDEXES = Map.of("log.index.size.max.bytes", "65536");
+    static final Map<String, String> SMALL_KAFKA_INDEXES = Map.of("log.index.size.max.bytes", "65536");
 
     /** A placeholder in workload arguments for the nodes' data directory. */
     static final String DATA = "DIR";
+
+    /** The workloads that {@code --core} selects. */
+    static final List<String> CORE = List.of(
+            "replay-latency",
+            "messaging-100",
+            "replay-consume",
+            "replay-16k",
+            "replay-128k",
+            "replay-lz4",
+            "replay-zstd",
+            "view");
 
     private static final int SPREAD_TOPIC = 1_000;
 
@@ -34,9 +45,14 @@ final class Workloads {
 
     /** Returns the sessions in execution order. */
     List<Session> sessions() {
+        ReplayWorkloads replay = new ReplayWorkloads(extent);
         return List.of(
                 fresh(produce("produce-128k", 128, 1, KAFKA_CLIENTS)),
                 fresh(endToEnd(KAFKA_CLIENTS)),
+                replay.comparison(messaging(100, extent.rounds(), 3 * extent.warmUpSeconds())),
+                views(),
+                replay.devices(false),
+                replay.devices(true),
                 oneNode(),
                 tls(),
                 threeNodes(),
@@ -82,8 +98,7 @@ final class Workloads {
                 "a consumer reads from disk while a producer writes 1 MB/s",
                 extent.rounds(),
                 concat("catch-up --partitions 16 --rate 1000 --gb " + extent.gb() + " --data " + DATA, times())));
-        all.add(messaging(100));
-        all.add(messaging(1_000));
+        all.add(messaging(1_000, 1, extent.warmUpSeconds()));
         all.add(Workload.both(
                 "groups-commits",
                 "20 groups commit 10 offsets each, synchronously",
@@ -142,7 +157,21 @@ final class Workloads {
                 List.of(
                         produce("replicated-16k", 16, 3, KAFKA_CLIENTS),
                         produce("replicated-128k", 128, 3, KAFKA_CLIENTS),
-                        produce("replicated-128k", 128, 3, BRAIDS_CLIENT)));
+                        produce("replicated-128k", 128, 3, BRAIDS_CLIENT),
+                        new ReplayWorkloads(extent).replicated()));
+    }
+
+    /** Returns a single run, in which the view and the ordinary topic alternate once per round. */
+    private Session views() {
+        return own(
+                "views",
+                Workload.braidOnly(
+                        "view",
+                        "three consumers read " + number(extent.partitions()) + " topics of five 100-byte records",
+                        1,
+                        concat(
+                                "views --members 3 --seconds 1",
+                                "--topics " + extent.partitions() + " --reps " + extent.rounds())));
     }
 
     private Session series() {
@@ -241,13 +270,15 @@ final class Workloads {
      * records per second) with the given partition count. The benchmark's own 1,000-partition workload needs 100
      * producers and 250,000 records per second.
      */
-    private Workload messaging(int partitions) {
+    private Workload messaging(int partitions, int rounds, int warmUpSeconds) {
         return Workload.both(
                 "messaging-" + partitions,
                 "OpenMessaging benchmark, one topic of " + number(partitions) + " partitions, 1 KB, "
                         + number(extent.rate()) + "/s",
-                1,
-                concat("end-to-end --partitions " + partitions + " --rate " + extent.rate(), times()));
+                rounds,
+                concat(
+                        "end-to-end --partitions " + partitions + " --rate " + extent.rate(),
+                        "--seconds " + extent.seconds() + " --warm-up " + warmUpSeconds));
     }
 
     private void transactions(List<Workload> all) {
@@ -347,11 +378,11 @@ final class Workloads {
         return (first + " " + second).trim().split(" +", -1);
     }
 
-    private static List<String> words(String all) {
+    static List<String> words(String all) {
         return List.of(all.split(" ", -1));
     }
 
-    private static String number(int value) {
+    static String number(int value) {
         return String.format(Locale.ROOT, "%,d", value);
     }
 }

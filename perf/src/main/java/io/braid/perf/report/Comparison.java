@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * One metric of one benchmark case, for the candidate (such as Braid) and the baseline (such as Apache Kafka).
@@ -15,8 +16,10 @@ import java.util.function.Predicate;
  * @param title the title of the case
  * @param ours the candidate's sample, if measured
  * @param theirs the baseline's sample, if measured
+ * @param roundRatios the ratio within each round that measured both
  */
-record Comparison(String title, ReportedMetric metric, Optional<Sample> ours, Optional<Sample> theirs) {
+record Comparison(
+        String title, ReportedMetric metric, Optional<Sample> ours, Optional<Sample> theirs, List<Double> roundRatios) {
 
     /** The candidate's result relative to the baseline. */
     enum Verdict {
@@ -37,18 +40,42 @@ record Comparison(String title, ReportedMetric metric, Optional<Sample> ours, Op
      */
     static List<Comparison> of(List<Result> results, Predicate<Result> ours, Predicate<Result> theirs) {
         List<Comparison> all = new ArrayList<>();
-        results.stream().map(Result::caseName).distinct().forEach(name -> {
-            List<Result> lines =
-                    results.stream().filter(r -> r.caseName().equals(name)).toList();
-            for (ReportedMetric metric : ReportedMetric.of(lines.get(0).workload())) {
-                Comparison one = new Comparison(
-                        lines.get(0).title(), metric, sample(lines, ours, metric), sample(lines, theirs, metric));
-                if (one.ours.isPresent() || one.theirs.isPresent()) {
-                    all.add(one);
-                }
-            }
-        });
+        results.stream()
+                .filter(Comparison::isMeasurement)
+                .map(Result::caseName)
+                .distinct()
+                .forEach(name -> {
+                    List<Result> lines = results.stream()
+                            .filter(r -> r.caseName().equals(name))
+                            .filter(Comparison::isMeasurement)
+                            .toList();
+                    for (ReportedMetric metric : ReportedMetric.of(lines.get(0).workload())) {
+                        Comparison one = new Comparison(
+                                "`" + name + "`: " + lines.get(0).title(),
+                                metric,
+                                sample(lines, ours, metric),
+                                sample(lines, theirs, metric),
+                                roundRatios(lines, ours, theirs, metric));
+                        if (one.ours.isPresent() || one.theirs.isPresent()) {
+                            all.add(one);
+                        }
+                    }
+                });
         return all;
+    }
+
+    private static boolean isMeasurement(Result result) {
+        return !ReportedMetric.of(result.workload()).isEmpty();
+    }
+
+    private static List<Double> roundRatios(
+            List<Result> lines, Predicate<Result> ours, Predicate<Result> theirs, ReportedMetric metric) {
+        List<Double> ratios = new ArrayList<>();
+        for (List<Result> round :
+                lines.stream().collect(Collectors.groupingBy(Result::turn)).values()) {
+            ratio(sample(round, ours, metric), sample(round, theirs, metric)).ifPresent(ratios::add);
+        }
+        return ratios;
     }
 
     private static Optional<Sample> sample(List<Result> lines, Predicate<Result> which, ReportedMetric metric) {
@@ -62,6 +89,10 @@ record Comparison(String title, ReportedMetric metric, Optional<Sample> ours, Op
 
     /** Returns the candidate's median divided by the baseline's, or empty if that is undefined. */
     OptionalDouble ratio() {
+        return ratio(ours, theirs);
+    }
+
+    private static OptionalDouble ratio(Optional<Sample> ours, Optional<Sample> theirs) {
         return ours.isPresent() && theirs.isPresent() && theirs.get().median() != 0
                 ? OptionalDouble.of(ours.get().median() / theirs.get().median())
                 : OptionalDouble.empty();
@@ -76,9 +107,32 @@ record Comparison(String title, ReportedMetric metric, Optional<Sample> ours, Op
         if (Math.abs(ratio.getAsDouble() - 1) < NEAR || (several && ours.get().overlaps(theirs.get()))) {
             return Verdict.NO_DIFFERENCE;
         }
-        return ratio.getAsDouble() > 1 == (metric.better() == ReportedMetric.Better.HIGHER)
-                ? Verdict.BETTER
-                : Verdict.WORSE;
+        return isBetter(ratio.getAsDouble()) ? Verdict.BETTER : Verdict.WORSE;
+    }
+
+    private boolean isBetter(double ratio) {
+        return metric.better() == ReportedMetric.Better.HIGHER ? ratio > 1 : ratio < 1;
+    }
+
+    /** Returns whether the baseline has the better median, however small the difference is. */
+    boolean baselineWins() {
+        return ratio().stream().anyMatch(ratio -> ratio != 1 && !isBetter(ratio));
+    }
+
+    /** Formats the number of rounds in which the candidate was better. */
+    String roundsText() {
+        return roundRatios.isEmpty()
+                ? ""
+                : roundRatios.stream().filter(this::isBetter).count() + " of " + roundRatios.size();
+    }
+
+    /** Formats the ratio and, for several rounds, its range. */
+    String ratioRangeText() {
+        return ratioText()
+                + Sample.of(roundRatios)
+                        .filter(rounds -> rounds.count() > 1)
+                        .map(rounds -> String.format(Locale.ROOT, " (%.2f-%.2f)", rounds.min(), rounds.max()))
+                        .orElse("");
     }
 
     String ratioText() {

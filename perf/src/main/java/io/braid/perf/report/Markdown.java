@@ -19,7 +19,7 @@ final class Markdown {
         return line("");
     }
 
-    /** Appends a table, padding short rows with empty cells. */
+    /** Appends a table, padding or truncating each row to the width of the head. */
     Markdown table(List<String> head, List<List<String>> rows) {
         row(head, head.size());
         line("|" + "---|".repeat(head.size()));

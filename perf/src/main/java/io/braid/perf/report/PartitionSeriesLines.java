@@ -67,7 +67,7 @@ record PartitionSeriesLines(List<Result> lines) {
                 Optional<Sample> theirs = figure(Side.KAFKA.broker(), count, metric);
                 if (ours.isPresent() && theirs.isPresent()) {
                     String title = String.format(Locale.ROOT, "%,d partitions, %s", count, title());
-                    all.add(new Comparison(title, metric, ours, theirs));
+                    all.add(new Comparison(title, metric, ours, theirs, List.of()));
                 }
             }
         }

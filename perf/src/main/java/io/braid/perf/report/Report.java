@@ -34,7 +34,9 @@ final class Report {
         page.heading(1, "Braid compared with Apache Kafka, measured " + day());
         page.paragraph("The brokers ran one at a time on the same machine with the same heap size. Values are"
                 + " medians, with the minimum and maximum in parentheses. A ratio is Braid's median divided by"
-                + " Kafka's. Medians within 5% of each other and overlapping ranges count as no difference."
+                + " Kafka's, with the lowest and highest ratio of a single round; the less favorable of those held in"
+                + " every round. *Rounds won* counts the rounds in which Braid was better. Medians within 5% of each"
+                + " other and overlapping ranges count as no difference."
                 + (quick() ? " **This was a quick run** with few, short measurements." : ""));
         List<Comparison> brokers = Comparison.of(results, ours(Side.BRAID), ours(Side.KAFKA));
         List<PartitionSeriesLines> allSeries = PartitionSeriesLines.of(results);
@@ -42,9 +44,11 @@ final class Report {
                 page,
                 Stream.concat(brokers.stream(), allSeries.stream().flatMap(series -> series.comparisons().stream()))
                         .toList());
-        if (!brokers.isEmpty()) {
-            page.heading(2, "Brokers, with kafka-clients").table(HEAD, rows(brokers));
-        }
+        brokers(page, "Brokers, with pre-encoded requests", result -> !result.client()
+                .equals("kafka"));
+        limit(page);
+        brokers(page, "Brokers, with kafka-clients", result -> result.client().equals("kafka"));
+        views(page);
         clients(page);
         allSeries.forEach(series -> series(page, series));
         failures(page);
@@ -55,10 +59,44 @@ final class Report {
         return page.text();
     }
 
-    private static final List<String> HEAD = List.of("load", "figure", "Braid", "Apache Kafka", "ratio", "");
+    private static final List<String> HEAD =
+            List.of("Workload", "Metric", "Braid", "Kafka", "Ratio", "Rounds won", "Verdict");
+
+    private void brokers(Markdown page, String heading, Predicate<Result> client) {
+        List<Comparison> all = Comparison.of(
+                results, ours(Side.BRAID).and(client), ours(Side.KAFKA).and(client));
+        if (!all.isEmpty()) {
+            page.heading(2, heading).table(HEAD, rows(all));
+        }
+    }
+
+    private void limit(Markdown page) {
+        List<Comparison> all =
+                Comparison.of(results, Side.BRAID::is, result -> result.broker().equals("limit")).stream()
+                        .filter(one -> one.theirs().isPresent())
+                        .toList();
+        if (!all.isEmpty()) {
+            page.heading(2, "The machine's limit")
+                    .paragraph(
+                            "A minimal server receives the same requests, appends them to files without validation or"
+                                    + " fsync, and serves reads with sendfile.")
+                    .table(List.of("Workload", "Metric", "Braid", "Limit", "Braid / limit"), rows(all));
+        }
+    }
+
+    private void views(Markdown page) {
+        List<Comparison> all =
+                Comparison.of(results, result -> result.text("what").equals("view"), result -> result.text("what")
+                        .equals("topic"));
+        if (!all.isEmpty()) {
+            page.heading(2, "Views").table(List.of("Workload", "Metric", "View", "Ordinary topic", "Ratio"), rows(all));
+        }
+    }
 
     private static Predicate<Result> ours(Side side) {
-        return result -> side.is(result) && result.client().equals("kafka");
+        return result -> side.is(result)
+                && !result.client().equals("braid")
+                && !result.workload().equals("views");
     }
 
     private static List<List<String>> rows(List<Comparison> comparisons) {
@@ -70,7 +108,8 @@ final class Report {
                     one.metric().title(),
                     one.ours().map(Sample::text).orElse("none"),
                     one.theirs().map(Sample::text).orElse("none"),
-                    one.ratioText(),
+                    one.ratioRangeText(),
+                    one.roundsText(),
                     mark(one.verdict())));
             last = one.title();
         }
@@ -87,14 +126,19 @@ final class Report {
     }
 
     private static void verdicts(Markdown page, List<Comparison> comparisons) {
-        List<String> worse = named(comparisons, Comparison.Verdict.WORSE);
+        List<Comparison> worse =
+                comparisons.stream().filter(Comparison::baselineWins).toList();
         List<String> better = named(comparisons, Comparison.Verdict.BETTER);
         List<String> same = named(comparisons, Comparison.Verdict.NO_DIFFERENCE);
         if (worse.isEmpty() && better.isEmpty() && same.isEmpty()) {
             return;
         }
-        page.heading(2, "Worse than Apache Kafka");
-        page.list(worse.isEmpty() ? List.of("none") : worse);
+        page.heading(2, "Where Kafka is better");
+        if (worse.isEmpty()) {
+            page.paragraph("Kafka has the better median in no row.");
+        } else {
+            page.table(HEAD, rows(worse));
+        }
         page.heading(2, "Better than Apache Kafka");
         page.list(better.isEmpty() ? List.of("none") : better);
         if (!same.isEmpty()) {
@@ -124,13 +168,22 @@ final class Report {
                             one.metric().title(),
                             one.ours().map(Sample::text).orElse("none"),
                             one.theirs().map(Sample::text).orElse("none"),
-                            one.ratioText(),
+                            one.ratioRangeText(),
                             mark(one.verdict()))));
         }
         if (!rows.isEmpty()) {
             page.heading(2, "Clients, on both brokers")
                     .paragraph("A ratio is the result with Braid's client divided by the result with kafka-clients.")
-                    .table(List.of("load", "broker", "figure", "Braid's client", "kafka-clients", "ratio", ""), rows);
+                    .table(
+                            List.of(
+                                    "Workload",
+                                    "Broker",
+                                    "Metric",
+                                    "Braid's client",
+                                    "kafka-clients",
+                                    "Ratio",
+                                    "Verdict"),
+                            rows);
         }
     }
 

@@ -35,6 +35,17 @@ record ReportedMetric(String field, String title, double scale, Better better) {
             entry("produce", List.of(MB_PER_S, CPU_PER_GB, CLIENT_CPU_PER_GB, P50, P99)),
             entry("consume", List.of(MB_PER_S, CPU_PER_GB, CLIENT_CPU_PER_GB)),
             entry("end-to-end", List.of(P50, P99, P999, P9999, CPU_PER_RECORD)),
+            entry("replay-produce", List.of(MB_PER_S, CPU_PER_GB)),
+            entry("replay-consume", List.of(MB_PER_S, CPU_PER_GB)),
+            entry("replay-latency", List.of(P50, P99, P999, CPU_PER_RECORD)),
+            entry(
+                    "devices",
+                    List.of(
+                            CPU_PER_RECORD,
+                            scaled("memoryBytesPerConnection", "memory, KB/connection", 1e-3),
+                            P50,
+                            P99)),
+            entry("views", List.of(higher("recordsPerS", "records/s"), CPU_PER_RECORD)),
             entry("spread", List.of(MB_PER_S, CPU_PER_RECORD, P99)),
             entry("groups-commits", List.of(higher("commitsPerS", "commits/s"), P50, P99)),
             entry(

@@ -57,12 +57,17 @@ record Result(Map<String, Object> members) {
         return members.get("title") == null ? caseName() : text("title");
     }
 
-    /** Returns {@code braid} or {@code kafka}. */
+    /** Returns a key that is equal for the results of the same round and repetition. */
+    String turn() {
+        return text("round") + " " + text("rep");
+    }
+
+    /** Returns {@code braid}, {@code kafka} or {@code limit}. */
     String broker() {
         return text("broker");
     }
 
-    /** Returns the client library: {@code braid}, or {@code kafka} by default. */
+    /** Returns the client library or generator, which is {@code kafka} by default. */
     String client() {
         return members.get("client") == null ? "kafka" : text("client");
     }

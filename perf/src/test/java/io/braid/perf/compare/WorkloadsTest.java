@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.perf.Main;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
@@ -14,6 +15,13 @@ class WorkloadsTest {
 
     static Stream<BenchmarkSize> extents() {
         return Stream.of(BenchmarkSize.FULL, BenchmarkSize.QUICK, BenchmarkSize.TINY);
+    }
+
+    @Test
+    void selectionsNameExistingWorkloads() {
+        assertThat(workloads(BenchmarkSize.FULL)).extracting(Workload::name).containsAll(Workloads.CORE);
+        assertThat(new ReplayWorkloads(BenchmarkSize.FULL).regression().workloads())
+                .hasSize(5);
     }
 
     private static List<Workload> workloads(BenchmarkSize extent) {
@@ -26,17 +34,21 @@ class WorkloadsTest {
     @ParameterizedTest
     @MethodSource("extents")
     void everyCommandParses(BenchmarkSize extent) {
-        for (Session session : new Workloads(extent).sessions()) {
-            List<String> nodes =
-                    session.nodes() == 0 ? List.of() : List.of("--bootstrap", "127.0.0.1:1", "--pid", "1,2");
+        CommandLine tools = Main.commandLine();
+        for (Session session : Stream.concat(
+                        new Workloads(extent).sessions().stream(), Stream.of(new ReplayWorkloads(extent).regression()))
+                .toList()) {
+            List<String> nodes = session.nodes() == 0
+                    ? List.of("--heap", "1g")
+                    : List.of("--broker", "braid", "--bootstrap", "127.0.0.1:1", "--pid", "1,2");
             Stream.concat(
                             session.warmUp().stream(),
                             session.workloads().stream().map(Workload::arguments))
                     .forEach(arguments -> {
-                        String[] all = Stream.of(arguments, nodes, List.of("--broker", "braid"))
+                        String[] all = Stream.of(arguments, nodes)
                                 .flatMap(List::stream)
                                 .toArray(String[]::new);
-                        CommandLine.ParseResult parsed = Main.commandLine().parseArgs(all);
+                        CommandLine.ParseResult parsed = tools.parseArgs(all);
                         assertThat(parsed.errors()).as("%s", arguments).isEmpty();
                     });
         }
@@ -58,6 +70,7 @@ class WorkloadsTest {
                         .filter(one -> one.brokers().size() == 1)
                         .map(Workload::name)
                         .distinct())
-                .allMatch(name -> name.matches("partitions|topics|spread-1000+(-own-client)?|failover-beside-\\d+"));
+                .allMatch(
+                        name -> name.matches("view|partitions|topics|spread-1000+(-own-client)?|failover-beside-\\d+"));
     }
 }

@@ -13,7 +13,8 @@ class ComparisonTest {
     private static List<Result> runs(String broker, String field, double... values) {
         List<Result> results = new ArrayList<>();
         for (double value : values) {
-            results.add(new Result(Map.of("workload", "produce", "case", "p", "broker", broker, field, value)));
+            results.add(new Result(Map.of(
+                    "workload", "produce", "case", "p", "broker", broker, "round", results.size() + 1, field, value)));
         }
         return results;
     }
@@ -53,6 +54,30 @@ class ComparisonTest {
         assertThat(compare("mbPerS", runs("braid", "mbPerS", 106), runs("kafka", "mbPerS", 100))
                         .verdict())
                 .isEqualTo(Verdict.BETTER);
+    }
+
+    @Test
+    void ratiosArePairedByRound() {
+        Comparison one =
+                compare("mbPerS", runs("braid", "mbPerS", 200, 90, 300, 200), runs("kafka", "mbPerS", 100, 100, 200));
+        assertThat(one.ratioRangeText()).isEqualTo("2.00 (0.90-2.00)");
+        assertThat(one.roundsText()).isEqualTo("2 of 3");
+        assertThat(one.baselineWins()).isFalse();
+    }
+
+    @Test
+    void baselineWinsEvenWithinTheNoise() {
+        assertThat(compare("p99Ms", runs("braid", "p99Ms", 101), runs("kafka", "p99Ms", 100))
+                        .baselineWins())
+                .isTrue();
+    }
+
+    @Test
+    void failedFirstRunDoesNotHideTheOthers() {
+        Result failed = new Result(Map.of("workload", "failed", "case", "p", "broker", "braid"));
+        assertThat(compare("mbPerS", List.of(failed), runs("kafka", "mbPerS", 100))
+                        .theirs())
+                .isPresent();
     }
 
     @Test
