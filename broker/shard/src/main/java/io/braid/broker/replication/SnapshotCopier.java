@@ -28,14 +28,15 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies entire shards from their leaders, one at a time, on a dedicated thread that may block on disks and peers.
- * Shards with a separate throttle use a second thread, so that they do not delay the others. When an interrupted copy
+ * Copies entire shards from their leaders, a few at a time, on dedicated threads that may block on disks and peers.
+ * Shards with a separate throttle use another thread, so that they do not delay the others. When an interrupted copy
  * is retried, it resumes with the missing files. Thread-safe.
  */
 final class SnapshotCopier implements AutoCloseable {
@@ -51,17 +52,28 @@ final class SnapshotCopier implements AutoCloseable {
     private static final long RETRY_MS = 1000;
     private static final int MAX_CORRUPT_FILES = 3;
 
+    /** The copy of an archived shard mostly waits for round trips and fsyncs. */
+    private static final int CONCURRENT_COPIES = 4;
+
+    private static final long SMALL_COPY_BYTES = 64 << 20;
+
     private final ReplicaFetchSettings settings;
     private final SnapshotTarget target;
     private final ClusterView membership;
     private final CopyThrottles throttles;
     private final EventLoopGroup group;
-    private final ExecutorService thread = copyThread();
-    private final ExecutorService namedThread = copyThread();
-    /** The shards that are being copied. A shard whose throttle changes can be queued on both threads. */
+    private final ExecutorService threads = copyThreads(CONCURRENT_COPIES);
+    private final ExecutorService namedThread = copyThreads(1);
+    /** The shards that are being copied. A shard whose throttle changes can be queued on both executors. */
     private final Set<Integer> copying = ConcurrentHashMap.newKeySet();
 
     private final Set<ProtocolClient> clients = ConcurrentHashMap.newKeySet();
+    /**
+     * Held from the request for a manifest until a copy turns out to be small, or ends. Concurrent large copies would occupy
+     * the leader's reader threads, and would each count on the same free space.
+     */
+    private final ReentrantLock largeCopy = new ReentrantLock(true);
+
     private volatile boolean closed;
 
     SnapshotCopier(
@@ -77,8 +89,8 @@ final class SnapshotCopier implements AutoCloseable {
         this.group = group;
     }
 
-    private static ExecutorService copyThread() {
-        return Executors.newSingleThreadExecutor(task -> {
+    private static ExecutorService copyThreads(int count) {
+        return Executors.newFixedThreadPool(count, task -> {
             Thread created = new Thread(task, "braid-replica-copy");
             created.setDaemon(true);
             return created;
@@ -108,8 +120,8 @@ final class SnapshotCopier implements AutoCloseable {
                 job.leaderEpoch(),
                 () -> throttles.isNamed(job.shardId()) == named && job.wanted().getAsBoolean());
         try {
-            (named ? namedThread : thread).execute(() -> {
-                long delayMs = run(onThisThread) ? 0 : RETRY_MS;
+            (named ? namedThread : threads).execute(() -> {
+                long delayMs = (named ? run(onThisThread) : runInTurn(onThisThread)) ? 0 : RETRY_MS;
                 var unused = on.schedule(then, delayMs, TimeUnit.MILLISECONDS);
             });
         } catch (RejectedExecutionException e) {
@@ -120,15 +132,31 @@ final class SnapshotCopier implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.shutdown(); // An interrupt would close the file that is being written.
+        threads.shutdown(); // An interrupt would close the file that is being written.
         namedThread.shutdown();
         clients.forEach(ProtocolClient::close);
         try {
-            if (!thread.awaitTermination(10, TimeUnit.SECONDS) || !namedThread.awaitTermination(10, TimeUnit.SECONDS)) {
+            if (!threads.awaitTermination(10, TimeUnit.SECONDS)
+                    || !namedThread.awaitTermination(10, TimeUnit.SECONDS)) {
                 LOG.warn("event=replica_copy_abandoned");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean runInTurn(Job job) {
+        largeCopy.lock();
+        try {
+            return run(job);
+        } finally {
+            endTurn();
+        }
+    }
+
+    private void endTurn() {
+        if (largeCopy.isHeldByCurrentThread()) {
+            largeCopy.unlock();
         }
     }
 
@@ -175,6 +203,9 @@ final class SnapshotCopier implements AutoCloseable {
                         MANIFEST_TIMEOUT),
                 MANIFEST_TIMEOUT);
         check(snapshot.error(), snapshot.message());
+        if (snapshot.manifest().bytes() <= SMALL_COPY_BYTES) {
+            endTurn();
+        }
         try (SnapshotInstall install = target.begin(job.shardId(), snapshot.manifest())) {
             LOG.info(
                     "event=replica_copy_started shard={} leader={} end_lsn={} bytes={} missing_bytes={}",
