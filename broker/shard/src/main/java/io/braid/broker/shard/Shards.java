@@ -52,7 +52,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     /** The limits of a request that an event loop may append itself. */
     private static final int MAX_INLINE_BATCHES = 128;
 
-    private static final int MAX_INLINE_BYTES = Integer.getInteger("x.inline", 64 << 10);
+    private static final int MAX_INLINE_BYTES = 64 << 10;
 
     private static final long MAX_QUIESCE_MS = 1000;
 
