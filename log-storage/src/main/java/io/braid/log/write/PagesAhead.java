@@ -23,7 +23,9 @@ public final class PagesAhead {
     static final int CHUNK_BYTES = 128 << 10;
 
     /** How far beyond the last append pages are prepared. More are requested when less than half remains. */
-    private static final long AHEAD_BYTES = 1 << 20;
+    private static final long MAX_AHEAD_BYTES = 1 << 20;
+
+    private static final long MIN_AHEAD_BYTES = 2 * CHUNK_BYTES;
 
     /** The number of bytes that Chronicle may write beyond the end of a document. */
     static final int SLACK_BYTES = 64 << 10;
@@ -41,6 +43,7 @@ public final class PagesAhead {
     private ActiveFile file = ActiveFile.NONE;
     private long requested;
     private long requestedNs;
+    private long aheadBytes = MAX_AHEAD_BYTES;
 
     private record Request(ActiveFile file, long to) {}
 
@@ -86,7 +89,7 @@ public final class PagesAhead {
      */
     void beforeCopy(long endPosition) {
         long needed = endPosition + SLACK_BYTES;
-        if (needed + AHEAD_BYTES / 2 > requested && file != ActiveFile.NONE) {
+        if (needed + aheadBytes / 2 > requested && file != ActiveFile.NONE) {
             request(needed);
         }
         if (needed > file.prepared) {
@@ -98,8 +101,13 @@ public final class PagesAhead {
         long nowNs = System.nanoTime();
         boolean first = requested == 0;
         boolean fast = nowNs - requestedNs < FAST_NS;
+        if (!fast && !first) {
+            aheadBytes = MIN_AHEAD_BYTES;
+        } else if (nowNs - requestedNs < FAST_NS / 4) {
+            aheadBytes = Math.min(MAX_AHEAD_BYTES, 2 * aheadBytes);
+        }
         requestedNs = nowNs;
-        requested = (needed + AHEAD_BYTES + CHUNK_BYTES - 1) & -CHUNK_BYTES;
+        requested = (needed + aheadBytes + CHUNK_BYTES - 1) & -CHUNK_BYTES;
         if (first) {
             file.skipTo((needed + PAGE_BYTES - 1) & -PAGE_BYTES);
         }
