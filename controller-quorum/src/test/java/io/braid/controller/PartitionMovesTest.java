@@ -6,7 +6,9 @@ import io.braid.controller.CommandResult.Item;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.Location;
+import io.braid.image.MetadataRecord;
 import io.braid.image.Relocation;
+import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.log.index.PartitionKey;
 import java.util.List;
@@ -105,6 +107,24 @@ class PartitionMovesTest {
         apply(new Command.CreatePartitions(
                 List.of(new Command.NewPartitions("t", 3, List.of(List.of(3, 1)))), POLICY, false));
         assertThat(topic("t").shardOf(2)).isEqualTo(topic("a").shardOf(1));
+    }
+
+    @Test
+    void exhaustedIdsRejectOnlyNewReplicaLists() {
+        assigned("a", List.of(List.of(3)));
+        ClusterImage old = image().apply(
+                        image().version() + 1, List.of(new MetadataRecord.PoolRemoved(ShardImage.MAX_POOLS - 1025)));
+        Command moves = command(
+                new MoveStep.ToReplicas(List.of(1)),
+                new MoveStep.ToReplicas(List.of(3)),
+                new MoveStep.ToReplicationFactor(3));
+
+        List<Item> items = PartitionMoves.decide((Command.MovePartitions) moves, old)
+                .result()
+                .items();
+
+        assertThat(items).extracting(Item::error).containsExactly(Errors.POLICY_VIOLATION, Errors.NONE, Errors.NONE);
+        assertThat(items.get(0).message()).contains("all ids for pinned shards");
     }
 
     @Test

@@ -56,7 +56,8 @@ final class SimMoves implements MoveEnvironment {
                 (row, from, end, maxBytes) -> read(shard.store(), row, from, end, maxBytes),
                 Runnable::run,
                 shard::append,
-                shard::append);
+                shard::append,
+                shard::flushed);
         ShardMoves moves = new ShardMoves(shard, shard.store(), shard.replica(), shard.participation(), paths, this);
         shard.replica().onMoves(cluster.bugs.restrictions(moves));
         return moves;

@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -539,14 +540,25 @@ final class SimShard implements TransactionParticipant.Host {
         archive.ifPresent(SimArchive::onLogChanged);
     }
 
+    /** Runs an fsync for a move. */
+    CompletableFuture<Void> flushed() {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        force(() -> result.complete(null));
+        return result;
+    }
+
     private void force() {
         if (forcing) {
             return;
         }
         forcing = true;
+        force(() -> forcing = false);
+    }
+
+    private void force(Runnable onEnd) {
         Runnable done = store.force();
         broker.after(cluster.chance.between(1, 8), () -> {
-            forcing = false;
+            onEnd.run();
             if (!closed) {
                 done.run();
                 broker.onFlushed(this);

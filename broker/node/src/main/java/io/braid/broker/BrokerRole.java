@@ -184,7 +184,8 @@ final class BrokerRole implements AutoCloseable {
                 shards,
                 peers,
                 topicSettings,
-                handlers.queues().service());
+                handlers.queues().service(),
+                group);
         moves.addTo(peerHandlers);
         shards.onMoves(moves);
         handlers.useMoves(moves);

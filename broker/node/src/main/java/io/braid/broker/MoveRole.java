@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
@@ -42,6 +43,9 @@ final class MoveRole implements MoveEnvironment {
     private final PeerCalls peers;
     private final TopicSettingsCache topicSettings;
     private final CarriedState carried;
+    /** Delivers local responses, because two shard threads must never wait for room in each other's queues. */
+    private final Executor responses;
+
     private final CopySettings settings;
 
     private final MoveWork work = new MoveWork();
@@ -55,13 +59,15 @@ final class MoveRole implements MoveEnvironment {
             Shards shards,
             PeerCalls peers,
             TopicSettingsCache topicSettings,
-            CarriedState carried) {
+            CarriedState carried,
+            Executor responses) {
         this.brokerId = config.node().nodeId();
         this.metadata = metadata;
         this.shards = shards;
         this.peers = peers;
         this.topicSettings = topicSettings;
         this.carried = carried;
+        this.responses = responses;
         this.settings = new CopySettings(config);
     }
 
@@ -119,7 +125,7 @@ final class MoveRole implements MoveEnvironment {
             return CompletableFuture.completedFuture(new MoveResponse(Errors.LEADER_NOT_AVAILABLE));
         }
         return leader == brokerId
-                ? serve(request)
+                ? serve(request).thenApplyAsync(response -> response, responses)
                 : peers.send(leader, ReplicationApis.MOVE, request, TIMEOUT)
                         .handle((response, failure) ->
                                 failure == null ? (MoveResponse) response : new MoveResponse(Errors.NETWORK_EXCEPTION));

@@ -21,6 +21,7 @@ public final class MoveRequest extends ReplicationMessage {
      * @param endOffset the offset at which it ends afterward
      * @param mirroredEnd the offset below which a mirror link wrote the batches
      * @param leaderEpoch the partition's leader epoch
+     * @param flush whether the target must fsync its log before it responds
      * @param handover present if the source has paused its writes and has no further batches
      */
     @SuppressWarnings("ArrayRecordComponent")
@@ -32,6 +33,7 @@ public final class MoveRequest extends ReplicationMessage {
             long mirroredEnd,
             int leaderEpoch,
             byte[] batches,
+            boolean flush,
             Optional<Handover> handover) {}
 
     /** The producers of the partition's open transactions, and the state of its queues. */
@@ -95,6 +97,7 @@ public final class MoveRequest extends ReplicationMessage {
         out.writeVarlong(chunk.mirroredEnd());
         out.writeVarint(chunk.leaderEpoch());
         out.writeVarint(chunk.batches().length);
+        out.writeBoolean(chunk.flush());
         out.writeBoolean(chunk.handover().isPresent());
         chunk.handover().ifPresent(handover -> {
             out.writeList(handover.writers(), (to, writer) -> {
@@ -122,6 +125,7 @@ public final class MoveRequest extends ReplicationMessage {
                 in.readVarlong(),
                 in.readVarint(),
                 copyPayload(in),
+                in.readBoolean(),
                 in.readBoolean() ? Optional.of(readHandover(in)) : Optional.empty());
     }
 

@@ -117,6 +117,13 @@ final class Arrivals {
                 respond.accept(new MoveResponse(error));
             } else if (copy.rejection().isEmpty() && chunk.handover().isPresent()) {
                 takeOver(key, arrival, chunk.handover().get(), respond);
+            } else if (chunk.flush()) {
+                host.then(
+                        host.flushed(),
+                        (done, flushedMs) -> respond.accept(
+                                isCurrent(key, arrival)
+                                        ? offsets(key, MoveResponse.NOT_READY)
+                                        : new MoveResponse(Errors.NO_REASSIGNMENT_IN_PROGRESS)));
             } else {
                 respond.accept(offsets(key, MoveResponse.NOT_READY));
             }
@@ -155,15 +162,17 @@ final class Arrivals {
         CompletableFuture<Void> stored = environment
                 .carried()
                 .replace(key.topicId(), new Location(host.shardId(), key.storedAs()), handover.state());
-        host.then(CompletableFuture.allOf(joined, stored), (result, nowMs) -> {
-            if (result.failure() != null || !isCurrent(key, arrival)) {
-                respond.accept(new MoveResponse(Errors.COORDINATOR_NOT_AVAILABLE));
-                return;
-            }
-            boolean ready = writers.stream()
-                    .allMatch(writer -> host.writer(writer.producerId()).equals(Optional.of(writer)));
-            arrivals.put(key, new Arrival(arrival.round(), arrival.leaderEpoch(), ready));
-            respond.accept(offsets(key, ready ? arrival.leaderEpoch() : MoveResponse.NOT_READY));
-        });
+        host.then(
+                CompletableFuture.allOf(joined, handover.state().length == 0 ? stored : host.flushedAfter(stored)),
+                (result, nowMs) -> {
+                    if (result.failure() != null || !isCurrent(key, arrival)) {
+                        respond.accept(new MoveResponse(Errors.COORDINATOR_NOT_AVAILABLE));
+                        return;
+                    }
+                    boolean ready = writers.stream()
+                            .allMatch(writer -> host.writer(writer.producerId()).equals(Optional.of(writer)));
+                    arrivals.put(key, new Arrival(arrival.round(), arrival.leaderEpoch(), ready));
+                    respond.accept(offsets(key, ready ? arrival.leaderEpoch() : MoveResponse.NOT_READY));
+                });
     }
 }

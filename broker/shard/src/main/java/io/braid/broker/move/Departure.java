@@ -42,6 +42,8 @@ final class Departure extends MoveTask {
 
     private long copiedEnd;
     private boolean caughtUp;
+    /** Whether the target has fsynced the copy, so that a power failure after the switch loses only recent records. */
+    private boolean flushed;
     /** The step that ends an attempt that cannot succeed, or null. */
     private MoveStep.Action abandonment;
     /** Whether the target may have accepted a handover, and so holds transaction markers. */
@@ -101,11 +103,15 @@ final class Departure extends MoveTask {
         }
         if (isClosed()) {
             submit(proposed);
+        } else if (suspended == null && !offered && host.yieldsToBackup(nowMs)) {
+            caughtUp = false;
         } else if (abandonment != null || move.sourceEpoch() != leaderEpoch || isOutrun()) {
             stop();
             submit(abandonment != null ? abandonment : newAttempt());
         } else if (offered && suspended == null) {
             withdrawHandover();
+        } else if (caughtUp && !flushed) {
+            flushCopy();
         } else if (suspended != null
                 || (caughtUp && nowMs >= nextPauseMs && writers().isPresent())) {
             handOver(nowMs);
@@ -129,8 +135,20 @@ final class Departure extends MoveTask {
 
     /** Sends an empty chunk, which neither a throttle nor an unreadable batch can delay. */
     private void withdrawHandover() {
-        Chunk empty = new Chunk(environment.work().nextRound(), 0, 0, 0, 0, 0, new byte[0], Optional.empty());
-        after(send(empty), (response, nowMs) -> onResponse(response, Long.MAX_VALUE, nowMs));
+        after(sendEmpty(false), (response, nowMs) -> onResponse(response, Long.MAX_VALUE, nowMs));
+    }
+
+    /** Precedes the pause, so that writers wait neither for the fsync nor for the batches that arrive during it. */
+    private void flushCopy() {
+        after(sendEmpty(true), (response, nowMs) -> {
+            flushed = true;
+            int row = row();
+            onResponse(response, row < 0 ? 0 : host.replica().highWatermark(row), nowMs);
+        });
+    }
+
+    private CompletableFuture<MoveResponse> sendEmpty(boolean flush) {
+        return send(new Chunk(environment.work().nextRound(), 0, 0, 0, 0, 0, new byte[0], flush, Optional.empty()));
     }
 
     private CompletableFuture<MoveResponse> send(Chunk chunk) {
@@ -146,6 +164,7 @@ final class Departure extends MoveTask {
     @Override
     void stop() {
         super.stop();
+        flushed = false;
         caughtUp = false;
         proposed = null;
         if (suspended != null) {
@@ -232,6 +251,7 @@ final class Departure extends MoveTask {
                             position.copy().endOffset(),
                             leaderEpoch + relocation.epochOffset(),
                             batches,
+                            false,
                             handover.filter(last -> end == position.endOffset()));
                     return send(chunk);
                 });

@@ -37,7 +37,7 @@ final class LeftoverCleanup extends MoveTask {
 
     @Override
     void poll(long nowMs) {
-        if (!isDue(nowMs) || !host.replica().settled()) {
+        if (!isDue(nowMs) || !host.replica().settled() || host.yieldsToBackup(nowMs)) {
             return;
         }
         String topic = topicName();
@@ -66,7 +66,8 @@ final class LeftoverCleanup extends MoveTask {
         CompletableFuture<Void> state = environment.carried().replace(key.topicId(), location(), new byte[0]);
         after(CompletableFuture.allOf(state, host.committed()), (ignored, laterMs) -> {
             if (left.logStartOffset() == left.endOffset()) {
-                submit(new MoveStep.Release(location()));
+                // Nothing would delete a released copy that a power failure brings back.
+                after(host.flushed(), (flushed, flushedMs) -> submit(new MoveStep.Release(location())));
             } else {
                 done = true;
             }

@@ -29,6 +29,19 @@ public interface MoveHost {
     /** Returns a future that completes when all current entries are committed. */
     CompletableFuture<Void> committed();
 
+    /** Returns a future that completes when this replica has fsynced all current entries. */
+    CompletableFuture<Void> flushed();
+
+    /** Returns a future that completes when a write has succeeded and this replica has fsynced it. */
+    default CompletableFuture<Void> flushedAfter(CompletableFuture<Void> write) {
+        CompletableFuture<CompletableFuture<Void>> flush = new CompletableFuture<>();
+        then(write, (result, nowMs) -> flush.complete(result.failure() == null ? flushed() : write));
+        return flush.thenCompose(started -> started);
+    }
+
+    /** Returns whether moves should avoid metadata changes, because a backup is being retried. */
+    boolean yieldsToBackup(long nowMs);
+
     /** Reads complete batches of a partition: at least one, unless their deletion has begun. */
     CompletableFuture<byte[]> read(int row, long fromOffset, long endOffset, int maxBytes);
 

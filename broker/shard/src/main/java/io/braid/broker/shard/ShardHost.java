@@ -108,6 +108,7 @@ final class ShardHost implements TransactionParticipant.Host {
         this.closed = new ClosedTopics(this, store, replica);
         this.copies = new CopiedPartitions(this, store, replica);
         this.appends = new ShardAppends(this, replica, transactions, closed, context.counters());
+        this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
         ShardMoves.Reader reader = (row, from, end, maxBytes) ->
                 MovedBatches.read(log.view(row), from, end, maxBytes, context.moveReaders());
         this.moves = new ShardMoves(
@@ -115,7 +116,7 @@ final class ShardHost implements TransactionParticipant.Host {
                 store,
                 replica,
                 transactions,
-                new ShardMoves.Paths(reader, context.moveReaders(), appends::add, appends::proceed),
+                new ShardMoves.Paths(reader, context.moveReaders(), appends::add, appends::proceed, flush::flushed),
                 context.moves().get());
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(
@@ -124,7 +125,6 @@ final class ShardHost implements TransactionParticipant.Host {
         this.maintenance = new LogMaintenance(log, replica, context.background(), () -> submit(nowMs -> markDirty()));
         this.archive = new ShardArchiving(this, log, replica);
         this.wakeups = new FollowerWakeups(context.config().brokerId());
-        this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
         log.rowUsers(row -> !replica.holds(row) && !appends.pins(row));
     }
 
@@ -242,6 +242,7 @@ final class ShardHost implements TransactionParticipant.Host {
         }
         if (led && !replica.leads()) {
             appends.onLeadLost();
+            moves.poll(nowMs); // Resumes suspended queues now, because the shard may be dropped before the next tick.
         }
         if (replica.leads() != led || replica.leaderEpoch() != epochBefore) {
             appends.settleHeld(nowMs);

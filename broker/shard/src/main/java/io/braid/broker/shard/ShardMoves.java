@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -35,6 +36,8 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
     private static final long MAX_END_WAIT_MS = 1_000;
+    /** Exceeds the longest backoff between two attempts of a backup. */
+    private static final long YIELD_MS = 5_000;
 
     /** See {@link MoveHost#read}. */
     @FunctionalInterface
@@ -47,9 +50,14 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
      *
      * @param append receives the copies of moves, like a client's appends
      * @param proceed receives each held append again, and must pass it to {@link #holds} first
+     * @param flush see {@link MoveHost#flushed}
      */
     public record Paths(
-            Reader reader, Executor readers, ObjLongConsumer<AppendTask> append, ObjLongConsumer<AppendTask> proceed) {}
+            Reader reader,
+            Executor readers,
+            ObjLongConsumer<AppendTask> append,
+            ObjLongConsumer<AppendTask> proceed,
+            Supplier<CompletableFuture<Void>> flush) {}
 
     private record WaitingEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long untilMs) {}
 
@@ -66,6 +74,7 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
 
     private final List<WaitingEnd> ends = new ArrayList<>();
     private boolean released;
+    private long yieldUntilMs = Long.MIN_VALUE;
 
     /** Creates the moves of a shard, and registers their restrictions with its replica and its transactions. */
     public ShardMoves(
@@ -102,6 +111,18 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
             respond.accept(new MoveResponse(Errors.KAFKA_STORAGE_ERROR));
         }
         run(atMs -> mover.handle(request, respond, atMs), nowMs);
+    }
+
+    /** Starts no steps for a few seconds, because they fail a backup's cut. Moves still run at least half of the time. */
+    public void yieldToBackup(long nowMs) {
+        if (nowMs >= yieldUntilMs + YIELD_MS) {
+            yieldUntilMs = nowMs + YIELD_MS;
+        }
+    }
+
+    @Override
+    public boolean yieldsToBackup(long nowMs) {
+        return nowMs < yieldUntilMs;
     }
 
     private void run(LongConsumer step, long nowMs) {
@@ -247,6 +268,11 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
         CompletableFuture<Errors> result = new CompletableFuture<>();
         host.whenCommitted(log.nextLsn(), result::complete);
         return result.thenAccept(Errors::maybeThrow);
+    }
+
+    @Override
+    public CompletableFuture<Void> flushed() {
+        return paths.flush().get();
     }
 
     @Override

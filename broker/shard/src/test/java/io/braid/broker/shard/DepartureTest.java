@@ -34,12 +34,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the source of a move on a real log, step by step. The test plays the target and the controller. */
 class DepartureTest {
     private final Surroundings surroundings = new Surroundings();
     private ManualShard source;
     private ManualShard follower;
+    private long copiedEnd;
 
     private static final class Surroundings implements MoveEnvironment, CarriedState {
         final MoveWork work = new MoveWork();
@@ -48,6 +51,7 @@ class DepartureTest {
         MoveRequest.Chunk chunk;
         CompletableFuture<MoveResponse> response;
         boolean throttled;
+        boolean suspended;
 
         @Override
         public ClusterImage image() {
@@ -89,11 +93,14 @@ class DepartureTest {
 
         @Override
         public CompletableFuture<byte[]> suspend(Uuid topicId, Location copy) {
+            suspended = true;
             return CompletableFuture.completedFuture(new byte[0]);
         }
 
         @Override
-        public void resume(Uuid topicId, Location copy) {}
+        public void resume(Uuid topicId, Location copy) {
+            suspended = false;
+        }
 
         @Override
         public CompletableFuture<Void> replace(Uuid topicId, Location copy, byte[] state) {
@@ -140,7 +147,7 @@ class DepartureTest {
 
     @Test
     void slowHandoverResumesWritesAndIsWithdrawnDespiteAThrottle() {
-        acknowledge(3);
+        acknowledge(4);
         PartitionAppend held = write();
         assertThat(surroundings.chunk.handover()).isPresent();
         assertThat(held.baseOffset()).isEqualTo(-1);
@@ -154,7 +161,7 @@ class DepartureTest {
 
     @Test
     void partitionStaysClosedAcrossARebuildUntilTheSwitchIsVoid() throws IOException {
-        acknowledge(4);
+        acknowledge(5);
         assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Switch.class);
         pass(60_000);
         assertThat(write().error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -165,6 +172,85 @@ class DepartureTest {
 
         apply(shard(1, 1));
         assertThat(write().baseOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void copyIsFsyncedBeforeWritesPause() {
+        acknowledge(3);
+        assertThat(surroundings.chunk.flush()).isTrue();
+        assertThat(write().baseOffset()).isEqualTo(3);
+        replicate();
+
+        acknowledge(1);
+        assertThat(surroundings.suspended).isFalse();
+        acknowledge(2);
+        assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Switch.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void targetFsyncsOnRequestAndForQueueState(boolean queues) throws IOException {
+        int copy = PartitionKey.FIRST_MOVED + 1;
+        relocate(Relocation.at(0, 1).movingTo(0, false).begun(copy, 0));
+        var handover =
+                Optional.of(new MoveRequest.Handover(List.of(), new byte[1])).filter(any -> queues);
+        var chunk = new MoveRequest.Chunk(1, 0, 1, 0, 0, 0, surroundings.chunk.batches(), !queues, handover);
+        List<MoveResponse> responses = new ArrayList<>();
+        source.host
+                .moves()
+                .handle(
+                        new MoveRequest(TOPIC, new Location(0, copy), Optional.of(chunk)),
+                        responses::add,
+                        source.nowMs);
+        source.settle();
+        replicate();
+        assertThat(responses).isEmpty();
+        assertThat(source.flusher.queueDepth()).isEqualTo(1);
+
+        source.fsync();
+        assertThat(responses).extracting(MoveResponse::endOffset).containsExactly(1L);
+    }
+
+    @Test
+    void leftoverIsReleasedOnlyAfterItsDeletionIsFsynced() throws IOException {
+        relocate(surroundings
+                .image
+                .topic(TOPIC)
+                .orElseThrow()
+                .relocation(0)
+                .switched(0, 3)
+                .withoutViews());
+        replicate();
+        assertThat(surroundings.steps).isEmpty();
+
+        source.fsync();
+        assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Release.class);
+    }
+
+    @Test
+    void formerLeaderResumesQueuesBeforeItsShardCanBeDropped() {
+        acknowledge(4);
+        assertThat(surroundings.suspended).isTrue();
+
+        source.host.assign(ManualShard.assignment(2, 1, 2), source.nowMs);
+        assertThat(surroundings.suspended).isFalse();
+    }
+
+    @Test
+    void moveYieldsToFailingBackupsButIsNotStarved() {
+        for (int second = 0; second < 5; second++) {
+            source.host.moves().yieldToBackup(source.nowMs);
+            acknowledge(5);
+            assertThat(surroundings.steps).isEmpty();
+            pass(1_000);
+        }
+        source.host.moves().yieldToBackup(source.nowMs);
+        acknowledge(4);
+        assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Switch.class);
+    }
+
+    private void relocate(Relocation next) {
+        apply(new MetadataRecord.RelocationsChanged(TOPIC, List.of(next), PartitionKey.FIRST_MOVED + 2));
     }
 
     private static MetadataRecord shard(int id, int epoch) {
@@ -200,8 +286,9 @@ class DepartureTest {
     private void acknowledge(int chunks) {
         for (int i = 0; i < chunks; i++) {
             MoveRequest.Chunk chunk = surroundings.chunk;
+            copiedEnd = Math.max(copiedEnd, chunk.endOffset());
             surroundings.response.complete(
-                    new MoveResponse(0, chunk.endOffset(), chunk.handover().isPresent() ? 0 : MoveResponse.NOT_READY));
+                    new MoveResponse(0, copiedEnd, chunk.handover().isPresent() ? 0 : MoveResponse.NOT_READY));
             source.settle();
         }
     }

@@ -38,6 +38,9 @@ final class ManualShard implements AutoCloseable {
     final List<Runnable> reads = new ArrayList<>();
     final ArrayDeque<Runnable> background = new ArrayDeque<>();
     final ShardThread thread = new ShardThread("manual", () -> 0);
+    /** Never started; see {@link #fsync}. */
+    final FlushThread flusher = new FlushThread("manual");
+
     final int brokerId;
     private final MoveEnvironment moves;
     private final Path path;
@@ -72,7 +75,7 @@ final class ManualShard implements AutoCloseable {
                 new RowReads(thread, reads::add),
                 new ShardHost.Context(
                         new ReplicaConfig(brokerId, FlushMode.REPLICATED, Long.MAX_VALUE / 2),
-                        new FlushThread("unused"),
+                        flusher,
                         background::add,
                         command -> new CompletableFuture<>(),
                         position -> {},
@@ -135,6 +138,12 @@ final class ManualShard implements AutoCloseable {
         for (poll(); !reads.isEmpty() || !background.isEmpty(); poll()) {
             (reads.isEmpty() ? background.remove() : reads.remove(0)).run();
         }
+    }
+
+    /** Does the work of the flush thread. */
+    void fsync() throws IOException {
+        host.flushed(host.flusher().flush());
+        settle();
     }
 
     CompletableFuture<Void> append(PartitionAppend... batches) {

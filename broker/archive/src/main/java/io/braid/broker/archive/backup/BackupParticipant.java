@@ -8,6 +8,7 @@ import io.braid.broker.handler.Futures;
 import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.peer.BackupStepResponse;
 import io.braid.broker.shard.ShardCut;
+import io.braid.broker.shard.ShardMoves;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
@@ -82,6 +83,7 @@ final class BackupParticipant implements AutoCloseable {
                         : Futures.all(cuts.shards())
                                 .thenApplyAsync(shards -> upload(id, cuts, shards), Parallel::start);
             case ABANDON -> {
+                request.shards().forEach(shard -> node.shards().moves(shard.id(), ShardMoves::yieldToBackup));
                 if (cuts != null) {
                     Parallel.start(() -> discard(id));
                 }
