@@ -65,7 +65,11 @@ final class ArchiveWorkload implements Workload {
     }
 
     boolean isLeaderEpoch(int shardId, int epoch) {
-        return cluster.oracle.newestImage().shard(shardId).orElseThrow().leaderEpoch() == epoch;
+        return cluster.oracle
+                .newestImage()
+                .shard(shardId)
+                .filter(shard -> shard.leaderEpoch() == epoch)
+                .isPresent();
     }
 
     @Override

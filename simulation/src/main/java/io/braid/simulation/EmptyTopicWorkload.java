@@ -139,9 +139,8 @@ final class EmptyTopicWorkload implements Workload {
                                 && broker.session()
                                         .image()
                                         .shard(shardId)
-                                        .orElseThrow()
-                                        .replicas()
-                                        .contains(leaderId)) {
+                                        .filter(shard -> shard.replicas().contains(leaderId))
+                                        .isPresent()) {
                             broker.after(RETRY_MS, () -> open(image, shardId));
                         }
                     });

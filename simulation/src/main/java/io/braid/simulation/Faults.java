@@ -212,8 +212,11 @@ final class Faults {
 
     private void backWhenMoved(Command.ShardMove back, int leaves, int tries) {
         cluster.timeline.after(50_000, () -> {
-            ShardImage now = cluster.oracle.newestImage().shard(back.shardId()).orElseThrow();
-            boolean moved = !now.replicas().contains(leaves);
+            boolean moved = cluster.oracle
+                    .newestImage()
+                    .shard(back.shardId())
+                    .filter(now -> now.replicas().contains(leaves))
+                    .isEmpty();
             if (stopped || moved || tries == 0) {
                 cluster.network.lag(leaves, 0);
             }

@@ -44,6 +44,7 @@ final class MoveWorkload implements Workload {
                         && image.topic(ViewWorkload.VIEW).isEmpty())) {
             return;
         }
+        removeUnusedShards(image);
         List<Partition> movable = cluster.writable(client);
         image.topic(QueueWorkload.DEAD_LETTER_TOPIC).ifPresent(topic -> movable.addAll(Partition.allOf(topic)));
         Partition partition = last != null && cluster.chance.percent(30) ? last : cluster.chance.pick(movable);
@@ -54,6 +55,17 @@ final class MoveWorkload implements Workload {
                     ? () -> move(partition)
                     : () -> propose(partition, new MoveStep.Cancel());
             cluster.timeline.after(cluster.chance.between(0, MAX_INTERRUPTION_US), interruption);
+        }
+    }
+
+    /** Proposes every pinned shard without a grace period. The controller must keep the shards that are in use. */
+    private void removeUnusedShards(ClusterImage image) {
+        List<Integer> pinned = image.shards().stream()
+                .map(ShardImage::id)
+                .filter(image::isPinned)
+                .toList();
+        if (!pinned.isEmpty()) {
+            cluster.propose(new Command.RemoveShards(pinned));
         }
     }
 

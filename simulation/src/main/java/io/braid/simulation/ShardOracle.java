@@ -323,7 +323,7 @@ final class ShardOracle {
 
     /** Checks that every ISR member with an intact disk has every committed entry. */
     void checkInSync(ClusterImage image) {
-        if (committed.isEmpty() || lost) {
+        if (committed.isEmpty() || lost || image.wasRemoved(shardId)) {
             return;
         }
         ShardImage shard = image.shard(shardId).orElseThrow();

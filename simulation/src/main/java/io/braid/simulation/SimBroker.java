@@ -153,6 +153,10 @@ final class SimBroker extends SimProcess {
                 drop(assigned.id());
             }
         }
+        for (int shardId : shards.keySet().stream().filter(image::wasRemoved).toList()) {
+            cluster.tally.count("replicas of removed shards dropped");
+            drop(shardId);
+        }
         for (TopicImage deleted : image.changesSince(followed).topicsDeleted()) {
             shards.values().forEach(shard -> shard.deletions().deleteTopic(deleted.id(), clock.wallMs()));
         }

@@ -3,7 +3,9 @@ package io.braid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,23 @@ class SimulationTest {
                             "snapshots installed",
                             "truncations below a checkpoint");
         }
+    }
+
+    @Test
+    void unusedShardsAreRemovedDuringFaults() {
+        // A view would keep the shards that it covers.
+        Set<Feature> features = EnumSet.complementOf(EnumSet.of(Feature.VIEWS));
+        List<Simulation.Outcome> outcomes = LongStream.range(FIRST, FIRST + Math.max(20, SEEDS / 5))
+                .parallel()
+                .mapToObj(seed -> new Simulation(seed, Simulation.DEFAULT_STEPS, features, Bug.NONE, null).run())
+                .toList();
+
+        assertThat(outcomes.stream()
+                        .filter(outcome -> outcome.violation() != null)
+                        .map(Simulation.Outcome::describe))
+                .isEmpty();
+        assertThat(outcomes.stream().flatMap(outcome -> outcome.tally().keySet().stream()))
+                .contains("replicas of removed shards dropped");
     }
 
     @Test
