@@ -69,6 +69,9 @@ public final class MetadataVersion {
     /** From this level on, the replicas of a shard with an empty ISR compare their logs to elect a leader. */
     public static final short LOG_COMPARISON = 14;
 
+    /** From this level on, a topic can start at any shard of a large pool. */
+    public static final short WHOLE_POOL_PLACEMENT = 14;
+
     /** The latest level that this release supports. */
     public static final short LATEST = PARTITION_MOVES;
 

@@ -352,7 +352,7 @@ final class TopicCreation {
                     replicas.put(changed.shard().id(), changed.shard().target());
                 }
             }
-            return new TopicSpread(List.copyOf(replicas.values()));
+            return new TopicSpread(List.copyOf(replicas.values()), image.metadataVersion());
         });
     }
 

@@ -13,8 +13,10 @@ import java.util.stream.IntStream;
  * the most even spread. Owned by one command.
  */
 final class TopicSpread {
-    /** The maximum number of starts to evaluate in a large pool. */
-    private static final int MAX_STARTS = 1024;
+    /** The number of starts that are evaluated below {@link MetadataVersion#WHOLE_POOL_PLACEMENT}. */
+    private static final int LEGACY_STARTS = 1024;
+    /** Bounds the memory of a command whose topics have many different sizes. */
+    private static final int MAX_CACHED_STARTS = 1 << 22;
 
     /** An excess leader is worse than an excess follower. */
     private static final long LEADER_WEIGHT = 2;
@@ -24,13 +26,17 @@ final class TopicSpread {
 
     private final Map<Integer, Integer> numbers = new HashMap<>();
     private final Map<Integer, int[]> startsByLength = new HashMap<>();
+    private final int places;
 
     /**
      * Creates a spread for a pool.
      *
      * @param replicas the replicas of each shard, with the preferred leader first
      */
-    TopicSpread(List<List<Integer>> replicas) {
+    TopicSpread(List<List<Integer>> replicas, int metadataVersion) {
+        places = metadataVersion >= MetadataVersion.WHOLE_POOL_PLACEMENT
+                ? replicas.size()
+                : Math.min(replicas.size(), LEGACY_STARTS);
         for (List<Integer> of : replicas) {
             shards.add(of.stream()
                     .mapToInt(id -> numbers.computeIfAbsent(id, unused -> numbers.size()))
@@ -49,13 +55,16 @@ final class TopicSpread {
         if (length <= 1) {
             return any;
         }
+        if (startsByLength.size() * places > MAX_CACHED_STARTS) {
+            startsByLength.clear();
+        }
         int[] starts = startsByLength.computeIfAbsent(length, this::mostEven);
         return starts[any % starts.length];
     }
 
     /** Returns the most even starts for {@code length} partitions: enough that their ranges add up to the pool size. */
     private int[] mostEven(int length) {
-        int places = Math.min(shards.size(), MAX_STARTS);
+
         Window window = new Window(numbers.size());
         for (int i = 0; i < length; i++) {
             window.add(shards.get(i));

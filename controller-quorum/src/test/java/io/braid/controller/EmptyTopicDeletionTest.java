@@ -51,6 +51,17 @@ class EmptyTopicDeletionTest {
     }
 
     @Test
+    void topicWithAMovingPartitionIsKept() {
+        TopicImage topic = create("t", 4);
+        controller.apply(new Command.MovePartitions(
+                List.of(new MoveStep(topic.id(), 0, new MoveStep.ToShard(topic.shardOf(1), false)))));
+        assertThat(delete(topic, leaders(topic))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+
+        controller.apply(new Command.MovePartitions(List.of(new MoveStep(topic.id(), 0, new MoveStep.Cancel()))));
+        assertThat(delete(topic, leaders(topic))).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void topicWithNewShardsOrNewLeaderIsKept() {
         TopicImage topic = create("t", 2);
         List<LedShard> leaders = leaders(topic);

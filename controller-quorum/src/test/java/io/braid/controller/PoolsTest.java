@@ -40,6 +40,21 @@ class PoolsTest {
         assertThat(partitionsByLeader(brokers, "before")).isEqualTo(Map.of(1, 32));
     }
 
+    @ParameterizedTest
+    @ValueSource(shorts = {MetadataVersion.ARCHIVE, MetadataVersion.WHOLE_POOL_PLACEMENT})
+    void topicsStartAnywhereInALargePoolUnlessOlderCommandsAreReplayed(short level) {
+        LocalController controller = new Brokers(1, level).controller();
+        List<NewTopic> topics = new ArrayList<>();
+        for (int i = 1; i <= 50; i++) {
+            topics.add(NewTopic.of(new Uuid(i, i), "t" + i, 2, 1, Map.of()));
+        }
+        controller.apply(new Command.CreateTopics(topics, new PoolPolicy(4096, 1), false));
+
+        Set<Integer> quarters = new HashSet<>();
+        controller.image().forEachTopic(topic -> quarters.add(topic.shardOf(0) % 4096 / 1024));
+        assertThat(quarters).hasSize(level == MetadataVersion.ARCHIVE ? 1 : 4);
+    }
+
     @Test
     void addedPartitionsGoToTheGrownPool() {
         Brokers brokers = new Brokers(1);
