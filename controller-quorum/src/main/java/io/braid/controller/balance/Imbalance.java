@@ -20,6 +20,8 @@ final class Imbalance {
     private static final double NEGLIGIBLE = 0.001;
     /** The number of brokers to consider as the other end of a copy, overall and again in the same rack. */
     private static final int PARTNERS = 8;
+    /** The fraction of the tolerance that applies during a correction, so that it leaves no broker at the threshold. */
+    private static final double NARROWED = 0.75;
 
     /**
      * @param side 1 above the mean, or -1 below it
@@ -47,13 +49,14 @@ final class Imbalance {
         tolerance = draft.settings.tolerance();
         nowMs = draft.nowMs;
         mean = brokers.stream().mapToDouble(load).average().orElse(0);
+        boolean correcting = brokers.stream().anyMatch(this::isProgressing);
         // A correction lowers the highest load, which must not end it halfway.
-        double floor = brokers.stream().anyMatch(this::isProgressing) ? minimum / 2 : minimum;
+        double floor = correcting ? minimum / 2 : minimum;
         significant = mean > 0 && brokers.stream().anyMatch(broker -> of(broker) >= floor);
         Map<Integer, Deviation> next = new HashMap<>();
         for (PlannedBroker broker : brokers) {
             Deviation old = deviations.get(broker.id);
-            int side = side(broker, tolerance);
+            int side = side(broker, correcting ? NARROWED * tolerance : tolerance);
             if (old != null && (old.side() == side || due(broker) != 0)) {
                 next.put(broker.id, old);
             } else if (side != 0) {
@@ -152,16 +155,26 @@ final class Imbalance {
         return mean;
     }
 
-    /** Returns whether a move for another purpose leaves this resource balanced, or at least no worse. */
-    boolean permits(PlannedBroker from, PlannedBroker to, double amount) {
+    /**
+     * Returns whether a move for another purpose leaves this resource balanced, or at least no worse.
+     *
+     * @param retry whether earlier rounds found no move, so that this one must pass by more than measurement noise
+     */
+    boolean permits(PlannedBroker from, PlannedBroker to, double amount, boolean retry) {
         if (amount < 0) {
-            return permits(to, from, -amount);
+            return permits(to, from, -amount, retry);
         }
-        double band = mean * tolerance / 2;
+        double margin = retry ? mean * tolerance / 3 : 0;
+        double band = mean * tolerance / 2 - margin;
         return !significant
-                || amount < NEGLIGIBLE * mean
-                || of(from) - of(to) >= amount
+                || amount < NEGLIGIBLE * mean / (retry ? 10 : 1)
+                || of(from) - of(to) >= amount + margin
                 || (of(to) + amount <= mean + band && of(from) - amount >= mean - band);
+    }
+
+    /** Returns whether a due broker is far enough above the mean to justify expensive moves. */
+    boolean isOverloaded(PlannedBroker broker) {
+        return side(broker, isProgressing(broker) ? NARROWED * tolerance : tolerance) > 0;
     }
 
     /** Returns the highest tolerated load. */

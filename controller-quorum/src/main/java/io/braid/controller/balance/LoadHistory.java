@@ -3,7 +3,6 @@ package io.braid.controller.balance;
 import io.braid.controller.balance.LoadReport.HotPartition;
 import io.braid.controller.balance.LoadReport.Writes;
 import io.braid.image.ClusterImage;
-import io.braid.image.Relocation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,6 +33,7 @@ final class LoadHistory {
 
     private final Map<Integer, Received> latest = new HashMap<>();
     private final Map<Integer, Deque<Writes>> windows = new HashMap<>();
+    private final Map<Integer, SteadyRate> rates = new HashMap<>();
 
     void add(LoadReport report, int samples, long nowMs) {
         latest.put(report.brokerId(), new Received(report, nowMs));
@@ -52,6 +52,7 @@ final class LoadHistory {
     void expire(ClusterImage image, long intervalMs, long nowMs) {
         latest.values().removeIf(received -> nowMs - received.timeMs() > (MAX_MISSED_REPORTS + 1) * intervalMs);
         windows.keySet().removeIf(id -> image.shard(id).isEmpty());
+        rates.keySet().retainAll(windows.keySet());
     }
 
     Optional<LoadReport> report(int brokerId) {
@@ -60,7 +61,7 @@ final class LoadHistory {
 
     /**
      * Returns the loads. A hot partition counts for the shard to which it has moved or is moving, wherever it was
-     * measured, so the balancer never corrects an imbalance twice.
+     * measured, so the balancer never corrects an imbalance twice. Call once per round.
      */
     Loads loads(ClusterImage image) {
         Loads loads = new Loads(new HashMap<>(), new HashMap<>());
@@ -80,6 +81,11 @@ final class LoadHistory {
                 others += writes.load();
                 for (HotPartition hot : writes.hottest()) {
                     others -= hot.load();
+                    // A partition move changes both shards' loads, however small it is.
+                    destination(hot, image).filter(id -> !id.equals(shardId)).ifPresent(id -> {
+                        rates.remove(id);
+                        rates.remove(shardId);
+                    });
                     partitions.merge(
                             new Key(hot.topicId(), hot.partition()),
                             new HotPartition(hot.topicId(), hot.partition(), hot.load() / window.size(), hot.bytes()),
@@ -89,6 +95,10 @@ final class LoadHistory {
             loads.add(shardId, 0, Math.max(0, others) / window.size());
         });
         partitions.values().forEach(hot -> attribute(hot, image, loads));
+        loads.shards()
+                .replaceAll((id, load) -> new ShardLoad(
+                        load.bytes(),
+                        rates.computeIfAbsent(id, unused -> new SteadyRate()).update(load.bytesPerSecond())));
         return loads;
     }
 
@@ -97,18 +107,15 @@ final class LoadHistory {
     }
 
     private static void attribute(HotPartition hot, ClusterImage image, Loads loads) {
-        image.topic(hot.topicId())
+        destination(hot, image).ifPresent(shardId -> {
+            loads.add(shardId, 0, (double) hot.load());
+            loads.hottest().computeIfAbsent(shardId, id -> new ArrayList<>()).add(hot);
+        });
+    }
+
+    private static Optional<Integer> destination(HotPartition hot, ClusterImage image) {
+        return image.topic(hot.topicId())
                 .filter(topic -> hot.partition() < topic.partitionCount())
-                .ifPresent(topic -> {
-                    Relocation at = topic.relocation(hot.partition());
-                    int shardId = at.move()
-                            .map(Relocation.Move::target)
-                            .orElse(at.home())
-                            .shardId();
-                    loads.add(shardId, 0, (double) hot.load());
-                    loads.hottest()
-                            .computeIfAbsent(shardId, id -> new ArrayList<>())
-                            .add(hot);
-                });
+                .map(topic -> topic.relocation(hot.partition()).destination());
     }
 }

@@ -40,6 +40,7 @@ record StorageRemedies(Draft draft, Imbalance storage, Imbalance traffic) {
 
     private Best bestReplica(PlannedBroker from, PlannedBroker to, double returnedTraffic) {
         Best best = new Best();
+        boolean retry = !storage.isProgressing(from) && !storage.isProgressing(to);
         for (int shard : from.shards) {
             double bytes = (double) draft.bytes(shard);
             boolean needsLeader = to.leaderships * draft.layout.replicas(shard).size() < to.shards.size();
@@ -47,7 +48,7 @@ record StorageRemedies(Draft draft, Imbalance storage, Imbalance traffic) {
                     storage.gain(from, to, bytes) * (needsLeader == (draft.leader(shard) == from) ? ROLE_BONUS : 1);
             if (best.isBeatenBy(score)
                     && to.bytes + bytes <= storage.limit()
-                    && traffic.permits(from, to, draft.traffic(shard, from) - returnedTraffic)
+                    && traffic.permits(from, to, draft.traffic(shard, from) - returnedTraffic, retry)
                     && draft.mayMoveReplica(shard, from, to)) {
                 best.set(score, () -> draft.moveReplica(shard, from, to, storage.describe(from, to, bytes)));
             }

@@ -27,7 +27,7 @@ record TrafficRemedies(Draft draft, Imbalance traffic, Imbalance storage) {
                 broker.shards.stream().anyMatch(shard -> draft.traffic(shard, broker) > traffic.limit() / 2);
         return (!oversized && moveReplica(broker, true))
                 || movePartition(broker)
-                || (broker.traffic > traffic.limit() && !draft.isBusy(broker) && moveReplica(broker, false));
+                || (traffic.isOverloaded(broker) && !draft.isBusy(broker) && moveReplica(broker, false));
     }
 
     /** Only relieving a broker above the mean is worth a move. */
@@ -77,7 +77,7 @@ record TrafficRemedies(Draft draft, Imbalance traffic, Imbalance storage) {
             double score = gain(from, to, amount) / (draft.bytes(shard) + COPY_OVERHEAD);
             if (best.isBeatenBy(score)
                     && amount <= traffic.limit()
-                    && (!evenStorage || storage.permits(from, to, (double) draft.bytes(shard)))
+                    && (!evenStorage || storage.permits(from, to, (double) draft.bytes(shard), false))
                     && draft.mayMoveReplica(shard, from, to)) {
                 best.set(
                         score,

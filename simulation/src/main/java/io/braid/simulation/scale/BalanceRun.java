@@ -115,6 +115,9 @@ final class BalanceRun {
         SnapshotCodec.encode(cluster.image(), chunk -> snapshotBytes[0] += chunk.length);
         line.put("trafficPeak" + when, ResultFields.rounded(LoadedCluster.peak(cluster.traffic())));
         line.put("bytesPeak" + when, ResultFields.rounded(LoadedCluster.peak(cluster.bytes())));
+        line.put(
+                "bytesLow" + when,
+                ResultFields.rounded(cluster.bytes().getMin() / cluster.bytes().getAverage()));
         line.put("snapshotBytes" + when, snapshotBytes[0]);
         line.put("footprintBytes" + when, cluster.image().footprint());
     }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -271,6 +272,25 @@ class AutoBalancerTest {
         assertThat(upgraded.image().config(ClusterImage.BROKER_RESOURCE, "")).containsEntry("balancer.mode", "advise");
         assertThat(withHotShard(0).image().config(ClusterImage.BROKER_RESOURCE, ""))
                 .isEmpty();
+    }
+
+    /** With hundreds of brokers, some are always close to a threshold. */
+    @Test
+    @Tag("manual")
+    void largeClusterRestsDespiteNoise() {
+        Map<String, Object> line = new BalanceRun(new ClusterSize(400, 10, 1600, 800_000, 6400, 0, 1), 1).run();
+        assertThat((long) line.get("lastMoveAfterS")).isLessThan(3600);
+    }
+
+    @Test
+    void smallLastingChangeIsCorrected() {
+        LoadedCluster cluster = cluster(6, 6, 0, 0);
+        assertThat(cluster.run(ofMinutes(30))).isEmpty();
+        shardsOn(cluster, 0).forEach(shard -> cluster.shards.put(shard.id(), new ShardLoad(GB, 1.2 * MB)));
+        cluster.shards.replaceAll((id, load) -> load.bytesPerSecond() > MB ? load : new ShardLoad(GB, 0.9 * MB));
+        assertThat(peak(cluster.traffic())).isGreaterThan(1.12);
+        cluster.run(ofMinutes(25));
+        assertThat(peak(cluster.traffic())).isLessThan(1.1);
     }
 
     @Test
