@@ -34,6 +34,8 @@ final class Departure extends MoveTask {
     private static final long MAX_PAUSE_MS = 4_000;
     /** After a failed handover, the partition accepts writes for this many times the duration of the pause. */
     private static final int PAUSE_RATIO = 4;
+    /** A target usually fails to join because the transaction has just ended, and a backoff lasts until the next poll. */
+    private static final int IMMEDIATE_RETRIES = 4;
 
     private static final long NO_GAP = Long.MAX_VALUE;
 
@@ -57,6 +59,7 @@ final class Departure extends MoveTask {
     private long pauseLimitMs = FIRST_PAUSE_MS;
     private long pausedAtMs;
     private long nextPauseMs;
+    private int failedJoins;
     /** Null unless the partition is closed. */
     private MoveStep.Switch proposed;
 
@@ -196,6 +199,7 @@ final class Departure extends MoveTask {
             }
             unthrottled.get().release().accept(0);
             pausedAtMs = nowMs;
+            failedJoins = 0;
             onProgress();
         }
         if (suspended == null || suspended.isCompletedExceptionally()) {
@@ -301,7 +305,10 @@ final class Departure extends MoveTask {
                 && own.endOffset() == copiedEnd
                 && own.logStartOffset() <= response.logStartOffset()) {
             if (response.readyEpoch() == MoveResponse.NOT_READY) {
-                backOff("the target has not joined all open transactions", nowMs);
+                if (++failedJoins > IMMEDIATE_RETRIES) {
+                    backOff("the target has not joined all open transactions", nowMs);
+                }
+                poll(nowMs);
                 return;
             }
             proposed = new MoveStep.Switch(move.target(), response.readyEpoch(), copiedEnd);
