@@ -12,6 +12,7 @@ import java.util.Optional;
 public final class AutoBalancer {
     private final LoadHistory history = new LoadHistory();
     private final Cooldowns cooldowns = new Cooldowns();
+    private final OverdueMoves overdue = new OverdueMoves();
     private final Imbalance traffic = new Imbalance("traffic", broker -> broker.traffic);
     private final Imbalance storage = new Imbalance("stored bytes", broker -> broker.bytes);
     private final Stability stability;
@@ -82,6 +83,7 @@ public final class AutoBalancer {
 
     /** Plans the urgent moves, which do not wait for restarts. */
     private void repair(Draft draft) {
+        overdue.cancel(draft);
         Repairs repairs = new Repairs(draft);
         for (PlannedBroker broker : draft.brokers()) {
             if (stability.isLost(broker.id, draft.settings, draft.nowMs)) {

@@ -37,6 +37,7 @@ final class Draft {
     private final List<PlannedBroker> eligible;
     private final List<BalancerStatus.Broker> before;
     private final Set<Integer> changed = new HashSet<>();
+    private final List<HotPartition> movingPartitions = new ArrayList<>();
     private final List<Round.Planned<Command.ShardMove>> shardMoves = new ArrayList<>();
     private final List<Round.Planned<MoveStep>> partitionMoves = new ArrayList<>();
     private final Set<String> notes = new LinkedHashSet<>();
@@ -93,6 +94,7 @@ final class Draft {
     private void countIfMoving(HotPartition hot, int target) {
         int home = topic(hot).shardOf(hot.partition());
         if (home != target) {
+            movingPartitions.add(hot);
             copiers(shard(home), layout.replicas(target)).forEach(id -> broker(id).copies++);
             layout.replicas(target).forEach(id -> broker(id).incomingBytes += hot.bytes());
         }
@@ -259,6 +261,25 @@ final class Draft {
                         reason)));
     }
 
+    /** Returns the hot partitions that were moving before this round. */
+    List<HotPartition> movingPartitions() {
+        return movingPartitions;
+    }
+
+    void cancelMove(Cooldowns.Partition key, long cooldownMs, String reason) {
+        TopicImage topic = image.topic(key.topicId()).orElseThrow();
+        int home = topic.shardOf(key.partition());
+        int target = topic.relocation(key.partition()).destination();
+        cooldowns.hold(key, nowMs + cooldownMs);
+        partitionMoves.add(new Round.Planned<>(
+                new MoveStep(key.topicId(), key.partition(), new MoveStep.Cancel()),
+                new Remedy(Remedy.Kind.PARTITION, home, topic.name(), key.partition(), target, home, 0, reason)));
+    }
+
+    long copyMs(long bytes) {
+        return Math.round(1000.0 * bytes / settings.copyRate());
+    }
+
     private void change(Runnable edit, Remedy remedy) {
         int shardId = remedy.shardId();
         recount(shardId, edit);
@@ -273,7 +294,7 @@ final class Draft {
     }
 
     private void startCopy(Cooldowns.Subject subject, int source, List<Integer> receivers, long bytes) {
-        long durationMs = Math.round(1000.0 * bytes / settings.copyRate());
+        long durationMs = copyMs(bytes);
         cooldowns.hold(subject, nowMs + durationMs + settings.cooldownMs());
         receivers.forEach(id -> broker(id).incomingBytes += bytes);
         for (int id : copiers(shard(source), receivers)) {

@@ -51,6 +51,8 @@ final class LoadedCluster {
     BalancerSettings settings = BalancerSettings.DEFAULT;
     /** The maximum relative error of each reported rate. */
     double noise;
+    /** Whether partition moves make no progress. */
+    boolean partitionsStuck;
 
     long nowMs;
     long lastMoveMs;
@@ -197,7 +199,7 @@ final class LoadedCluster {
 
     private void copy(HotPartition partition) {
         Relocation before = location(partition);
-        if (before.move().isPresent() && isCopied(partition, partition.bytes())) {
+        if (before.move().isPresent() && !partitionsStuck && isCopied(partition, partition.bytes())) {
             Location source = before.home();
             step(
                     partition,

@@ -158,6 +158,28 @@ class AutoBalancerTest {
     }
 
     @Test
+    void stuckPartitionMoveIsCancelledEvenAfterAFailover() {
+        LoadedCluster cluster = withHotShard(0);
+        cluster.partitionsStuck = true;
+        List<Integer> moving = cluster.run(ofMinutes(5)).stream()
+                .filter(move -> move.kind() == Kind.PARTITION)
+                .map(Remedy::partition)
+                .toList();
+        cluster.failOverController();
+        assertThat(cluster.run(ofMinutes(60))).isEmpty();
+
+        assertThat(cluster.run(ofMinutes(50)))
+                .filteredOn(move -> moving.contains(move.partition()))
+                .hasSize(2)
+                .allMatch(move -> move.reason().contains("cancels"));
+        assertThat(moving).noneMatch(partition -> cluster.image()
+                .topicsWithPrefix("")
+                .get(0)
+                .relocation(partition)
+                .isActive());
+    }
+
+    @Test
     void rollingRestartDefersBalancing() {
         LoadedCluster cluster = withHotShard(0);
         for (int broker = 0; broker < 3; broker++) {
