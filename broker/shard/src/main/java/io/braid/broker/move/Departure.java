@@ -34,6 +34,8 @@ final class Departure extends MoveTask {
     private static final long MAX_PAUSE_MS = 4_000;
     /** After a failed handover, the partition accepts writes for this many times the duration of the pause. */
     private static final int PAUSE_RATIO = 4;
+    /** A target usually fails to join because the transaction has just ended, and a backoff lasts until the next poll. */
+    private static final int IMMEDIATE_RETRIES = 4;
 
     private static final long NO_GAP = Long.MAX_VALUE;
 
@@ -42,6 +44,8 @@ final class Departure extends MoveTask {
 
     private long copiedEnd;
     private boolean caughtUp;
+    /** Whether the target has fsynced the copy, so that a power failure after the switch loses only recent records. */
+    private boolean flushed;
     /** The step that ends an attempt that cannot succeed, or null. */
     private MoveStep.Action abandonment;
     /** Whether the target may have accepted a handover, and so holds transaction markers. */
@@ -55,6 +59,7 @@ final class Departure extends MoveTask {
     private long pauseLimitMs = FIRST_PAUSE_MS;
     private long pausedAtMs;
     private long nextPauseMs;
+    private int failedJoins;
     /** Null unless the partition is closed. */
     private MoveStep.Switch proposed;
 
@@ -101,11 +106,15 @@ final class Departure extends MoveTask {
         }
         if (isClosed()) {
             submit(proposed);
+        } else if (suspended == null && !offered && host.yieldsToBackup(nowMs)) {
+            caughtUp = false;
         } else if (abandonment != null || move.sourceEpoch() != leaderEpoch || isOutrun()) {
             stop();
             submit(abandonment != null ? abandonment : newAttempt());
         } else if (offered && suspended == null) {
             withdrawHandover();
+        } else if (caughtUp && !flushed) {
+            flushCopy();
         } else if (suspended != null
                 || (caughtUp && nowMs >= nextPauseMs && writers().isPresent())) {
             handOver(nowMs);
@@ -129,8 +138,20 @@ final class Departure extends MoveTask {
 
     /** Sends an empty chunk, which neither a throttle nor an unreadable batch can delay. */
     private void withdrawHandover() {
-        Chunk empty = new Chunk(environment.work().nextRound(), 0, 0, 0, 0, 0, new byte[0], Optional.empty());
-        after(send(empty), (response, nowMs) -> onResponse(response, Long.MAX_VALUE, nowMs));
+        after(sendEmpty(false), (response, nowMs) -> onResponse(response, Long.MAX_VALUE, nowMs));
+    }
+
+    /** Precedes the pause, so that writers wait neither for the fsync nor for the batches that arrive during it. */
+    private void flushCopy() {
+        after(sendEmpty(true), (response, nowMs) -> {
+            flushed = true;
+            int row = row();
+            onResponse(response, row < 0 ? 0 : host.replica().highWatermark(row), nowMs);
+        });
+    }
+
+    private CompletableFuture<MoveResponse> sendEmpty(boolean flush) {
+        return send(new Chunk(environment.work().nextRound(), 0, 0, 0, 0, 0, new byte[0], flush, Optional.empty()));
     }
 
     private CompletableFuture<MoveResponse> send(Chunk chunk) {
@@ -146,6 +167,7 @@ final class Departure extends MoveTask {
     @Override
     void stop() {
         super.stop();
+        flushed = false;
         caughtUp = false;
         proposed = null;
         if (suspended != null) {
@@ -177,6 +199,7 @@ final class Departure extends MoveTask {
             }
             unthrottled.get().release().accept(0);
             pausedAtMs = nowMs;
+            failedJoins = 0;
             onProgress();
         }
         if (suspended == null || suspended.isCompletedExceptionally()) {
@@ -232,6 +255,7 @@ final class Departure extends MoveTask {
                             position.copy().endOffset(),
                             leaderEpoch + relocation.epochOffset(),
                             batches,
+                            false,
                             handover.filter(last -> end == position.endOffset()));
                     return send(chunk);
                 });
@@ -281,7 +305,10 @@ final class Departure extends MoveTask {
                 && own.endOffset() == copiedEnd
                 && own.logStartOffset() <= response.logStartOffset()) {
             if (response.readyEpoch() == MoveResponse.NOT_READY) {
-                backOff("the target has not joined all open transactions", nowMs);
+                if (++failedJoins > IMMEDIATE_RETRIES) {
+                    backOff("the target has not joined all open transactions", nowMs);
+                }
+                poll(nowMs);
                 return;
             }
             proposed = new MoveStep.Switch(move.target(), response.readyEpoch(), copiedEnd);
