@@ -26,7 +26,6 @@ import picocli.CommandLine.Option;
 /** {@code braid perf devices}: measures many connections that each send one small record per second. */
 @Command(
         name = "devices",
-        showDefaultValues = true,
         description = {
             "Measure many connections that each send one small record per second, evenly spaced, with acks=all.",
             "Prints a JSON line with acknowledgment latency and, with --pid, broker CPU per record and memory per"
@@ -41,22 +40,22 @@ public final class DevicesCommand extends PerfCommand {
     @Mixin
     private BrokerOptions cluster;
 
-    @Option(names = "--connections", paramLabel = "N", description = "Connections; must be below ulimit -n.")
+    @Option(names = "--connections", paramLabel = "N", description = "Connections; must be below ulimit -n (default: ${DEFAULT-VALUE}).")
     private int connections = 10_000;
 
-    @Option(names = "--size", paramLabel = "BYTES", description = "Value size.")
+    @Option(names = "--size", paramLabel = "BYTES", description = "Value size (default: ${DEFAULT-VALUE}).")
     private int size = 100;
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Partitions; each connection writes to one.")
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions; each connection writes to one (default: ${DEFAULT-VALUE}).")
     private int partitions = 16;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "Replication factor.")
+    @Option(names = "--replicas", paramLabel = "N", description = "Replication factor (default: ${DEFAULT-VALUE}).")
     private int replicas = 1;
 
-    @Option(names = "--seconds", description = "Measurement time.")
+    @Option(names = "--seconds", description = "Measurement time (default: ${DEFAULT-VALUE}).")
     private int seconds = 15;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time (default: ${DEFAULT-VALUE}).")
     private int warmUpSeconds = 30;
 
     @Override
