@@ -40,13 +40,19 @@ public final class DevicesCommand extends PerfCommand {
     @Mixin
     private BrokerOptions cluster;
 
-    @Option(names = "--connections", paramLabel = "N", description = "Connections; must be below ulimit -n (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            description = "Connections; must be below ulimit -n (default: ${DEFAULT-VALUE}).")
     private int connections = 10_000;
 
     @Option(names = "--size", paramLabel = "BYTES", description = "Value size (default: ${DEFAULT-VALUE}).")
     private int size = 100;
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Partitions; each connection writes to one (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "Partitions; each connection writes to one (default: ${DEFAULT-VALUE}).")
     private int partitions = 16;
 
     @Option(names = "--replicas", paramLabel = "N", description = "Replication factor (default: ${DEFAULT-VALUE}).")

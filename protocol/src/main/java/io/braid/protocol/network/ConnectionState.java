@@ -5,11 +5,10 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +22,7 @@ public final class ConnectionState {
     private volatile Principal principal;
     private final EventExecutor eventLoop;
     private final Object lock = new Object();
-    private volatile Map<Class<?>, Object> attributes = Map.of();
+    private volatile Object[] attributes = {}; // copied on write; too few to justify the memory of a map
     private volatile boolean closed;
     private volatile boolean loggedIn = true;
     private volatile boolean bareLogin;
@@ -137,16 +136,25 @@ public final class ConnectionState {
 
     /** Returns the stored value of the given class, such as the client information from ApiVersions. */
     public <T> Optional<T> get(Class<T> type) {
-        return Optional.ofNullable(type.cast(attributes.get(type)));
+        for (Object value : attributes) {
+            if (value.getClass() == type) {
+                return Optional.of(type.cast(value));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Stores a value for later requests, replacing any value of the same class. */
     public void put(Object value) {
         synchronized (lock) {
-            if (attributes.isEmpty()) {
-                attributes = new ConcurrentHashMap<>(4);
+            Class<?> type = value.getClass();
+            int index = 0;
+            while (index < attributes.length && attributes[index].getClass() != type) {
+                index++;
             }
-            attributes.put(value.getClass(), value);
+            Object[] updated = Arrays.copyOf(attributes, Math.max(attributes.length, index + 1));
+            updated[index] = value;
+            attributes = updated;
         }
     }
 

@@ -22,6 +22,9 @@ public record ClientSoftware(String name, String version) {
     }
 
     private static Optional<String> usable(String field) {
-        return Optional.of(field).filter(text -> !text.isEmpty() && text.length() <= MAX_LENGTH);
+        // Thousands of connections report the same few names and versions.
+        return Optional.of(field)
+                .filter(text -> !text.isEmpty() && text.length() <= MAX_LENGTH)
+                .map(String::intern);
     }
 }
