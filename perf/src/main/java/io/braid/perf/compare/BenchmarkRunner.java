@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,10 @@ final class BenchmarkRunner {
             Duration patience,
             List<String> brokers) {}
 
+    /** A broker's nodes, their directory, and the arguments that a client needs to connect. */
+    private record Running(LocalCluster nodes, Path directory, List<String> access) {}
+
+    private final Map<String, Running> running = new HashMap<>();
     private final Setup setup;
     private final ResultFile raw;
     private final PerfProcess tool;
@@ -64,14 +69,24 @@ final class BenchmarkRunner {
     int run(List<Session> sessions, Predicate<Workload> wanted) throws IOException, InterruptedException {
         int failed = 0;
         for (Session session : sessions) {
-            for (int round = 1; round <= session.rounds(); round++) {
-                for (String broker : setup.brokers()) {
-                    List<Workload> open = open(session, wanted, broker, round);
-                    if (!open.isEmpty()) {
-                        failed += session.nodes() == 0 || broker.equals(Workload.LIMIT)
-                                ? own(session, open, broker, round)
-                                : withNodes(session, open, broker, round);
-                    }
+            try {
+                failed += run(session, wanted);
+            } finally {
+                stopNodes();
+            }
+        }
+        return failed;
+    }
+
+    private int run(Session session, Predicate<Workload> wanted) throws IOException, InterruptedException {
+        int failed = 0;
+        for (int round = 1; round <= session.rounds(); round++) {
+            for (String broker : setup.brokers()) {
+                List<Workload> open = open(session, wanted, broker, round);
+                if (!open.isEmpty()) {
+                    failed += session.nodes() == 0 || broker.equals(Workload.LIMIT)
+                            ? own(session, open, broker, round)
+                            : withNodes(session, open, broker, round);
                 }
             }
         }
@@ -89,6 +104,21 @@ final class BenchmarkRunner {
     private int withNodes(Session session, List<Workload> open, String broker, int round)
             throws IOException, InterruptedException {
         say(broker + ", " + session.name() + ", round " + round);
+        Running cluster = running.containsKey(broker) ? running.get(broker) : startAndWarmUp(session, broker, round);
+        int failed = 0;
+        for (Workload workload : open) {
+            List<String> arguments = naming(cluster.nodes(), broker, cluster.access(), workload.arguments());
+            Collections.replaceAll(
+                    arguments, Workloads.DATA, cluster.directory().toString());
+            failed += one(workload, broker, round, cluster.nodes().pids(), arguments);
+        }
+        if (!session.keepNodes()) {
+            stopNodes();
+        }
+        return failed;
+    }
+
+    private Running startAndWarmUp(Session session, String broker, int round) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("braid-compare-");
         Optional<TlsFiles> tls = session.tls() ? Optional.of(TlsFiles.generate(directory)) : Optional.empty();
         LocalCluster nodes = cluster(
@@ -100,21 +130,21 @@ final class BenchmarkRunner {
         List<String> access = tls.map(
                         files -> List.of("--command-config", files.client().toString()))
                 .orElse(List.of());
-        int failed = 0;
-        try (nodes) {
-            start(session, nodes, broker, round);
-            for (List<String> warmUp : session.warmUp()) {
-                tool.run(naming(nodes, broker, access, warmUp));
-            }
-            for (Workload workload : open) {
-                List<String> arguments = naming(nodes, broker, access, workload.arguments());
-                Collections.replaceAll(arguments, Workloads.DATA, directory.toString());
-                failed += one(workload, broker, round, nodes.pids(), arguments);
-            }
-        } finally {
-            Directories.remove(directory);
+        Running cluster = new Running(nodes, directory, access);
+        running.put(broker, cluster);
+        start(session, nodes, broker, round);
+        for (List<String> warmUp : session.warmUp()) {
+            tool.run(naming(nodes, broker, access, warmUp));
         }
-        return failed;
+        return cluster;
+    }
+
+    private void stopNodes() throws IOException {
+        for (Running cluster : running.values()) {
+            cluster.nodes().close();
+            Directories.remove(cluster.directory());
+        }
+        running.clear();
     }
 
     private LocalCluster cluster(Session session, String broker, Path directory, Map<String, String> tls)

@@ -26,7 +26,7 @@ final class ReplayWorkloads {
 
     /**
      * Returns the session that compares Braid with Apache Kafka and the machine's limit. Latency is measured first,
-     * while the disk is idle.
+     * while the disk is idle. The nodes run through all rounds, because Kafka's JIT compilation takes minutes on two cores.
      *
      * @param endToEnd a latency workload that shares the nodes
      */
@@ -38,12 +38,21 @@ final class ReplayWorkloads {
             all.add(produce(codec + "-1k", 1, codec));
             all.add(produce(codec + "-1m", 1024, codec));
         }
-        return session(List.of(warmUpProduce(), warmUp("end-to-end --rate " + extent.rate() / 10)), all);
+        int seconds = extent.brokerWarmUpSeconds();
+        return session(
+                true,
+                List.of(
+                        warmUp("replay consume --batch 16384 --compression lz4 --gb " + extent.gb() / 10, seconds / 6),
+                        warmUpProduce(),
+                        warmUp("end-to-end --rate " + extent.rate() / 10, seconds),
+                        warmUp("replay produce --rate " + extent.rate() / 10, seconds / 2)),
+                all);
     }
 
     /** Returns the session that compares Braid with its last release. */
     Session regression() {
         return session(
+                false,
                 List.of(warmUpProduce()),
                 Stream.of(latency(), consume(), uncompressed(16), uncompressed(128), produce("lz4", 128, "lz4"))
                         .map(workload -> workload.on(List.of(Workload.BRAID, Workload.RELEASE)))
@@ -64,6 +73,7 @@ final class ReplayWorkloads {
                 "one node for " + devices.name(),
                 1,
                 tls,
+                false,
                 DEVICE_HEAP,
                 Map.of(),
                 Workloads.SMALL_KAFKA_INDEXES,
@@ -117,17 +127,25 @@ final class ReplayWorkloads {
 
     /** Uses small requests, which reach the JIT compiler's thresholds soonest. */
     private List<String> warmUpProduce() {
-        return warmUp("replay produce --batch 4096 --gb " + 2 * extent.gb());
+        return warmUp("replay produce --batch 4096 --gb " + 2 * extent.gb(), extent.brokerWarmUpSeconds() / 2);
     }
 
-    private List<String> warmUp(String command) {
-        return Workloads.words(command + " --warm-up 0 --seconds " + Math.max(1, extent.brokerWarmUpSeconds() / 2));
+    private static List<String> warmUp(String command, int seconds) {
+        return Workloads.words(command + " --warm-up 0 --seconds " + Math.max(1, seconds));
     }
 
-    private static Session session(List<List<String>> warmUp, List<Workload> workloads) {
+    private static Session session(boolean keepNodes, List<List<String>> warmUp, List<Workload> workloads) {
         Map<String, String> kafka = new HashMap<>(Workloads.SMALL_KAFKA_INDEXES);
         kafka.putAll(PROMPT_KAFKA_DELETION);
         return new Session(
-                "one replay node", 1, false, Session.DEFAULT_HEAP, PROMPT_DELETION, kafka, warmUp, workloads);
+                "one replay node",
+                1,
+                false,
+                keepNodes,
+                Session.DEFAULT_HEAP,
+                PROMPT_DELETION,
+                kafka,
+                warmUp,
+                workloads);
     }
 }

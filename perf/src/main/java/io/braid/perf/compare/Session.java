@@ -9,6 +9,7 @@ import java.util.Map;
  * @param name the display name
  * @param nodes the number of nodes to start, or 0 if the commands start their own
  * @param tls whether clients connect with TLS 1.3
+ * @param keepNodes whether the nodes start once for all rounds, and idle while another broker is measured
  * @param heap the default heap size per node
  * @param settings additional settings for all nodes
  * @param kafkaSettings additional settings for Apache Kafka nodes
@@ -18,6 +19,7 @@ record Session(
         String name,
         int nodes,
         boolean tls,
+        boolean keepNodes,
         String heap,
         Map<String, String> settings,
         Map<String, String> kafkaSettings,
@@ -39,7 +41,7 @@ record Session(
             Map<String, String> kafkaSettings,
             List<List<String>> warmUp,
             List<Workload> workloads) {
-        this(name, nodes, tls, DEFAULT_HEAP, Map.of(), kafkaSettings, warmUp, workloads);
+        this(name, nodes, tls, false, DEFAULT_HEAP, Map.of(), kafkaSettings, warmUp, workloads);
     }
 
     int rounds() {

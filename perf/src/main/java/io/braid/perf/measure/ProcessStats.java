@@ -59,6 +59,30 @@ public final class ProcessStats {
         return figures;
     }
 
+    /** Returns the CPU seconds of the live JIT compiler threads of the JVMs. */
+    public static double jitCpuSeconds(List<Long> pids) throws IOException {
+        long ticks = 0;
+        for (long pid : pids) {
+            try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+                ticks += threads.mapToLong(ProcessStats::compilerTicks).sum();
+            }
+        }
+        return ticks / TICKS_PER_SECOND;
+    }
+
+    private static long compilerTicks(Path thread) {
+        try {
+            String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
+            if (!stat.contains(" CompilerThre)")) {
+                return 0;
+            }
+            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+            return Long.parseLong(fields[11]) + Long.parseLong(fields[12]); // User and system time.
+        } catch (IOException e) {
+            return 0; // The thread has exited.
+        }
+    }
+
     /** Returns the sums of {@link #process} over several processes. */
     public static Map<String, Long> processes(List<Long> pids) throws IOException {
         Map<String, Long> sum = new LinkedHashMap<>();

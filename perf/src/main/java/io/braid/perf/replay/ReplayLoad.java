@@ -2,6 +2,7 @@ package io.braid.perf.replay;
 
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
@@ -94,9 +95,13 @@ abstract class ReplayLoad extends PerfCommand {
             UsageWindow.start(target.pids()).stop(); // Loads its classes before the measurement.
             warmUp(generator);
             log("measuring");
+            double jitBefore = ProcessStats.jitCpuSeconds(target.pids());
             UsageWindow window = UsageWindow.start(target.pids());
             Traffic traffic = measure(generator);
-            putResults(line, traffic, window.stop());
+            UsageWindow.Usage usage = window.stop();
+            double jit = Math.max(0, ProcessStats.jitCpuSeconds(target.pids()) - jitBefore);
+            putResults(line, traffic, usage);
+            line.put("jitPercentOfCpu", 100 * jit / usage.brokerCpuSeconds());
             generator.verifyEndOffsets();
             print(line);
             return 0;

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 /** Renders the report of a comparison: the verdicts, tables and charts, the machine and the settings. Pure. */
 final class Report {
     private static final double QUIET_PERCENT = 10;
+    private static final double WARM_JIT_PERCENT = 10;
 
     private final List<Result> results;
     private final List<String> pictures;
@@ -32,7 +33,7 @@ final class Report {
     String text() {
         Markdown page = new Markdown();
         page.heading(1, "Braid compared with Apache Kafka, measured " + day());
-        page.paragraph("The brokers ran one at a time on the same machine with the same heap size. Values are"
+        page.paragraph("The brokers were measured one at a time on the same machine with the same heap size. Values are"
                 + " medians, with the minimum and maximum in parentheses. A ratio is Braid's median divided by"
                 + " Kafka's, with the lowest and highest ratio of a single round; the less favorable of those held in"
                 + " every round. *Rounds won* counts the rounds in which Braid was better. Medians within 5% of each"
@@ -54,6 +55,7 @@ final class Report {
         failures(page);
         pictures(page);
         noise(page);
+        compiling(page);
         machine(page);
         page.heading(2, "How this page was generated").paragraph(made);
         return page.text();
@@ -245,6 +247,21 @@ final class Report {
                 .toList();
         if (!loud.isEmpty()) {
             page.paragraph("Above " + Sample.number(QUIET_PERCENT) + " %:").list(loud);
+        }
+    }
+
+    /** Lists the measurements of brokers that were not warm yet. */
+    private void compiling(Markdown page) {
+        List<String> cold = results.stream()
+                .filter(result -> result.number("jitPercentOfCpu").orElse(0) > WARM_JIT_PERCENT)
+                .map(result -> "`" + result.caseName() + "`, " + result.broker() + ", round " + result.text("round")
+                        + ": " + Sample.number(result.number("jitPercentOfCpu").orElse(0)) + "%")
+                .toList();
+        if (!cold.isEmpty()) {
+            page.heading(2, "JIT compilation")
+                    .paragraph("In these measurements, compilation used more than " + Sample.number(WARM_JIT_PERCENT)
+                            + "% of the broker's CPU time:")
+                    .list(cold);
         }
     }
 
