@@ -36,6 +36,9 @@ record BenchmarkSize(
     static final BenchmarkSize QUICK =
             new BenchmarkSize(1, 5, 2, 8, 1, 100_000, "1000,5000", "1000,10000,100000", 1_000, 20_000, 10_000);
 
+    /** The regression check: about ten minutes. It has no workloads with many partitions or connections. */
+    static final BenchmarkSize REGRESSION = new BenchmarkSize(4, 4, 2, 30, 2, 0, "", "", 0, 50_000, 0);
+
     /** A smoke test whose results are meaningless. */
     static final BenchmarkSize TINY = new BenchmarkSize(1, 1, 1, 1, 0.01, 200, "10,20", "10,20", 20, 500, 50);
 

@@ -31,7 +31,7 @@ public final class RegressionCommand extends PerfCommand {
             names = "--rounds",
             paramLabel = "N",
             description = "Rounds; fewer cause more false alarms (default: ${DEFAULT-VALUE}).")
-    private int rounds = 4;
+    private int rounds = BenchmarkSize.REGRESSION.rounds();
 
     @Option(
             names = "--tolerance",
@@ -58,8 +58,8 @@ public final class RegressionCommand extends PerfCommand {
                 "--release must be an executable file, but is " + release);
         require(rounds >= 1, "--rounds must be at least 1, but is " + rounds);
         require(tolerance >= 0, "--tolerance must be at least 0, but is " + tolerance);
-        Session session =
-                new ReplayWorkloads((tiny ? BenchmarkSize.TINY : BenchmarkSize.FULL).withRounds(rounds)).regression();
+        Session session = new ReplayWorkloads((tiny ? BenchmarkSize.TINY : BenchmarkSize.REGRESSION).withRounds(rounds))
+                .regression();
         List<String> names = session.workloads().stream().map(Workload::name).toList();
         require(names.containsAll(only), "--only accepts " + names + ", but is " + only);
         Path directory = out.isPresent() ? out.get() : Files.createTempDirectory("braid-regression-");
