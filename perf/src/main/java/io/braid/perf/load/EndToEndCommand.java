@@ -184,7 +184,9 @@ public final class EndToEndCommand extends LoadCommand {
 
         @Override
         public void close() {
-            thread.interrupt();
+            if (!done.isDone()) {
+                thread.interrupt();
+            }
         }
     }
 }
