@@ -61,19 +61,25 @@ public final class ProcessStats {
 
     /** Returns the CPU seconds of the live JIT compiler threads of the JVMs. */
     public static double jitCpuSeconds(List<Long> pids) throws IOException {
+        return threadCpuSeconds(pids, " CompilerThre");
+    }
+
+    /** Returns the CPU seconds of the live threads whose names, which Linux cuts to 15 characters, have this suffix. */
+    public static double threadCpuSeconds(List<Long> pids, String suffix) throws IOException {
         long ticks = 0;
         for (long pid : pids) {
             try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-                ticks += threads.mapToLong(ProcessStats::compilerTicks).sum();
+                ticks +=
+                        threads.mapToLong(thread -> threadTicks(thread, suffix)).sum();
             }
         }
         return ticks / TICKS_PER_SECOND;
     }
 
-    private static long compilerTicks(Path thread) {
+    private static long threadTicks(Path thread, String suffix) {
         try {
             String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
-            if (!stat.contains(" CompilerThre)")) {
+            if (!stat.contains(suffix + ")")) {
                 return 0;
             }
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);

@@ -3,11 +3,13 @@ package io.braid.perf.fleet.archive;
 import io.braid.perf.fleet.Fleet;
 import io.braid.perf.measure.Backlog;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ProgressLines;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,9 @@ final class UploadCommand extends ArchiveBenchmark {
     private static final int LARGE_PARTITIONS = 16;
     private static final int LARGE_RECORD_BYTES = 1024;
     private static final int SMALL_RECORD_BYTES = 100;
+
+    /** CPU seconds per GB: in total, in the archive's threads, and in the JIT compiler. */
+    private record Cost(double total, double upload, double jit) {}
 
     /** Writes a number of bytes, and returns that number after rounding. */
     @FunctionalInterface
@@ -51,8 +56,8 @@ final class UploadCommand extends ArchiveBenchmark {
         requirePositive("--small-gb", smallGb);
         requirePositive("--partitions", partitions);
         requireSpace(4 * (gb + 2 * smallGb) * GB);
-        List<Double> large = new ArrayList<>();
-        List<Double> small = new ArrayList<>();
+        List<Cost> large = new ArrayList<>();
+        List<Cost> small = new ArrayList<>();
         for (boolean withStore : List.of(false, true)) {
             onNodes(1, nodes -> {
                 nodes.start(1, withStore, Map.of(UPLOAD_INTERVAL, "5000"));
@@ -64,10 +69,13 @@ final class UploadCommand extends ArchiveBenchmark {
         put(line.put("smallGb", smallGb).put("partitions", partitions), "small", small.get(0), small.get(1));
     }
 
-    private static void put(ResultLine line, String batches, double local, double archive) {
-        line.put(batches + "LocalCpuSecondsPerGb", local)
-                .put(batches + "ArchiveCpuSecondsPerGb", archive)
-                .put(batches + "AddedPercent", 100 * (archive / local - 1));
+    private static void put(ResultLine line, String batches, Cost local, Cost archive) {
+        line.put(batches + "LocalCpuSecondsPerGb", local.total())
+                .put(batches + "ArchiveCpuSecondsPerGb", archive.total())
+                .put(batches + "AddedPercent", 100 * (archive.total() / local.total() - 1))
+                .put(batches + "UploadCpuSecondsPerGb", archive.upload())
+                .put(batches + "LocalJitSecondsPerGb", local.jit())
+                .put(batches + "ArchiveJitSecondsPerGb", archive.jit());
     }
 
     private Writes largeBatches(ArchiveNodes nodes) throws StepFailed {
@@ -96,16 +104,27 @@ final class UploadCommand extends ArchiveBenchmark {
     }
 
     /** Warms up with half of the size. The measurement includes the background work that follows the writes. */
-    private double cpuSecondsPerGb(ArchiveNodes nodes, boolean withStore, Writes writes, double bytes)
-            throws StepFailed {
+    private Cost cpuSecondsPerGb(ArchiveNodes nodes, boolean withStore, Writes writes, double bytes)
+            throws StepFailed, IOException {
         writes.run(bytes / 2);
         settle(nodes, withStore);
-        UsageWindow window = UsageWindow.start(nodes.cluster().pids());
+        List<Long> pids = nodes.cluster().pids();
+        double uploadBefore = uploadSeconds(pids);
+        double jitBefore = ProcessStats.jitCpuSeconds(pids);
+        UsageWindow window = UsageWindow.start(pids);
         long written = writes.run(bytes);
         settle(nodes, withStore);
         double result = window.stop().brokerCpuSeconds() * GB / written;
         log("%.2f CPU seconds per GB".formatted(result));
-        return result;
+        return new Cost(
+                result,
+                (uploadSeconds(pids) - uploadBefore) * GB / written,
+                (ProcessStats.jitCpuSeconds(pids) - jitBefore) * GB / written);
+    }
+
+    private static double uploadSeconds(List<Long> pids) throws IOException {
+        return ProcessStats.threadCpuSeconds(pids, "braid-archive")
+                + ProcessStats.threadCpuSeconds(pids, "braid-store");
     }
 
     private static void settle(ArchiveNodes nodes, boolean withStore) throws StepFailed {
