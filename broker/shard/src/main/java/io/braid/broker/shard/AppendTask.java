@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
  *     completes when the batches are appended, and flushed if the flush mode requires it
  * @param deadlineMs the {@link SteadyClock} time at which the task fails with REQUEST_TIMED_OUT
  * @param writer the producer of the transactional batches, if there are any
- * @param onDone called once on the shard thread when every batch has a result
+ * @param onDone called once when every batch has a result, on the shard thread or the submitting thread
  */
 public record AppendTask(
         List<PartitionAppend> appends,
