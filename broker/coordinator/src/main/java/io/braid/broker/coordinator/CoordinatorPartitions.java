@@ -56,6 +56,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     private final Map<Integer, Integer> shardIds = new HashMap<>();
 
     private Uuid topicId = Uuid.ZERO_UUID;
+    private boolean ticking;
 
     /** @param timer closed together with this object */
     public CoordinatorPartitions(
@@ -69,7 +70,6 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         this.nodeId = nodeId;
         this.image = image;
         this.factory = factory;
-        timer.every(TICK_MS, this::poll);
     }
 
     /** Returns the latest metadata image. */
@@ -97,6 +97,10 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
                 shardIds.put(p, shard.id());
                 created.start();
             }
+        }
+        if (!ticking && !led.isEmpty()) { // an unused coordinator causes no wakeups
+            ticking = true;
+            timer.every(TICK_MS, this::poll);
         }
     }
 

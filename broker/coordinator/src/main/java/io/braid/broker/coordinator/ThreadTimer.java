@@ -23,8 +23,12 @@ public final class ThreadTimer implements CoordinatorTimer {
 
     @Override
     public void every(long ms, LongConsumer task) {
-        var unused = thread.scheduleWithFixedDelay(
-                () -> task.accept(SteadyClock.SYSTEM.nowMs()), ms, ms, TimeUnit.MILLISECONDS);
+        try {
+            var unused = thread.scheduleWithFixedDelay(
+                    () -> task.accept(SteadyClock.SYSTEM.nowMs()), ms, ms, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            // The timer is closed.
+        }
     }
 
     @Override
