@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,10 @@ public final class BlockCache implements AutoCloseable {
     private final BlockTable table;
     private final CacheFile file;
     private final ScanAdmission scans;
+
+    /** Responses arrive in bursts, and may use only half of the processors. */
+    private final Semaphore processors =
+            new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
     private final Set<RemoteObject> erased = Collections.newSetFromMap(new WeakHashMap<>());
     private final Map<StoreException.Kind, Long> loggedMs = new HashMap<>();
@@ -252,13 +257,10 @@ public final class BlockCache implements AutoCloseable {
 
     private void download(List<Block> request) {
         Block first = request.get(0);
-        int[] stored = {0};
+        Unpacking unpacking = new Unpacking(request);
         IOException failure = null;
-        try {
-            first.object.download(first.number, first.number + request.size(), (number, data) -> {
-                store(request.get(stored[0]), data);
-                stored[0]++;
-            });
+        try (unpacking) {
+            first.object.download(first.number, first.number + request.size(), unpacking);
         } catch (SegmentDeletedException e) {
             failure = e;
         } catch (StoreException e) {
@@ -269,8 +271,40 @@ public final class BlockCache implements AutoCloseable {
                     "cannot download object " + first.object.stored().name() + ": " + e,
                     e));
         } finally {
-            finish(request.subList(stored[0], request.size()), failure);
+            finish(request.subList(unpacking.stored, request.size()), failure);
             wake(request);
+        }
+    }
+
+    /** Stores the blocks of one response, without keeping the event loops from the processors. */
+    private final class Unpacking implements ObjectFormat.BlockSink, AutoCloseable {
+        private final List<Block> request;
+        private int stored;
+        private boolean started;
+
+        Unpacking(List<Block> request) {
+            this.request = request;
+        }
+
+        @Override
+        public void onResponse() {
+            processors.acquireUninterruptibly();
+            started = true;
+        }
+
+        @Override
+        @SuppressWarnings("ThreadPriorityCheck") // Otherwise a woken event loop can wait for an entire time slice.
+        public void accept(int number, ByteBuffer data) throws IOException {
+            store(request.get(stored), data);
+            stored++;
+            Thread.yield();
+        }
+
+        @Override
+        public void close() {
+            if (started) {
+                processors.release();
+            }
         }
     }
 

@@ -39,6 +39,9 @@ public final class ObjectFormat {
     /** Receives the data of a verified block, which is valid only during the call. */
     interface BlockSink {
         void accept(int block, ByteBuffer data) throws IOException;
+
+        /** Called when the response has arrived, before its blocks are verified and decompressed. */
+        default void onResponse() {}
     }
 
     public static int blockOf(long position) {
@@ -114,6 +117,7 @@ public final class ObjectFormat {
                 : Math.min(object.tailBytes(), Math.floorMod(-position - length, TransferBuffer.ALIGNMENT));
         try (TransferBuffer buffer = TransferBuffer.acquire()) {
             store.read(key, position - before, buffer.bytes().limit(before + length + after));
+            sink.onResponse();
             unpack(key, object, first, rows, buffer.bytes().slice(before, length), sink);
         }
     }

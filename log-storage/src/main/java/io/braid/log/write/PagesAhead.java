@@ -123,7 +123,7 @@ public final class PagesAhead {
         Request request = due.getAndSet(null);
         return request == null
                 ? Optional.empty()
-                : Optional.of(() -> request.file().prepareTo(request.to()));
+                : Optional.of(() -> request.file().prepareInBackground(request.to()));
     }
 
     /** The active segment's file. Thread-safe. */
@@ -150,7 +150,16 @@ public final class PagesAhead {
             prepared = Long.MAX_VALUE;
         }
 
-        /** Writes zeros up to a position, locking once per chunk so that the owner waits for at most one chunk. */
+        /** Yields after each chunk, so that a request waits for the lock or the processor for at most one chunk. */
+        @SuppressWarnings("ThreadPriorityCheck")
+        void prepareInBackground(long to) {
+            while (prepared < Math.min(to, bytes)) {
+                prepareChunk(to);
+                Thread.yield();
+            }
+        }
+
+        /** Writes zeros up to a position. */
         void prepareTo(long to) {
             while (prepared < Math.min(to, bytes)) {
                 prepareChunk(to);
