@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Runs the workloads and appends their result lines to a file. In each session and round, the brokers run one after the
- * other. Owned by one thread.
+ * Runs the workloads and appends their result lines to a file. The brokers alternate: after each workload if
+ * their nodes keep running, and otherwise after each round of a session. Owned by one thread.
  */
 final class BenchmarkRunner {
     private static final long MS = 1_000_000;
@@ -70,7 +70,13 @@ final class BenchmarkRunner {
         int failed = 0;
         for (Session session : sessions) {
             try {
-                failed += run(session, wanted);
+                if (session.keepNodes()) {
+                    for (Workload workload : session.workloads()) {
+                        failed += run(session, wanted.and(workload::equals));
+                    }
+                } else {
+                    failed += run(session, wanted);
+                }
             } finally {
                 stopNodes();
             }
@@ -103,7 +109,7 @@ final class BenchmarkRunner {
 
     private int withNodes(Session session, List<Workload> open, String broker, int round)
             throws IOException, InterruptedException {
-        say(broker + ", " + session.name() + ", round " + round);
+
         Running cluster = running.containsKey(broker) ? running.get(broker) : startAndWarmUp(session, broker, round);
         int failed = 0;
         for (Workload workload : open) {
@@ -119,6 +125,7 @@ final class BenchmarkRunner {
     }
 
     private Running startAndWarmUp(Session session, String broker, int round) throws IOException, InterruptedException {
+        say(broker + ": starting " + session.name());
         Path directory = Files.createTempDirectory("braid-compare-");
         Optional<TlsFiles> tls = session.tls() ? Optional.of(TlsFiles.generate(directory)) : Optional.empty();
         LocalCluster nodes = cluster(

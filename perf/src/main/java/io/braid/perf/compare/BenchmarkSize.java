@@ -28,11 +28,11 @@ record BenchmarkSize(
         int rate,
         int connections) {
 
-    /** About three hours on two cores. */
+    /** About 90 minutes on two cores. */
     static final BenchmarkSize FULL = new BenchmarkSize(
-            3, 8, 3, 30, 2, 1_000_000, "1000,10000,25000", "1000,10000,100000,1000000", 3_000, 50_000, 10_000);
+            3, 5, 3, 30, 2, 1_000_000, "1000,10000", "1000,10000,100000,1000000", 3_000, 50_000, 10_000);
 
-    /** About 25 minutes on two cores. */
+    /** One round with smaller loads. */
     static final BenchmarkSize QUICK =
             new BenchmarkSize(1, 5, 2, 8, 1, 100_000, "1000,5000", "1000,10000,100000", 1_000, 20_000, 10_000);
 
@@ -41,6 +41,11 @@ record BenchmarkSize(
 
     /** A smoke test whose results are meaningless. */
     static final BenchmarkSize TINY = new BenchmarkSize(1, 1, 1, 1, 0.01, 200, "10,20", "10,20", 20, 500, 50);
+
+    /** Returns the number of rounds for workloads that are slow or that only vary another one. */
+    int fewerRounds() {
+        return Math.max(1, rounds - 1);
+    }
 
     BenchmarkSize withRounds(int count) {
         return new BenchmarkSize(

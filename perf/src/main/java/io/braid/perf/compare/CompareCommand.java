@@ -34,7 +34,7 @@ public final class CompareCommand extends PerfCommand {
             description = "Directory with the Apache Kafka jars.")
     private Path kafkaHome;
 
-    @Option(names = "--quick", description = "Run for 25 minutes instead of three hours.")
+    @Option(names = "--quick", description = "Run one round with smaller loads.")
     private boolean quick;
 
     @Option(names = "--tiny", description = "Run a smoke test of a few minutes; the results are meaningless.")
@@ -49,13 +49,13 @@ public final class CompareCommand extends PerfCommand {
 
     @Option(
             names = "--core",
-            description = "Run only the main throughput and latency workloads, plus those of --only: about 18 minutes.")
+            description = "Run only the main throughput and latency workloads, plus those of --only: about 20 minutes.")
     private boolean core;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "Rounds of the repeated workloads (default: 3, or 1 with --quick).")
+            description = "Rounds of the main workloads; most others run one fewer (default: 3, or 1 with --quick).")
     private Optional<Integer> rounds = Optional.empty();
 
     @Option(names = "--list", description = "List the workloads and their commands, and exit.")

@@ -1,22 +1,14 @@
 package io.braid.perf.compare;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Defines the workloads that send pre-encoded requests, so that the broker is the bottleneck. Pure. */
 final class ReplayWorkloads {
-    /** Frees a deleted topic before the next measurement starts, which would otherwise pay for it. */
-    private static final Map<String, String> PROMPT_DELETION = Map.of("log.retention.check.interval.ms", "1000");
-
-    private static final Map<String, String> PROMPT_KAFKA_DELETION =
-            Map.of("log.segment.delete.delay.ms", "1000", "log.initial.task.delay.ms", "1000");
     /** Apache Kafka keeps the TLS buffers of each connection on the heap. */
     private static final String DEVICE_HEAP = "2g";
-
-    private static final int MAX_SECONDS = 5;
 
     private final BenchmarkSize extent;
 
@@ -29,15 +21,21 @@ final class ReplayWorkloads {
      * while the disk is idle. The nodes run through all rounds, because Kafka's JIT compilation takes minutes on two cores.
      *
      * @param endToEnd a latency workload that shares the nodes
+     * @param clients further workloads, which run last
      */
-    Session comparison(Workload endToEnd) {
-        List<Workload> all =
-                new ArrayList<>(List.of(latency(), endToEnd, consume(), uncompressed(16), uncompressed(128)));
+    Session comparison(Workload endToEnd, List<Workload> clients) {
+        List<Workload> all = new ArrayList<>(List.of(
+                latency().withRounds(2 * extent.rounds() - 1),
+                endToEnd,
+                consume(),
+                uncompressed(16),
+                uncompressed(128)));
         for (String codec : List.of("lz4", "zstd", "snappy", "gzip")) {
             all.add(produce(codec, 128, codec));
-            all.add(produce(codec + "-1k", 1, codec));
-            all.add(produce(codec + "-1m", 1024, codec));
+            all.add(produce(codec + "-1k", 1, codec).withRounds(extent.fewerRounds()));
+            all.add(produce(codec + "-1m", 1024, codec).withRounds(extent.fewerRounds()));
         }
+        all.addAll(clients);
         int seconds = extent.brokerWarmUpSeconds();
         return session(
                 true,
@@ -66,7 +64,7 @@ final class ReplayWorkloads {
                 Workloads.number(extent.connections()) + (tls ? " TLS" : "")
                         + " connections, one 100-byte record/s each",
                 Workload.BOTH,
-                extent.rounds(),
+                extent.fewerRounds(),
                 Workloads.words("devices --connections " + extent.connections() + " --warm-up "
                         + extent.brokerWarmUpSeconds() + " --seconds " + extent.seconds()));
         return new Session(
@@ -76,7 +74,7 @@ final class ReplayWorkloads {
                 false,
                 DEVICE_HEAP,
                 Map.of(),
-                Workloads.SMALL_KAFKA_INDEXES,
+                Workloads.KAFKA_SETTINGS,
                 List.of(),
                 List.of(devices));
     }
@@ -116,7 +114,7 @@ final class ReplayWorkloads {
     }
 
     private Workload replay(String name, String title, String arguments) {
-        String times = " --seconds " + Math.min(MAX_SECONDS, extent.seconds()) + " --warm-up " + extent.warmUpSeconds();
+        String times = " --seconds " + extent.seconds() + " --warm-up " + extent.warmUpSeconds();
         return new Workload(
                 "replay-" + name,
                 title,
@@ -135,17 +133,6 @@ final class ReplayWorkloads {
     }
 
     private static Session session(boolean keepNodes, List<List<String>> warmUp, List<Workload> workloads) {
-        Map<String, String> kafka = new HashMap<>(Workloads.SMALL_KAFKA_INDEXES);
-        kafka.putAll(PROMPT_KAFKA_DELETION);
-        return new Session(
-                "one replay node",
-                1,
-                false,
-                keepNodes,
-                Session.DEFAULT_HEAP,
-                PROMPT_DELETION,
-                kafka,
-                warmUp,
-                workloads);
+        return Session.withPromptDeletion("one node", 1, false, keepNodes, warmUp, workloads);
     }
 }

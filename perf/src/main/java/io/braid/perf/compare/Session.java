@@ -44,6 +44,20 @@ record Session(
         this(name, nodes, tls, false, DEFAULT_HEAP, Map.of(), kafkaSettings, warmUp, workloads);
     }
 
+    /** Returns a session whose nodes free a deleted topic before the next measurement, which would otherwise pay for it. */
+    static Session withPromptDeletion(
+            String name,
+            int nodes,
+            boolean tls,
+            boolean keepNodes,
+            List<List<String>> warmUp,
+            List<Workload> workloads) {
+
+        Map<String, String> both = Map.of("log.retention.check.interval.ms", "1000");
+        return new Session(
+                name, nodes, tls, keepNodes, DEFAULT_HEAP, both, Workloads.KAFKA_SETTINGS, warmUp, workloads);
+    }
+
     int rounds() {
         return workloads.stream().mapToInt(Workload::rounds).max().orElse(0);
     }

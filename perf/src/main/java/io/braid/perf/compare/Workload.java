@@ -35,6 +35,10 @@ record Workload(String name, String title, List<String> brokers, int rounds, Lis
         return new Workload(name, title, List.of(BRAID), rounds, List.of(arguments));
     }
 
+    Workload withRounds(int count) {
+        return new Workload(name, title, brokers, count, arguments);
+    }
+
     Workload on(List<String> others) {
         return new Workload(name, title, others, rounds, arguments);
     }

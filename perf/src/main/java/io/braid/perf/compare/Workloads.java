@@ -10,10 +10,16 @@ import java.util.stream.Stream;
 /** Defines the workloads of the comparison. Pure. */
 final class Workloads {
     /**
-     * Smaller index files for Apache Kafka. On disks with a large read-ahead, its sparse 10 MB index files fill the
+     * Prompt deletion and smaller index files for Apache Kafka. On disks with a large read-ahead, its sparse 10 MB index files fill the
      * page cache with zeros, and 10,000 partitions cause thrashing.
      */
-    static final Map<String, String> SMALL_KAFKA_INDEXES = Map.of("log.index.size.max.bytes", "65536");
+    static final Map<String, String> KAFKA_SETTINGS = Map.of(
+            "log.index.size.max.bytes",
+            "65536",
+            "log.segment.delete.delay.ms",
+            "1000",
+            "log.initial.task.delay.ms",
+            "1000");
 
     /** A placeholder in workload arguments for the nodes' data directory. */
     static final String DATA = "DIR";
@@ -31,7 +37,7 @@ final class Workloads {
 
     private static final int SPREAD_TOPIC = 1_000;
 
-    /** The step timeout for Apache Kafka's partition series, whose last step hangs at a low open file limit. */
+    /** The step timeout for Apache Kafka's partition series, which hangs at a low open file limit. */
     private static final String LIMIT = " --limit 180";
 
     private static final String KAFKA_CLIENTS = "kafka";
@@ -49,11 +55,11 @@ final class Workloads {
         return List.of(
                 fresh(produce("produce-128k", 128, 1, KAFKA_CLIENTS)),
                 fresh(endToEnd(KAFKA_CLIENTS)),
-                replay.comparison(messaging(100, extent.rounds(), 3 * extent.warmUpSeconds())),
+                replay.comparison(messaging(100, extent.rounds(), 7 * extent.warmUpSeconds()), clients()),
                 views(),
                 replay.devices(false),
                 replay.devices(true),
-                oneNode(),
+                large(),
                 tls(),
                 threeNodes(),
                 series(),
@@ -69,7 +75,7 @@ final class Workloads {
                 "a fresh node",
                 1,
                 false,
-                SMALL_KAFKA_INDEXES,
+                KAFKA_SETTINGS,
                 List.of(),
                 List.of(new Workload(
                         "fresh-" + warm.name(),
@@ -79,7 +85,8 @@ final class Workloads {
                         arguments)));
     }
 
-    private Session oneNode() {
+    /** Returns the workloads that use a client library and few partitions. */
+    private List<Workload> clients() {
         List<Workload> all = new ArrayList<>();
         all.add(produce("produce-16k", 16, 1, KAFKA_CLIENTS));
         all.add(produce("produce-128k", 128, 1, KAFKA_CLIENTS));
@@ -91,19 +98,32 @@ final class Workloads {
         all.add(Workload.both(
                 "hot-partition",
                 "20 consumers tail one partition, 1 KB records, " + number(extent.rate() / 100) + "/s",
-                extent.rounds(),
+                extent.fewerRounds(),
                 concat("end-to-end --partitions 1 --consumers 20 --rate " + extent.rate() / 100, times())));
         all.add(Workload.both(
                 "catch-up",
                 "a consumer reads from disk while a producer writes 1 MB/s",
-                extent.rounds(),
+                extent.fewerRounds(),
                 concat("catch-up --partitions 16 --rate 1000 --gb " + extent.gb() + " --data " + DATA, times())));
-        all.add(messaging(1_000, 1, extent.warmUpSeconds()));
+
         all.add(Workload.both(
                 "groups-commits",
                 "20 groups commit 10 offsets each, synchronously",
-                extent.rounds(),
+                extent.fewerRounds(),
                 concat("groups commits", times())));
+        transactions(all);
+        all.add(Workload.both(
+                "tenants",
+                "a tenant writes 1 MB/s, alone and while another saturates a 5 MB/s quota",
+                extent.fewerRounds(),
+                concat("tenants --quota 5000000 --rate 1000 --partitions 16", times())));
+        return all;
+    }
+
+    /** Returns the workloads with many partitions, groups or ids. They run once, because Kafka takes long to set them up. */
+    private Session large() {
+        List<Workload> all = new ArrayList<>();
+        all.add(messaging(1_000, 1, 7 * extent.warmUpSeconds()));
         all.add(Workload.both(
                 "groups-rebalance",
                 "50 members share 1,000 partitions",
@@ -114,14 +134,9 @@ final class Workloads {
                 "1,000 groups of one member",
                 1,
                 concat("groups many", "--groups 1000 --seconds " + extent.seconds())));
-        transactions(all);
-        all.add(Workload.both(
-                "tenants",
-                "a tenant writes 1 MB/s, alone and while another saturates a 5 MB/s quota",
-                extent.rounds(),
-                concat("tenants --quota 5000000 --rate 1000 --partitions 16", times())));
+        largeTransactions(all);
         spread(all);
-        return new Session("one node", 1, false, SMALL_KAFKA_INDEXES, warmUp(1), all);
+        return new Session("one node with many partitions", 1, false, KAFKA_SETTINGS, warmUp(1), all);
     }
 
     /** Returns the TLS 1.3 session. Both brokers use the same certificate. */
@@ -144,21 +159,21 @@ final class Workloads {
                         + " connections open concurrently",
                 1,
                 concat("connections --connections " + extent.connections() + " --rate 1000 --partitions 16", times())));
-        return new Session("one node with TLS", 1, true, SMALL_KAFKA_INDEXES, warmUp(1), all);
+        return Session.withPromptDeletion("one node with TLS", 1, true, true, warmUp(1), all);
     }
 
     private Session threeNodes() {
-        return new Session(
+        return Session.withPromptDeletion(
                 "three nodes",
                 3,
                 false,
-                SMALL_KAFKA_INDEXES,
+                true,
                 warmUp(3),
                 List.of(
                         produce("replicated-16k", 16, 3, KAFKA_CLIENTS),
                         produce("replicated-128k", 128, 3, KAFKA_CLIENTS),
                         produce("replicated-128k", 128, 3, BRAIDS_CLIENT),
-                        new ReplayWorkloads(extent).replicated()));
+                        new ReplayWorkloads(extent).replicated().withRounds(extent.fewerRounds())));
     }
 
     /** Returns a single run, in which the view and the ordinary topic alternate once per round. */
@@ -213,12 +228,12 @@ final class Workloads {
 
     private Session failover() {
         String timing = " --before " + Math.max(3, 2 * extent.warmUpSeconds() + extent.seconds()) + " --after "
-                + Math.max(12, 3 * extent.seconds());
+                + Math.max(12, 4 * extent.seconds());
         List<Workload> all = new ArrayList<>();
         all.add(Workload.both(
                 "failover",
                 "48 loaded partitions",
-                Math.min(2, extent.rounds()),
+                extent.fewerRounds(),
                 concat("partitions --nodes 3 --counts 0", timing)));
         all.add(Workload.both(
                 "failover-beside-" + extent.failoverPartitions(),
@@ -242,7 +257,7 @@ final class Workloads {
                 name + suffix(client),
                 "produce, 1 KB records, 16 partitions, acks=all, " + batchKb + " KB batches"
                         + (replicas > 1 ? ", three replicas" : ""),
-                replicas > 1 ? Math.min(2, extent.rounds()) : extent.rounds(),
+                extent.fewerRounds(),
                 concat(
                         "produce --batch " + batchKb * 1024 + " --partitions 16 --replicas " + replicas + " --client "
                                 + client,
@@ -253,7 +268,7 @@ final class Workloads {
         return Workload.both(
                 "consume" + suffix(client),
                 "consume, 1 KB records, 16 partitions, page cache warm",
-                extent.rounds(),
+                extent.fewerRounds(),
                 concat("consume --partitions 16 --gb " + extent.gb() + " --client " + client, ""));
     }
 
@@ -261,7 +276,7 @@ final class Workloads {
         return Workload.both(
                 "end-to-end" + suffix(client),
                 "end to end, 1 KB records, 16 partitions, " + number(extent.rate() / 10) + "/s",
-                extent.rounds(),
+                extent.fewerRounds(),
                 concat("end-to-end --partitions 16 --rate " + extent.rate() / 10 + " --client " + client, times()));
     }
 
@@ -282,26 +297,31 @@ final class Workloads {
     }
 
     private void transactions(List<Workload> all) {
-        int wide = Math.min(10_000, extent.partitions());
+
         all.add(Workload.both(
                 "transactions-small",
                 "sequential transactions of 10 records in 3 partitions",
-                extent.rounds(),
+                extent.fewerRounds(),
                 concat("transactions ends --records 10 --partitions 3", times())));
-        all.add(Workload.both(
-                "transactions-wide",
-                "transactions of one record in each of " + number(wide) + " partitions, until all markers are written",
-                extent.rounds(),
-                concat("transactions ends --await-end --records " + wide + " --partitions " + wide, times())));
+
         for (int everyMs : new int[] {0, 100}) {
             all.add(Workload.both(
                     "transactions-every-" + everyMs,
                     everyMs == 0
                             ? "the same producer without transactions"
                             : "produce, 1 KB records, 16 partitions, a commit every " + everyMs + " ms",
-                    extent.rounds(),
+                    extent.fewerRounds(),
                     concat("transactions steady --commit-every " + everyMs, times())));
         }
+    }
+
+    private void largeTransactions(List<Workload> all) {
+        int wide = Math.min(10_000, extent.partitions());
+        all.add(Workload.both(
+                "transactions-wide",
+                "transactions of one record in each of " + number(wide) + " partitions, until all markers are written",
+                1,
+                concat("transactions ends --await-end --records " + wide + " --partitions " + wide, times())));
         all.add(Workload.both(
                 "transactions-ids",
                 number(wide * 10) + " idle transactional ids",
@@ -317,12 +337,9 @@ final class Workloads {
         for (String client : List.of(KAFKA_CLIENTS, BRAIDS_CLIENT)) {
             for (int partitions : new int[] {100, 1_000, 10_000}) {
                 if (partitions <= extent.partitions()) {
-                    int rounds = client.equals(KAFKA_CLIENTS) ? extent.rounds() : 1;
+
                     all.add(Workload.both(
-                            spreadName(partitions, client),
-                            spreadTitle(partitions),
-                            rounds,
-                            spread(partitions, client)));
+                            spreadName(partitions, client), spreadTitle(partitions), 1, spread(partitions, client)));
                 }
             }
         }
@@ -364,10 +381,11 @@ final class Workloads {
     }
 
     private List<List<String>> warmUp(int replicas) {
-        int seconds = extent.brokerWarmUpSeconds() * (replicas > 1 ? 3 : 1);
+        int seconds = extent.brokerWarmUpSeconds() * (replicas > 1 ? 2 : 1);
         return List.of(
-                words("produce --partitions 16 --warm-up 0 --seconds " + seconds + " --replicas " + replicas),
-                words("consume --partitions 16 --gb " + extent.gb() / 2 + " --reps 8 --replicas " + replicas));
+                words("produce --batch 16384 --partitions 16 --warm-up 0 --seconds " + seconds + " --replicas "
+                        + replicas),
+                words("consume --partitions 16 --gb " + extent.gb() / 2 + " --reps 4 --replicas " + replicas));
     }
 
     private String times() {
