@@ -129,7 +129,7 @@ check "archive capacity" 'x["good"] and x["records"] == 20000 and x["puts"] > 0 
   archive capacity --gb 0.02 --partitions 2000 --local-mib 1 --idle-seconds 1 --heap 256m \
   --set remote.storage.upload.interval.ms=1000 --set remote.storage.object.bytes=131072
 check "archive reads" 'x["localGets"] == 0 and x["archiveDownloadedBytes"] > x["bytes"] / 3 and x["speedOfLocal"] > 0 and x["p99OfAlone"] > 0 and x["firstRecordGets"]' \
-  archive reads --gb 0.1 --partitions 1000 --rate 100 --seconds 1 --heap 256m
+  archive reads --gb 0.1 --partitions 1000 --rate 100 --seconds 1 --rounds 1 --heap 256m
 check "archive upload" 'all(x[size + mode + "CpuSecondsPerGb"] > 0 for size in ("large", "small") for mode in ("Local", "Archive"))' \
   archive upload --gb 0.02 --small-gb 0.001 --partitions 1000 --heap 256m --set remote.storage.upload.interval.ms=1000
 check "archive size" '0 < x["storedBytes"] < x["producedBytes"]' \

@@ -15,6 +15,7 @@ import io.braid.perf.nodes.TimeLimit.StepFailed;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -172,12 +173,13 @@ final class ArchiveNodes implements AutoCloseable {
         });
     }
 
-    /** Evicts the files of node 1 and of the store from the page cache. */
-    void evict() throws StepFailed {
-        steps.run("evicting files from the page cache", 0, () -> {
-            PageCache.evict(cluster.data(1));
-            PageCache.evict(store);
-        });
+    Path store() {
+        return store;
+    }
+
+    /** Evicts a directory's files from the page cache. */
+    void evict(Path directory) throws StepFailed {
+        steps.run("evicting files from the page cache", 0, () -> PageCache.evict(directory));
     }
 
     /** Kills the nodes, and deletes their data and the store. */

@@ -3,6 +3,8 @@ package io.braid.perf.fleet.archive;
 import io.braid.perf.fleet.Fleet;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
+import io.braid.perf.measure.TimerDelays;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -52,10 +55,18 @@ final class ReadsCommand extends ArchiveBenchmark {
 
     @Option(
             names = "--seconds",
-            defaultValue = "8",
-            description =
-                    "Duration of the producer's warm-up, and of its measurement alone (default: ${DEFAULT-VALUE}).")
+            defaultValue = "4",
+            description = "Time per round in which the producer runs alone (default: ${DEFAULT-VALUE}).")
     private int seconds;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "5",
+            description = "Reads from each source; the results are medians (default: ${DEFAULT-VALUE}).")
+    private int rounds;
+
+    /** One read, with the producer's p99 latency during and before it. */
+    private record Round(double mbPerS, double cpuSecondsPerGb, double p99Ms, double aloneP99Ms, double timerP99Ms) {}
 
     private ArchiveNodes nodes;
     private Fleet busy;
@@ -67,6 +78,7 @@ final class ReadsCommand extends ArchiveBenchmark {
         requirePositive("--gb", gb);
         requirePositive("--partitions", partitions);
         requirePositive("--rate", rate);
+        requirePositive("--rounds", rounds);
         requirePositive("--seconds", seconds);
         require(delayMs >= 0, "--delay-ms must not be negative, but is " + delayMs);
         requireSpace(3 * gb * GB);
@@ -100,47 +112,62 @@ final class ReadsCommand extends ArchiveBenchmark {
     }
 
     private void compare(ResultLine line) throws Exception {
-        produce("warming up the producer", WARM_UP_RATE);
-        double localMbPerS = catchUp("local", new LatencyRecorder(), line);
+        produce("warming up the producer", WARM_UP_RATE, 2 * seconds);
+        List<Round> local = catchUp("local", true, line);
         long before = nodes.localBytes();
         nodes.configure(busy, ARCHIVE_ONLY);
         nodes.await("waiting for local retention", nodes::localBytes, before - busy.bytes() / 2);
         nodes.awaitQuiet();
-        double aloneP99Ms = produce("producing alone", rate).percentileMs(99);
-        LatencyRecorder beside = new LatencyRecorder();
-        double archiveMbPerS = catchUp("archive", beside, line);
+        List<Round> archive = catchUp("archive", false, line);
+        double aloneP99Ms = median(archive, Round::aloneP99Ms);
         line.put("aloneP99Ms", aloneP99Ms)
-                .put("speedOfLocal", archiveMbPerS / localMbPerS)
-                .put("p99OfAlone", beside.percentileMs(99) / aloneP99Ms);
+                .put("speedOfLocal", median(archive, Round::mbPerS) / median(local, Round::mbPerS))
+                .put("p99OfAlone", median(archive, Round::p99Ms) / aloneP99Ms);
         busy.drainRetriesInto(line);
     }
 
-    private LatencyRecorder produce(String step, int perSecond) throws StepFailed {
+    private LatencyRecorder produce(String step, int perSecond, int duration) throws StepFailed {
         LatencyRecorder latencies = new LatencyRecorder();
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(duration);
         nodes.steps()
                 .run(
                         step,
-                        (long) perSecond * seconds,
+                        (long) perSecond * duration,
                         () -> live.writeUntil(perSecond, () -> System.nanoTime() - endNs >= 0, latencies));
         return latencies;
     }
 
-    /** Reads the busy partition once to warm up and once from a cold page cache, and returns the MB/s of the latter. */
-    private double catchUp(String source, LatencyRecorder latencies, ResultLine line) throws Exception {
+    /** Reads the busy partition once to warm up, and then once per round, after evicting its source from the page cache. */
+    private List<Round> catchUp(String source, boolean local, ResultLine line) throws Exception {
         readWhileProducing("warming up " + source + " reads", new LatencyRecorder());
-        nodes.evict();
         NodeMetrics before = nodes.metrics();
-        UsageWindow window = UsageWindow.start(nodes.cluster().pids());
-        double mbPerS = busy.bytes() / MB / readWhileProducing("measuring " + source + " reads", latencies);
-        UsageWindow.Usage usage = window.stop();
+        List<Round> all = new ArrayList<>();
+        for (int round = 0; round < rounds; round++) {
+            double aloneP99Ms = local
+                    ? Double.NaN
+                    : produce("producing alone", rate, seconds).percentileMs(99);
+            nodes.evict(local ? nodes.cluster().data(1) : nodes.store());
+            LatencyRecorder latencies = new LatencyRecorder();
+            UsageWindow window = UsageWindow.start(nodes.cluster().pids());
+            try (TimerDelays timer = new TimerDelays()) {
+                double mbPerS = busy.bytes() / MB / readWhileProducing("measuring " + source + " reads", latencies);
+                double cpu = window.stop().brokerCpuSeconds() * GB / busy.bytes();
+                all.add(new Round(mbPerS, cpu, latencies.percentileMs(99), aloneP99Ms, timer.p99Ms()));
+            }
+        }
         NodeMetrics after = nodes.metrics();
-        line.put(source + "MbPerS", mbPerS)
-                .put(source + "CpuSecondsPerGb", usage.brokerCpuSeconds() * GB / busy.bytes())
-                .put(source + "Gets", after.gets() - before.gets())
-                .put(source + "DownloadedBytes", after.downloadedBytes() - before.downloadedBytes())
-                .put(source + "P99Ms", latencies.percentileMs(99));
-        return mbPerS;
+        line.put(source + "MbPerS", median(all, Round::mbPerS))
+                .put(source + "CpuSecondsPerGb", median(all, Round::cpuSecondsPerGb))
+                .put(source + "Gets", (after.gets() - before.gets()) / rounds)
+                .put(source + "DownloadedBytes", (after.downloadedBytes() - before.downloadedBytes()) / rounds)
+                .put(source + "P99Ms", median(all, Round::p99Ms))
+                .put(source + "TimerP99Ms", median(all, Round::timerP99Ms))
+                .put(source + "RoundP99Ms", all.stream().map(Round::p99Ms).toList());
+        return all;
+    }
+
+    private static double median(List<Round> all, Function<Round, Double> value) {
+        return Sample.of(all.stream().map(value).toList()).orElseThrow().median();
     }
 
     private double readWhileProducing(String step, LatencyRecorder latencies) throws StepFailed {

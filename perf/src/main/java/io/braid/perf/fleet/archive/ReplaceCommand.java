@@ -88,7 +88,8 @@ final class ReplaceCommand extends ArchiveBenchmark {
 
     /** Returns the seconds from the start of the empty node's process until all shards are in sync. */
     private double replace(ArchiveNodes nodes, boolean withStore, ResultLine line) throws Exception {
-        nodes.evict();
+        nodes.evict(nodes.cluster().data(1));
+        nodes.evict(nodes.store());
         line.put("shards", nodes.metrics().underReplicatedShards());
         Path data = nodes.cluster().data(REPLACED);
         double startSeconds = nodes.start(REPLACED, withStore, Map.of(DELAY, Integer.toString(delayMs)));
