@@ -22,6 +22,9 @@ public final class PagesAhead {
     /** The size of a large page cache folio, which a single fault maps. */
     static final int CHUNK_BYTES = 128 << 10;
 
+    /** The background thread's chunk for logs that grow by a few MB/s at most, where latency matters more than CPU time. */
+    private static final int SMALL_CHUNK_BYTES = 32 << 10;
+
     /** How far beyond the last append pages are prepared. More are requested when less than half remains. */
     private static final long MAX_AHEAD_BYTES = 1 << 20;
 
@@ -45,7 +48,7 @@ public final class PagesAhead {
     private long requestedNs;
     private long aheadBytes = MAX_AHEAD_BYTES;
 
-    private record Request(ActiveFile file, long to) {}
+    private record Request(ActiveFile file, long to, int chunkBytes) {}
 
     /**
      * Creates an instance without an active file.
@@ -101,9 +104,10 @@ public final class PagesAhead {
         long nowNs = System.nanoTime();
         boolean first = requested == 0;
         boolean fast = nowNs - requestedNs < FAST_NS;
+        boolean busy = nowNs - requestedNs < FAST_NS / 4;
         if (!fast && !first) {
             aheadBytes = MIN_AHEAD_BYTES;
-        } else if (nowNs - requestedNs < FAST_NS / 4) {
+        } else if (busy) {
             aheadBytes = Math.min(MAX_AHEAD_BYTES, 2 * aheadBytes);
         }
         requestedNs = nowNs;
@@ -112,7 +116,7 @@ public final class PagesAhead {
             file.skipTo((needed + PAGE_BYTES - 1) & -PAGE_BYTES);
         }
         if (fast || first) {
-            due.set(new Request(file, requested));
+            due.set(new Request(file, requested, busy ? CHUNK_BYTES : SMALL_CHUNK_BYTES));
         } else {
             file.skipTo(requested);
         }
@@ -123,7 +127,7 @@ public final class PagesAhead {
         Request request = due.getAndSet(null);
         return request == null
                 ? Optional.empty()
-                : Optional.of(() -> request.file().prepareInBackground(request.to()));
+                : Optional.of(() -> request.file().prepareInBackground(request.to(), request.chunkBytes()));
     }
 
     /** The active segment's file. Thread-safe. */
@@ -152,9 +156,9 @@ public final class PagesAhead {
 
         /** Yields after each chunk, so that a request waits for the lock or the processor for at most one chunk. */
         @SuppressWarnings("ThreadPriorityCheck")
-        void prepareInBackground(long to) {
+        void prepareInBackground(long to, int chunkBytes) {
             while (prepared < Math.min(to, bytes)) {
-                prepareChunk(to);
+                prepareChunk(to, chunkBytes);
                 Thread.yield();
             }
         }
@@ -162,13 +166,13 @@ public final class PagesAhead {
         /** Writes zeros up to a position. */
         void prepareTo(long to) {
             while (prepared < Math.min(to, bytes)) {
-                prepareChunk(to);
+                prepareChunk(to, CHUNK_BYTES);
             }
         }
 
-        private synchronized void prepareChunk(long to) {
+        private synchronized void prepareChunk(long to, int chunkBytes) {
             long from = prepared;
-            long end = Math.min(bytes, (from & -CHUNK_BYTES) + CHUNK_BYTES);
+            long end = Math.min(bytes, (from & -chunkBytes) + chunkBytes);
             if (from >= Math.min(to, bytes)) {
                 return;
             }
