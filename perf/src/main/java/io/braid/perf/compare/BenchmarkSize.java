@@ -28,7 +28,7 @@ record BenchmarkSize(
         int rate,
         int connections) {
 
-    /** Under two hours on two cores. */
+    /** About two hours on two cores. */
     static final BenchmarkSize FULL = new BenchmarkSize(
             3, 5, 3, 30, 2, 1_000_000, "1000,10000", "1000,10000,100000,1000000", 3_000, 50_000, 10_000);
 

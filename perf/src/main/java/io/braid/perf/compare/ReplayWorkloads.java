@@ -27,7 +27,7 @@ final class ReplayWorkloads {
         List<Workload> all = new ArrayList<>(List.of(
                 latency().withRounds(2 * extent.rounds() - 1),
                 endToEnd,
-                consume(),
+                consume().withWarmUp(3 * extent.warmUpSeconds()),
                 uncompressed(16),
                 uncompressed(128)));
         for (String codec : List.of("lz4", "zstd", "snappy", "gzip")) {

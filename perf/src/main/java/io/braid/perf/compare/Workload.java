@@ -1,5 +1,6 @@
 package io.braid.perf.compare;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -37,6 +38,13 @@ record Workload(String name, String title, List<String> brokers, int rounds, Lis
 
     Workload withRounds(int count) {
         return new Workload(name, title, brokers, count, arguments);
+    }
+
+    /** Replaces the value of {@code --warm-up}, which the arguments must contain. */
+    Workload withWarmUp(int seconds) {
+        List<String> changed = new ArrayList<>(arguments);
+        changed.set(changed.indexOf("--warm-up") + 1, String.valueOf(seconds));
+        return new Workload(name, title, brokers, rounds, changed);
     }
 
     Workload on(List<String> others) {

@@ -69,8 +69,6 @@ final class Workloads {
 
     /** Returns a session that runs a workload without warming up either the node or the client. */
     private Session fresh(Workload warm) {
-        List<String> arguments = new ArrayList<>(warm.arguments());
-        arguments.set(arguments.indexOf("--warm-up") + 1, "0");
         return new Session(
                 "a fresh node",
                 1,
@@ -82,15 +80,23 @@ final class Workloads {
                         "no warm-up: " + warm.title(),
                         warm.brokers(),
                         warm.rounds(),
-                        arguments)));
+                        warm.withWarmUp(0).arguments())));
+    }
+
+    /**
+     * Gives a workload all rounds and a long warm-up. In a shorter run, the JIT compilers are still busy, and Kafka's topic is
+     * deleted before the kernel starts to write it to disk.
+     */
+    private Workload steady(Workload workload) {
+        return workload.withRounds(extent.rounds()).withWarmUp(4 * extent.warmUpSeconds());
     }
 
     /** Returns the workloads that use a client library and few partitions. */
     private List<Workload> clients() {
         List<Workload> all = new ArrayList<>();
-        all.add(produce("produce-16k", 16, 1, KAFKA_CLIENTS));
-        all.add(produce("produce-128k", 128, 1, KAFKA_CLIENTS));
-        all.add(produce("produce-128k", 128, 1, BRAIDS_CLIENT));
+        all.add(steady(produce("produce-16k", 16, 1, KAFKA_CLIENTS)));
+        all.add(steady(produce("produce-128k", 128, 1, KAFKA_CLIENTS)));
+        all.add(steady(produce("produce-128k", 128, 1, BRAIDS_CLIENT)));
         all.add(consume(KAFKA_CLIENTS));
         all.add(consume(BRAIDS_CLIENT));
         all.add(endToEnd(KAFKA_CLIENTS));
@@ -106,35 +112,42 @@ final class Workloads {
                 extent.fewerRounds(),
                 concat("catch-up --partitions 16 --rate 1000 --gb " + extent.gb() + " --data " + DATA, times())));
 
-        all.add(Workload.both(
+        all.add(steady(Workload.both(
                 "groups-commits",
                 "20 groups commit 10 offsets each, synchronously",
                 extent.fewerRounds(),
-                concat("groups commits", times())));
-        transactions(all);
+                concat("groups commits", times()))));
         all.add(Workload.both(
+                "groups-rebalance",
+                "50 members share 1,000 partitions",
+                extent.rounds(),
+                concat("groups rebalance", "--members 50 --partitions 1000 --seconds " + 2 * extent.seconds())));
+        transactions(all);
+        all.add(steady(Workload.both(
                 "tenants",
                 "a tenant writes 1 MB/s, alone and while another saturates a 5 MB/s quota",
                 extent.fewerRounds(),
-                concat("tenants --quota 5000000 --rate 1000 --partitions 16", times())));
+                concat("tenants --quota 5000000 --rate 1000 --partitions 16", times()))));
+        for (int partitions : new int[] {100, 1_000}) {
+            if (partitions <= extent.partitions()) {
+                all.add(steady(spreadOnBoth(partitions, KAFKA_CLIENTS)));
+                all.add(spreadOnBoth(partitions, BRAIDS_CLIENT));
+            }
+        }
         return all;
     }
 
     /** Returns the workloads with many partitions, groups or ids. They run once, because Kafka takes long to set them up. */
     private Session large() {
         List<Workload> all = new ArrayList<>();
-        all.add(messaging(1_000, 1, 7 * extent.warmUpSeconds()));
-        all.add(Workload.both(
-                "groups-rebalance",
-                "50 members share 1,000 partitions",
-                1,
-                concat("groups rebalance", "--members 50 --partitions 1000 --seconds " + extent.seconds())));
+        // The heap measurements come first, because the deletion of an earlier topic would shrink the heap.
         all.add(Workload.both(
                 "groups-many",
                 "1,000 groups of one member",
                 1,
                 concat("groups many", "--groups 1000 --seconds " + extent.seconds())));
         largeTransactions(all);
+        all.add(messaging(1_000, 1, 7 * extent.warmUpSeconds()));
         spread(all);
         return new Session("one node with many partitions", 1, false, KAFKA_SETTINGS, warmUp(1), all);
     }
@@ -142,8 +155,8 @@ final class Workloads {
     /** Returns the TLS 1.3 session. Both brokers use the same certificate. */
     private Session tls() {
         List<Workload> all = Stream.of(
-                        produce("produce-128k", 128, 1, KAFKA_CLIENTS),
-                        produce("produce-128k", 128, 1, BRAIDS_CLIENT),
+                        steady(produce("produce-128k", 128, 1, KAFKA_CLIENTS)),
+                        steady(produce("produce-128k", 128, 1, BRAIDS_CLIENT)),
                         consume(KAFKA_CLIENTS),
                         consume(BRAIDS_CLIENT))
                 .map(plain -> new Workload(
@@ -305,43 +318,38 @@ final class Workloads {
                 concat("transactions ends --records 10 --partitions 3", times())));
 
         for (int everyMs : new int[] {0, 100}) {
-            all.add(Workload.both(
+            all.add(steady(Workload.both(
                     "transactions-every-" + everyMs,
                     everyMs == 0
                             ? "the same producer without transactions"
                             : "produce, 1 KB records, 16 partitions, a commit every " + everyMs + " ms",
                     extent.fewerRounds(),
-                    concat("transactions steady --commit-every " + everyMs, times())));
+                    concat("transactions steady --commit-every " + everyMs, times()))));
         }
     }
 
     private void largeTransactions(List<Workload> all) {
         int wide = Math.min(10_000, extent.partitions());
         all.add(Workload.both(
-                "transactions-wide",
-                "transactions of one record in each of " + number(wide) + " partitions, until all markers are written",
-                1,
-                concat("transactions ends --await-end --records " + wide + " --partitions " + wide, times())));
-        all.add(Workload.both(
                 "transactions-ids",
                 number(wide * 10) + " idle transactional ids",
                 1,
                 words("transactions ids --ids " + wide * 10).toArray(new String[0])));
+        all.add(Workload.both(
+                "transactions-wide",
+                "transactions of one record in each of " + number(wide) + " partitions, until all markers are written",
+                1,
+                concat("transactions ends --await-end --records " + wide + " --partitions " + wide, times())));
     }
 
     /**
-     * Adds the spread workloads. kafka-clients runs only up to 100,000 partitions: at 1,000,000, it takes minutes to
+     * Adds the large spread workloads. kafka-clients runs only up to 100,000 partitions: at 1,000,000, it takes minutes to
      * start and then sends a few records per second.
      */
     private void spread(List<Workload> all) {
-        for (String client : List.of(KAFKA_CLIENTS, BRAIDS_CLIENT)) {
-            for (int partitions : new int[] {100, 1_000, 10_000}) {
-                if (partitions <= extent.partitions()) {
-
-                    all.add(Workload.both(
-                            spreadName(partitions, client), spreadTitle(partitions), 1, spread(partitions, client)));
-                }
-            }
+        if (extent.partitions() >= 10_000) {
+            all.add(spreadOnBoth(10_000, KAFKA_CLIENTS));
+            all.add(spreadOnBoth(10_000, BRAIDS_CLIENT));
         }
         if (extent.partitions() >= 100_000) {
             all.add(spreadOverMany(100_000, KAFKA_CLIENTS));
@@ -352,9 +360,12 @@ final class Workloads {
         }
     }
 
+    private Workload spreadOnBoth(int partitions, String client) {
+        return Workload.both(spreadName(partitions, client), spreadTitle(partitions), 1, spread(partitions, client));
+    }
+
     private Workload spreadOverMany(int partitions, String client) {
-        return Workload.braidOnly(
-                spreadName(partitions, client), spreadTitle(partitions), 1, spread(partitions, client));
+        return spreadOnBoth(partitions, client).on(List.of(Workload.BRAID));
     }
 
     /**
