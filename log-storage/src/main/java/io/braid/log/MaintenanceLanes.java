@@ -24,6 +24,7 @@ import io.braid.log.segment.SegmentList;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.state.CorruptStateException;
+import io.braid.log.write.FlushSchedule;
 import io.braid.log.write.GroupFlusher;
 import io.braid.log.write.SegmentPreallocator;
 import java.io.IOException;
@@ -205,7 +206,9 @@ final class MaintenanceLanes {
             unflushedSinceMs = nowMs;
         }
         boolean due = bytes >= directory.config().flushBytes()
-                || nowMs - unflushedSinceMs >= directory.config().flushIntervalMs();
+                || nowMs
+                        >= FlushSchedule.nextMs(
+                                shard, unflushedSinceMs, directory.config().flushIntervalMs());
         if (due) {
             unflushedSinceMs = -1;
         }
