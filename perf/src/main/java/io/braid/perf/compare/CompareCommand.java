@@ -4,7 +4,6 @@ import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.nodes.BraidNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +102,7 @@ public final class CompareCommand extends PerfCommand {
         Path root = braid.getParent().getParent();
         ResultFile raw = new ResultFile(out.resolve("raw.jsonl"));
         if (!raw.machineKnown()) {
-            raw.add(List.of(MachineFacts.line(root, Files.createTempDirectory("braid-compare-"))));
+            raw.add(List.of(MachineFacts.line(root, Path.of(System.getProperty("java.io.tmpdir")))));
         }
         PrintWriter progress = err();
         PerfProcess tool = new PerfProcess(braid, clientHeap, progress);
