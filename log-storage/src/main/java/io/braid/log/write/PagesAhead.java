@@ -38,6 +38,9 @@ public final class PagesAhead {
     /** More pages are prepared only if half of the prepared range was used within this time. */
     private static final long FAST_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A yield that takes this long means that the processor is saturated. */
+    private static final long SATURATED_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private static final ByteBuffer ZEROS =
             ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
 
@@ -154,12 +157,20 @@ public final class PagesAhead {
             prepared = Long.MAX_VALUE;
         }
 
-        /** Yields after each chunk, so that a request waits for the lock or the processor for at most one chunk. */
+        /**
+         * Yields after each chunk, so that a request waits for the lock or the processor for at most one chunk. Stops yielding
+         * if the processor is saturated, because the fsyncs and checkpoints that share this thread would starve.
+         */
         @SuppressWarnings("ThreadPriorityCheck")
         void prepareInBackground(long to, int chunkBytes) {
+            boolean yields = true;
             while (prepared < Math.min(to, bytes)) {
                 prepareChunk(to, chunkBytes);
-                Thread.yield();
+                if (yields) {
+                    long startNs = System.nanoTime();
+                    Thread.yield();
+                    yields = System.nanoTime() - startNs < SATURATED_NS;
+                }
             }
         }
 
