@@ -113,10 +113,11 @@ final class Workloads {
                 concat("catch-up --partitions 16 --rate 1000 --gb " + extent.gb() + " --data " + DATA, times())));
 
         all.add(steady(Workload.both(
-                "groups-commits",
-                "20 groups commit 10 offsets each, synchronously",
-                extent.fewerRounds(),
-                concat("groups commits", times()))));
+                        "groups-commits",
+                        "20 groups commit 10 offsets each, synchronously",
+                        extent.fewerRounds(),
+                        concat("groups commits", times())))
+                .withWarmUp(extent.brokerWarmUpSeconds()));
         all.add(Workload.both(
                 "groups-rebalance",
                 "50 members share 1,000 partitions",
