@@ -15,6 +15,11 @@ public interface CoordinatorLog {
      */
     boolean run(int partition, LongConsumer task);
 
+    /** Runs a short task in place of the partition's thread if that is idle, and otherwise returns false. Callable from any thread. */
+    default boolean runHere(int partition, LongConsumer task) {
+        return false;
+    }
+
     /**
      * Runs a task on the partition's thread even if the partition has left this broker. Callable from any thread; may
      * block while the queue is full.

@@ -5,6 +5,7 @@ import io.braid.image.ClusterImage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -29,6 +30,9 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private static final long RETRY_FAILED_MS = 30_000;
     /** If a tick is later than this, heartbeats may be waiting unread, so member expiry is postponed this long. */
     private static final long STALL_MS = 1000;
+
+    /** Any append can start a snapshot, which would delay an event loop if the state were larger than this. */
+    private static final long SMALL_STATE_BYTES = 1 << 20;
 
     private enum Phase {
         LOADING,
@@ -85,6 +89,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     // The time of the next tick; read by the timer thread.
     private volatile long wakeMs = DeadlineHeap.NEVER;
     private volatile boolean tickScheduled;
+    private volatile boolean smallState;
 
     /**
      * @param name the topic name, for log messages
@@ -127,7 +132,9 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** Passes a request to the core, or rejects it. Callable from any thread. */
     public void submit(Q request) {
-        if (!log.run(partition, nowMs -> handle(request, nowMs))) {
+        LongConsumer task = nowMs -> handle(request, nowMs);
+        boolean ranHere = smallState && request.isSmall() && log.runHere(partition, task);
+        if (!ranHere && !log.run(partition, task)) {
             request.reject(Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }
@@ -335,6 +342,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private void process(Decision<R, Q> decision, long nowMs) {
         writer.write(decision, nowMs);
         decision.computations().forEach(this::compute);
+        smallState = account.bytes() <= SMALL_STATE_BYTES;
         wakeMs = Math.max(core.nextDeadlineMs(), quietUntilMs);
     }
 

@@ -7,6 +7,11 @@ public interface CoordinatorRequest {
     /** Returns the key, such as a group id, that determines the partition. */
     String key();
 
+    /** Returns whether the request takes so little time and writes so little that an event loop may process it. */
+    default boolean isSmall() {
+        return false;
+    }
+
     /** Fails the request because this coordinator cannot process it. */
     default void reject(Errors error) {}
 }

@@ -23,6 +23,9 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
 
     private static final int TOPIC_IDS_VERSION = 10;
 
+    /** The approximate size of a small commit's records: about 100 offsets without metadata. */
+    private static final int SMALL_BYTES = 8 << 10;
+
     private final RequestInfo from;
     private final GroupConfig config;
     private final Predicate<String> mayRead;
@@ -38,6 +41,19 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
         this.from = from;
         this.config = config;
         this.mayRead = mayRead;
+    }
+
+    @Override
+    public boolean isSmall() {
+        long bytes = 0;
+        for (OffsetCommitRequestTopic topic : request().topics()) {
+            bytes += CommitAdmission.RECORD_BYTES;
+            for (OffsetCommitRequestPartition partition : topic.partitions()) {
+                String metadata = Objects.requireNonNullElse(partition.committedMetadata(), "");
+                bytes += CommitAdmission.RECORD_BYTES + groupId().length() + metadata.length();
+            }
+        }
+        return bytes <= SMALL_BYTES;
     }
 
     @Override

@@ -68,6 +68,27 @@ class CoordinatorPartitionTest {
     }
 
     @Test
+    void onlySmallCommitsToASmallStateMayRunInline() {
+        load();
+        commitNow("g", 1);
+        log.offeredInline = 0;
+
+        assertThat(commitNow("g", 2)).isEqualTo(Errors.NONE);
+        assertThat(log.offeredInline).isEqualTo(1);
+
+        fetch("g");
+        commitNow("g".repeat(10_000), 1);
+        assertThat(log.offeredInline).as("after a fetch and a large commit").isEqualTo(1);
+
+        for (int i = 0; i < 5_000; i++) {
+            commitNow("g" + i, 1);
+        }
+        log.offeredInline = 0;
+        assertThat(commitNow("g", 3)).isEqualTo(Errors.NONE);
+        assertThat(log.offeredInline).as("with a large state").isZero();
+    }
+
+    @Test
     void failedAppendDiscardsStateAndReloadsFromLog() {
         load();
         commitNow("kept", 7);

@@ -24,6 +24,7 @@ final class MemoryLog implements CoordinatorLog {
     long nextOffset;
     boolean holdsBack;
     boolean gone;
+    int offeredInline;
     Errors failsWith = Errors.NONE;
     Runnable afterBatchRead = () -> {};
 
@@ -58,6 +59,12 @@ final class MemoryLog implements CoordinatorLog {
     @Override
     public boolean run(int partition, LongConsumer task) {
         return !gone && tasks.add(task);
+    }
+
+    @Override
+    public boolean runHere(int partition, LongConsumer task) {
+        offeredInline++;
+        return false;
     }
 
     @Override

@@ -354,13 +354,25 @@ final class ShardHost implements TransactionParticipant.Host {
      * @return false, without any effect, if the append would have to wait for the file system
      */
     boolean appendHere(AppendTask task, long nowMs) {
-        int batches = task.appends().size();
+        return writeHere(
+                task.appends().size(),
+                task.sizeBytes(),
+                () -> thread.run(atMs -> appends.add(task, atMs), nowMs),
+                nowMs);
+    }
+
+    /** Like {@link #appendHere} for a coordinator's task, which appends one batch of at most {@code bytes}. */
+    boolean runHere(ShardMessage task, long bytes, long nowMs) {
+        return writeHere(1, bytes, () -> thread.runWithFollowUps(task, nowMs), nowMs);
+    }
+
+    private boolean writeHere(int batches, long bytes, Runnable stage, long nowMs) {
         boolean sharesFsync = context.config().flush() == FlushMode.GROUP;
-        if (dirty || sharesFsync || leaderEpoch() < 0 || !log.hasRoom(batches, task.sizeBytes(), nowMs)) {
+        if (dirty || sharesFsync || leaderEpoch() < 0 || !log.hasRoom(batches, bytes, nowMs)) {
             return false;
         }
         dirty = true; // The append completes below, so the shard thread has nothing to finish.
-        thread.run(atMs -> appends.add(task, atMs), nowMs);
+        stage.run();
         dirty = false;
         appendAndCommit(nowMs);
         if (!offline) {

@@ -22,6 +22,10 @@ final class ShardThread implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardThread.class);
     private static final int INBOX_CAPACITY = 1 << 16;
     private static final int MESSAGES_PER_POLL = 512;
+
+    /** A coordinator's request is followed by a flush of its records, and that by an append. */
+    private static final int MAX_FOLLOW_UPS = 2;
+
     private static final long TICK_MS = 100;
     private static final long FULL_WAIT_NS = 100_000;
 
@@ -33,7 +37,7 @@ final class ShardThread implements Runnable {
 
     private final ManyToOneConcurrentArrayQueue<ShardMessage> inbox =
             new ManyToOneConcurrentArrayQueue<>(INBOX_CAPACITY);
-    // Messages from this thread to itself that overflowed the inbox.
+    // Messages from the owner to itself: follow-ups, and those that overflowed the inbox.
     private final ArrayDeque<ShardMessage> overflow = new ArrayDeque<>();
     private final List<ShardHost> hosts = new ArrayList<>();
     private final List<ShardHost> dirty = new ArrayList<>();
@@ -48,6 +52,9 @@ final class ShardThread implements Runnable {
     private long nextTickMs;
     private long inlineWritesFromMs;
     private boolean pollEnding;
+
+    /** The thread in {@link #runWithFollowUps}, or null. Threads only compare it with themselves, so it need not be volatile. */
+    private Thread collector;
 
     ShardThread(String name, LongSupplier clockMs) {
         this.clockMs = clockMs;
@@ -73,7 +80,7 @@ final class ShardThread implements Runnable {
      * finds the message urgent calls {@link #wake}.
      */
     boolean enqueue(ShardMessage message) {
-        return !ended && inbox.offer(message);
+        return isCollecting() ? overflow.add(message) : !ended && inbox.offer(message);
     }
 
     /**
@@ -125,6 +132,26 @@ final class ShardThread implements Runnable {
         return true;
     }
 
+    /**
+     * Runs a message, and then the first {@link #MAX_FOLLOW_UPS} messages that result from it. The shard thread runs any others.
+     * Only within {@link #writeHere}.
+     */
+    void runWithFollowUps(ShardMessage message, long nowMs) {
+        collector = Thread.currentThread();
+        try {
+            run(message, nowMs);
+            for (int i = 0; i < MAX_FOLLOW_UPS && !overflow.isEmpty(); i++) {
+                run(overflow.poll(), nowMs);
+            }
+        } finally {
+            collector = null;
+        }
+    }
+
+    private boolean isCollecting() {
+        return Thread.currentThread().equals(collector);
+    }
+
     /** Takes ownership of the shards if this thread is idle. */
     private boolean borrow() {
         if (!parked || ownership.isHeldByCurrentThread() || !ownership.tryLock()) {
@@ -147,7 +174,7 @@ final class ShardThread implements Runnable {
 
     /** Wakes the thread to process its messages. Any thread. */
     void wake() {
-        if (parked) {
+        if (parked && !isCollecting()) {
             LockSupport.unpark(thread);
         }
     }

@@ -492,6 +492,15 @@ public final class Shards implements ShardAccess, AutoCloseable {
     public boolean run(int shardId, LongConsumer task) {
         return open.submit(shardId, (host, nowMs) -> task.accept(nowMs));
     }
+    /**
+     * Runs a coordinator's short task and its small append on the calling thread, if the shard thread is idle. Any thread.
+     *
+     * @return false if the task did not run, and must be passed to {@link #run}
+     */
+    public boolean runHere(int shardId, LongConsumer task) {
+        ShardHost host = open.find(shardId);
+        return host != null && host.thread().writeHere(nowMs -> host.runHere(task::accept, MAX_INLINE_BYTES, nowMs));
+    }
 
     /**
      * Runs a task on the shard's thread even if the shard is not on this broker, unless the threads have stopped.

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,31 @@ class ShardThreadTest {
         }
 
         assertThat(order).isEqualTo(IntStream.range(0, count).boxed().toList());
+    }
+
+    @Test
+    void theFirstFollowUpsRunInlineAndTheOthersInOrderOnTheThread() {
+        Thread caller = Thread.currentThread();
+        List<String> order = new ArrayList<>();
+        IntFunction<ShardMessage> step =
+                n -> nowMs -> order.add(n + (Thread.currentThread().equals(caller) ? " inline" : ""));
+        thread.start();
+        try {
+            writeWhenIdle(thread, nowMs -> {
+                thread.runWithFollowUps(
+                        first -> {
+                            CompletableFuture.runAsync(() -> thread.submit(step.apply(4)))
+                                    .join();
+                            IntStream.rangeClosed(1, 3).mapToObj(step).forEach(thread::submit);
+                        },
+                        nowMs);
+                return thread.submit(step.apply(5));
+            });
+        } finally {
+            thread.stop();
+        }
+
+        assertThat(order).containsExactly("1 inline", "2 inline", "3", "4", "5");
     }
 
     private static void writeWhenIdle(ShardThread idle, LongPredicate write) {
