@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A coordinator's access to the partitions of its internal topic. Each partition has one owner thread, which runs all
- * its tasks and callbacks in order.
+ * its tasks and callbacks in order. With {@link #runHere}, another thread briefly takes its place.
  */
 public interface CoordinatorLog {
     /**

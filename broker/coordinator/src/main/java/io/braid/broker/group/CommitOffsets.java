@@ -51,6 +51,9 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
             for (OffsetCommitRequestPartition partition : topic.partitions()) {
                 String metadata = Objects.requireNonNullElse(partition.committedMetadata(), "");
                 bytes += CommitAdmission.RECORD_BYTES + groupId().length() + metadata.length();
+                if (bytes > SMALL_BYTES) {
+                    return false;
+                }
             }
         }
         return bytes <= SMALL_BYTES;
