@@ -47,6 +47,11 @@ record BenchmarkSize(
         return Math.max(1, rounds - 1);
     }
 
+    /** Returns the number of rounds for workloads whose rounds often disagree. */
+    int moreRounds() {
+        return 2 * rounds - 1;
+    }
+
     BenchmarkSize withRounds(int count) {
         return new BenchmarkSize(
                 count,

@@ -25,9 +25,9 @@ final class ReplayWorkloads {
      */
     Session comparison(Workload endToEnd, List<Workload> clients) {
         List<Workload> all = new ArrayList<>(List.of(
-                latency().withRounds(2 * extent.rounds() - 1),
+                latency().withRounds(extent.moreRounds()),
                 endToEnd,
-                consume().withWarmUp(3 * extent.warmUpSeconds()),
+                consume().withRounds(extent.moreRounds()).withWarmUp(3 * extent.warmUpSeconds()),
                 uncompressed(16),
                 uncompressed(128)));
         for (String codec : List.of("lz4", "zstd", "snappy", "gzip")) {

@@ -109,14 +109,14 @@ final class Workloads {
         all.add(Workload.both(
                 "catch-up",
                 "a consumer reads from disk while a producer writes 1 MB/s",
-                extent.fewerRounds(),
+                extent.rounds(),
                 concat("catch-up --partitions 16 --rate 1000 --gb " + extent.gb() + " --data " + DATA, times())));
 
-        all.add(steady(Workload.both(
+        all.add(Workload.both(
                         "groups-commits",
                         "20 groups commit 10 offsets each, synchronously",
-                        extent.fewerRounds(),
-                        concat("groups commits", times())))
+                        extent.moreRounds(),
+                        concat("groups commits", times()))
                 .withWarmUp(extent.brokerWarmUpSeconds()));
         all.add(Workload.both(
                 "groups-rebalance",
@@ -153,11 +153,15 @@ final class Workloads {
         return new Session("one node with many partitions", 1, false, KAFKA_SETTINGS, warmUp(1), all);
     }
 
-    /** Returns the TLS 1.3 session. Both brokers use the same certificate. */
+    /**
+     * Returns the TLS 1.3 session. Both brokers use the same certificate. The producers are slower than in plaintext, so they
+     * need a longer warm-up until the kernel starts to write Kafka's topic to disk.
+     */
     private Session tls() {
+        int warmUp = extent.brokerWarmUpSeconds();
         List<Workload> all = Stream.of(
-                        steady(produce("produce-128k", 128, 1, KAFKA_CLIENTS)),
-                        steady(produce("produce-128k", 128, 1, BRAIDS_CLIENT)),
+                        steady(produce("produce-128k", 128, 1, KAFKA_CLIENTS)).withWarmUp(warmUp),
+                        steady(produce("produce-128k", 128, 1, BRAIDS_CLIENT)).withWarmUp(warmUp),
                         consume(KAFKA_CLIENTS),
                         consume(BRAIDS_CLIENT))
                 .map(plain -> new Workload(
