@@ -28,7 +28,7 @@ record BenchmarkSize(
         int rate,
         int connections) {
 
-    /** About two hours on two cores. */
+    /** About two and a half hours on two cores. */
     static final BenchmarkSize FULL = new BenchmarkSize(
             3, 5, 3, 30, 2, 1_000_000, "1000,10000", "1000,10000,100000,1000000", 3_000, 50_000, 10_000);
 
@@ -53,9 +53,13 @@ record BenchmarkSize(
     }
 
     BenchmarkSize withRounds(int count) {
+        return withRounds(count, seconds);
+    }
+
+    BenchmarkSize withRounds(int count, int secondsEach) {
         return new BenchmarkSize(
                 count,
-                seconds,
+                secondsEach,
                 warmUpSeconds,
                 brokerWarmUpSeconds,
                 gb,

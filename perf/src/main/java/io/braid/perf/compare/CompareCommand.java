@@ -57,6 +57,9 @@ public final class CompareCommand extends PerfCommand {
             description = "Rounds of the main workloads; most others run one fewer (default: 3, or 1 with --quick).")
     private Optional<Integer> rounds = Optional.empty();
 
+    @Option(names = "--seconds", paramLabel = "N", description = "Measurement time of a round (default: 5).")
+    private Optional<Integer> seconds = Optional.empty();
+
     @Option(names = "--list", description = "List the workloads and their commands, and exit.")
     private boolean list;
 
@@ -92,7 +95,9 @@ public final class CompareCommand extends PerfCommand {
         BenchmarkSize size = tiny ? BenchmarkSize.TINY : quick ? BenchmarkSize.QUICK : BenchmarkSize.FULL;
         int count = rounds.orElse(size.rounds());
         require(count >= 1, "--rounds must be at least 1, but is " + count);
-        List<Session> sessions = new Workloads(size.withRounds(count)).sessions();
+        int duration = seconds.orElse(size.seconds());
+        require(duration >= 1, "--seconds must be at least 1, but is " + duration);
+        List<Session> sessions = new Workloads(size.withRounds(count, duration)).sessions();
         validate(sessions);
         if (list) {
             print(sessions);

@@ -24,6 +24,14 @@ class WorkloadsTest {
                 .hasSize(5);
     }
 
+    @Test
+    void longerRoundsKeepTheWarmUp() {
+        assertThat(workloads(BenchmarkSize.FULL.withRounds(2, 30)))
+                .filteredOn(one -> one.name().equals("produce-128k"))
+                .flatExtracting(Workload::arguments)
+                .containsSequence("--seconds", "30", "--warm-up", "12");
+    }
+
     private static List<Workload> workloads(BenchmarkSize extent) {
         return new Workloads(extent)
                 .sessions().stream()
