@@ -50,7 +50,7 @@ start_server() {
     -s3 -s3.port="$port" -s3.port.grpc=$((port + 7)) -s3.port.iceberg=0 -master.port=$((port + 1)) -master.port.grpc=$((port + 2)) \
     -volume.port=$((port + 3)) -volume.port.grpc=$((port + 4)) -filer.port=$((port + 5)) -filer.port.grpc=$((port + 6)) \
     -filer.localSocket="$work/filer.sock" -s3.localSocket="$work/s3.sock" -master.volumeSizeLimitMB=256 -volume.max=100 \
-    > "$work/server.log" 2>&1 &
+    > "$work/bucket.log" 2>&1 &
   server=$!
   eventually s3 PUT braid > /dev/null
 }
@@ -129,11 +129,13 @@ wrong_settings() {
   echo "ok: a missing bucket and a wrong secret give one message, and the node keeps its records, $SECONDS s"
 }
 
-first_record_is_not_local() { ! grep -rqsF '{"order":1,' "$work/data"; }
+# This record is in the middle of its object. Those at either end may share a block with other-shards, which stays on the disk.
+old_record_is_not_local() { ! grep -rqsF '{"order":25000,' "$work/data"; }
 tiering() {
+  if old_record_is_not_local; then fail "a record left the disk before it was uploaded"; fi
   start_node
   produce 50001 100000
-  eventually first_record_is_not_local
+  eventually old_record_is_not_local
   produce 100001 150000
   kill_node
   start_node
