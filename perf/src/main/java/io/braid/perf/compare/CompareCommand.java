@@ -106,10 +106,14 @@ public final class CompareCommand extends PerfCommand {
         Path braid = BraidNodes.command();
         Path root = braid.getParent().getParent();
         ResultFile raw = new ResultFile(out.resolve("raw.jsonl"));
-        if (!raw.machineKnown()) {
-            raw.add(List.of(MachineFacts.line(root, Path.of(System.getProperty("java.io.tmpdir")))));
-        }
         PrintWriter progress = err();
+        String options = measurementOptions(duration);
+        raw.start(MachineFacts.line(root, Path.of(System.getProperty("java.io.tmpdir"))), options)
+                .ifPresent(first -> progress.printf(
+                        "compare: warning: %s has results for '%s', but this run uses '%s'. Completed rounds are not"
+                                + " repeated, and the report mixes both; choose another --out to keep them apart%n",
+                        raw.path(), first, options));
+        progress.flush();
         PerfProcess tool = new PerfProcess(braid, clientHeap, progress);
         BenchmarkRunner.Setup setup = new BenchmarkRunner.Setup(
                 Map.of(Workload.BRAID, braid, Workload.KAFKA, kafkaHome.toAbsolutePath()),
@@ -119,6 +123,12 @@ public final class CompareCommand extends PerfCommand {
                 brokers);
         int failed = new BenchmarkRunner(setup, raw, tool, progress).run(sessions, this::selected);
         return report(tool, raw.path(), out) && failed == 0 ? 0 : 1;
+    }
+
+    /** Returns the options that affect the result of a round. */
+    private String measurementOptions(int duration) {
+        return (tiny ? "--tiny " : quick ? "--quick " : "") + "--seconds " + duration
+                + heap.map(size -> " --heap " + size).orElse("") + " --client-heap " + clientHeap;
     }
 
     private boolean selected(Workload workload) {

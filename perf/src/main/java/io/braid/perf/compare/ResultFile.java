@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -17,10 +18,12 @@ import java.util.stream.Collectors;
  */
 final class ResultFile {
     private static final String DONE = "done";
+    private static final String OPTIONS = "options";
 
     private final Path file;
     private final Set<String> done = new HashSet<>();
-    private boolean machineKnown;
+    /** The line that describes the first run, or empty. */
+    private Map<String, Object> machine = Map.of();
 
     /** Opens the file, which need not exist. Truncates an incomplete last line left by a killed run. */
     ResultFile(Path file) throws IOException {
@@ -39,7 +42,9 @@ final class ResultFile {
             if (DONE.equals(members.get("workload"))) {
                 done.add(key(members.get("case"), members.get("broker"), ((Number) members.get("round")).intValue()));
             }
-            machineKnown |= "machine".equals(members.get("workload"));
+            if ("machine".equals(members.get("workload"))) {
+                machine = members;
+            }
         }
     }
 
@@ -47,8 +52,12 @@ final class ResultFile {
         return file;
     }
 
-    boolean machineKnown() {
-        return machineKnown;
+    /** Records the first run's machine and options. Returns those options if this run resumes with different ones. */
+    Optional<String> start(ResultLine machineLine, String options) throws IOException {
+        if (machine.isEmpty()) {
+            add(List.of(machineLine.put(OPTIONS, options)));
+        }
+        return Optional.ofNullable(machine.get(OPTIONS)).map(Object::toString).filter(first -> !first.equals(options));
     }
 
     boolean isDone(Workload workload, String broker, int round) {

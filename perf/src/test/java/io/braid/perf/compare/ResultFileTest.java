@@ -35,10 +35,22 @@ class ResultFileTest {
 
     @Test
     void machineLineIsRecordedOnce() throws IOException {
-        ResultFile first = open();
-        assertThat(first.machineKnown()).isFalse();
-        first.add(List.of(new ResultLine("machine")));
-        assertThat(open().machineKnown()).isTrue();
+        assertThat(open().start(new ResultLine("machine"), "--seconds 5")).isEmpty();
+        assertThat(open().start(new ResultLine("machine"), "--seconds 5")).isEmpty();
+        assertThat(Files.readAllLines(open().path())).hasSize(1);
+    }
+
+    @Test
+    void resumingWithOtherOptionsIsReported() throws IOException {
+        open().start(new ResultLine("machine"), "--seconds 5");
+        assertThat(open().start(new ResultLine("machine"), "--seconds 30")).contains("--seconds 5");
+    }
+
+    @Test
+    void fileWithoutOptionsResumes() throws IOException {
+        open().add(List.of(new ResultLine("machine")));
+        assertThat(open().start(new ResultLine("machine"), "--seconds 30")).isEmpty();
+        assertThat(Files.readAllLines(open().path())).hasSize(1);
     }
 
     @Test
