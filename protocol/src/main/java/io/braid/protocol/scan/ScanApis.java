@@ -1,0 +1,48 @@
+package io.braid.protocol.scan;
+
+import io.braid.protocol.Api;
+import io.braid.protocol.ApiCatalog;
+
+/** The keys and limits of the APIs for scans. All have version 0. */
+public final class ScanApis {
+    public static final short SCAN_FETCH = 10_130;
+    public static final short LOCATE_OFFSETS = 10_131;
+    public static final short RESUME_POINTS = 10_132;
+    public static final short VERSION = 0;
+
+    /** The maximum number of shard positions in one request, over all its selections. */
+    public static final int MAX_POSITIONS = 16_384;
+
+    /** The maximum distance from the first partition of a LocateOffsets request to the end of its last range. */
+    public static final int LOCATE_PARTITIONS = 32_768;
+
+    /** The maximum number of exceptions in a resume point. */
+    public static final int MAX_EXCEPTIONS = 4_096;
+
+    public static final ApiCatalog CATALOG = addTo(ApiCatalog.builder()).build();
+
+    private ScanApis() {}
+
+    public static Api api(short key) {
+        return CATALOG.api(key).orElseThrow();
+    }
+
+    /** Adds the APIs to a client's catalog. */
+    public static ApiCatalog.Builder addTo(ApiCatalog.Builder catalog) {
+        return catalog.vendor(SCAN_FETCH, VERSION, VERSION, ScanFetchRequest::new, ScanFetchResponse::new, "ScanFetch")
+                .vendor(
+                        LOCATE_OFFSETS,
+                        VERSION,
+                        VERSION,
+                        LocateOffsetsRequest::new,
+                        LocateOffsetsResponse::new,
+                        "LocateOffsets")
+                .vendor(
+                        RESUME_POINTS,
+                        VERSION,
+                        VERSION,
+                        ResumePointsRequest::new,
+                        ResumePointsResponse::new,
+                        "ResumePoints");
+    }
+}

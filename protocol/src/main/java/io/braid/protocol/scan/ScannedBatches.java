@@ -1,0 +1,118 @@
+package io.braid.protocol.scan;
+
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.records.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The stored batches that a scan found in one shard, in log order. Each is preceded by its partition (int32), its
+ * {@link Kind} (int8) and the number of its offsets below the log start offset (int32). Immutable.
+ */
+public final class ScannedBatches {
+    public static final ScannedBatches EMPTY = new ScannedBatches(new byte[0]);
+
+    /** The number of bytes that precede each batch. */
+    public static final int PREFIX_BYTES = 9;
+
+    /** The visibility of a batch. Without {@code read_committed}, every batch is readable. */
+    public enum Kind {
+        /** A data batch to deliver, or a transaction marker. */
+        READABLE(0),
+        /** A data batch of an aborted transaction. */
+        ABORTED(1),
+        /** A batch at or after its partition's last stable offset. Only its header is sent. */
+        UNSTABLE(2);
+
+        private final byte code;
+
+        Kind(int code) {
+            this.code = (byte) code;
+        }
+
+        private static Kind of(byte code) {
+            return switch (code) {
+                case 0 -> READABLE;
+                case 1 -> ABORTED;
+                case 2 -> UNSTABLE;
+                default -> throw new MalformedException("unknown kind of scanned batch: " + code);
+            };
+        }
+
+        private int sentBytes(ByteBuffer buffer, int at) {
+            return this == UNSTABLE
+                    ? BatchHeader.SIZE
+                    : BatchHeader.LENGTH_PREFIX_SIZE + BatchHeader.batchLength(buffer, at);
+        }
+    }
+
+    /** Receives batches. */
+    public interface Visitor {
+        /**
+         * Visits one batch.
+         *
+         * @param firstOffset the batch's first offset that has not been deleted
+         * @param batch a heap buffer that holds only the batch, and stays valid
+         */
+        void visit(int partition, Kind kind, long firstOffset, ByteBuffer batch);
+    }
+
+    private final byte[] bytes;
+
+    private ScannedBatches(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    public int sizeInBytes() {
+        return bytes.length;
+    }
+
+    public void forEach(Visitor visitor) {
+        ByteBuffer all = ByteBuffer.wrap(bytes);
+        int prefix = 0;
+        while (prefix < bytes.length) {
+            int at = prefix + PREFIX_BYTES;
+            Kind kind = Kind.of(all.get(prefix + Integer.BYTES));
+            int size = kind.sentBytes(all, at);
+            long firstOffset = BatchHeader.baseOffset(all, at) + all.getInt(at - Integer.BYTES);
+            visitor.visit(all.getInt(prefix), kind, firstOffset, all.slice(at, size));
+            prefix = at + size;
+        }
+    }
+
+    void write(ByteWriter out) {
+        out.writeBytes(bytes);
+    }
+
+    static ScannedBatches read(ByteReader in) {
+        return new ScannedBatches(in.readBytes());
+    }
+
+    /** Collects batches. Owned by one thread. */
+    public static final class Builder {
+        private ByteBuffer buffer = ByteBuffer.allocate(0);
+
+        /** Copies the batch at an index of a buffer. */
+        public Builder add(int partition, Kind kind, long logStartOffset, ByteBuffer from, int at) {
+            int size = kind.sentBytes(from, at);
+            if (buffer.remaining() < PREFIX_BYTES + size) {
+                buffer = ByteBuffer.allocate(2 * buffer.position() + PREFIX_BYTES + size)
+                        .put(buffer.flip());
+            }
+            int deleted = (int) Math.max(0, logStartOffset - BatchHeader.baseOffset(from, at));
+            buffer.putInt(partition).put(kind.code).putInt(deleted);
+            buffer.put(buffer.position(), from, at, size).position(buffer.position() + size);
+            return this;
+        }
+
+        public int sizeInBytes() {
+            return buffer.position();
+        }
+
+        public ScannedBatches build() {
+            return sizeInBytes() == 0 ? EMPTY : new ScannedBatches(Arrays.copyOf(buffer.array(), sizeInBytes()));
+        }
+    }
+}
