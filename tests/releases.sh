@@ -9,12 +9,13 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/.." && pwd)
 first=83ae5b0 # 0.1.0
 second=81cadcc # 0.2.0
+third=f25ecf0 # 0.3.0
 skip() { echo "skipped: rolling upgrades: $*"; exit 0; }
 
 command -v git > /dev/null || skip "no git"
 git -C "$root" rev-parse --git-dir > /dev/null 2>&1 || skip "no repository"
 # shellcheck disable=SC2086  # PREVIOUS is a list of commits
-[ $# -gt 0 ] || set -- ${PREVIOUS:-$first $second}
+[ $# -gt 0 ] || set -- ${PREVIOUS:-$first $second $third}
 if [ $# -gt 1 ]; then
   for previous in "$@"; do "$here/releases.sh" "$previous"; done
   exit
