@@ -14,10 +14,13 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  *
  * <p>An invalid length causes a RuntimeException before any memory is allocated for it. Data other than records is
  * limited to {@code maxPlainBytes}, because it is many times larger once decoded. Unknown tagged fields are skipped,
- * except for {@link AppendCondition} and {@link ViewQuery}. Owned by one thread; the slices are valid as long as the
- * frame.
+ * except for {@link AppendCondition}, {@link ViewQuery} and {@link #RANGES_TAG}. Owned by one thread; the slices are
+ * valid as long as the frame.
  */
 public class FrameReadable implements Readable {
+    /** The tag of the partition ranges in a ConsumerGroupHeartbeat. */
+    public static final int RANGES_TAG = 10_012;
+
     private ByteBuffer buffer; // its limit is extended for each slice; see readByteBuffer
     private int end;
     private final boolean copyBytes;
@@ -126,7 +129,7 @@ public class FrameReadable implements Readable {
     @Override
     public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> fields, int tag, int size) {
         checkPlainLength(size);
-        if ((tag == AppendCondition.TAG && size == Long.BYTES) || ViewQuery.isField(tag, size)) {
+        if ((tag == AppendCondition.TAG && size == Long.BYTES) || ViewQuery.isField(tag, size) || tag == RANGES_TAG) {
             List<RawTaggedField> kept = fields == null ? new ArrayList<>(1) : fields;
             kept.add(new RawTaggedField(tag, readArray(size)));
             return kept;

@@ -1,6 +1,8 @@
 package io.braid.protocol;
 
 import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Reads the requests of one connection and reports their estimated heap usage to a meter. Reused for each frame; owned
@@ -10,6 +12,9 @@ import java.nio.ByteBuffer;
  * at that length. They call {@link #remaining} for nothing else, so that call charges the array to the meter.
  */
 class MeteredReadable extends FrameReadable implements HeapMeter {
+    /** The factor by which partition ranges grow when their handler decodes them. */
+    private static final int RANGES_EXPANSION = 12;
+
     private final HeapMeter meter;
     private int elementBytes;
     private int lastLength;
@@ -60,5 +65,14 @@ class MeteredReadable extends FrameReadable implements HeapMeter {
         checkPlainLength(length);
         meter.charge(STRING_BYTES + (long) length);
         return super.readArray(length);
+    }
+
+    @Override
+    public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> fields, int tag, int size) {
+        if (tag == RANGES_TAG) {
+            checkPlainLength(size);
+            meter.charge((long) RANGES_EXPANSION * size);
+        }
+        return super.readUnknownTaggedField(fields, tag, size);
     }
 }

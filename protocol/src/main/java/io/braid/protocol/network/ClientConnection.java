@@ -247,7 +247,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         if (frameBytes > 0 && frameBytes <= MAX_FRAME_BYTES) {
             return true;
         }
+        Call call = unordered.isEmpty() ? waiting.poll() : null;
         onViolation("invalid response size of " + frameBytes + " bytes; must be 1 to " + MAX_FRAME_BYTES);
+        if (call != null) {
+            fail(call, new UnreadableResponseException(peer + ": " + endReason));
+        }
         return false;
     }
 
@@ -268,12 +272,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
                 complete(call, frame, taken);
                 return;
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             onViolation("malformed response to " + (call == null ? "no request" : call.api.name()) + ": " + e);
         }
         lease.release();
         if (call != null) {
-            fail(call, new IOException(peer + ": " + endReason));
+            fail(call, new UnreadableResponseException(peer + ": " + endReason));
         }
     }
 

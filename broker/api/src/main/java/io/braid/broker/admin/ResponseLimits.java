@@ -10,6 +10,7 @@ import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.page.PageApis;
+import io.braid.protocol.scan.ScanApis;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,7 @@ public final class ResponseLimits {
             ApiKeys.LIST_GROUPS.id,
             ApiKeys.LIST_TRANSACTIONS.id,
             ApiKeys.DESCRIBE_TRANSACTIONS.id,
+            ScanApis.RESUME_POINTS,
             PageApis.GROUPS,
             PageApis.GROUP_MEMBERS,
             PageApis.GROUP_PARTITIONS,

@@ -151,16 +151,21 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
         long expireMs = request().retentionTimeMs() < 0
                 ? CommittedOffset.NO_EXPIRY
                 : context.nowMs() + request().retentionTimeMs();
-        context.commitOffset(new OffsetCommitted(
-                groupId(),
-                topic.name(),
-                topic.id(),
-                partition.partitionIndex(),
-                new CommittedOffset(
-                        partition.committedOffset(),
-                        partition.committedLeaderEpoch(),
-                        Objects.requireNonNullElse(partition.committedMetadata(), ""),
-                        CommitOrder.ofPlainCommit(context, groupId(), topic, partition.partitionIndex()),
-                        expireMs)));
+        // Without an epoch, the group has not validated the member id.
+        String memberId =
+                request().generationIdOrMemberEpoch() < 0 ? "" : request().memberId();
+        context.commitOffset(
+                memberId,
+                new OffsetCommitted(
+                        groupId(),
+                        topic.name(),
+                        topic.id(),
+                        partition.partitionIndex(),
+                        new CommittedOffset(
+                                partition.committedOffset(),
+                                partition.committedLeaderEpoch(),
+                                Objects.requireNonNullElse(partition.committedMetadata(), ""),
+                                CommitOrder.ofPlainCommit(context, groupId(), topic, partition.partitionIndex()),
+                                expireMs)));
     }
 }

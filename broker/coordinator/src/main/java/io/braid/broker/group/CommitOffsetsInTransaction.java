@@ -179,19 +179,22 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
 
     private void write(
             DecisionContext context, OffsetLookup lookup, TopicImage topic, TxnOffsetCommitRequestPartition partition) {
-        context.write(new OffsetPending(
-                groupId(),
-                request().producerId(),
-                request().producerEpoch(),
-                stamp,
-                topic.name(),
-                topic.id(),
-                partition.partitionIndex(),
-                new CommittedOffset(
-                        partition.committedOffset(),
-                        partition.committedLeaderEpoch(),
-                        Objects.requireNonNullElse(partition.committedMetadata(), ""),
-                        CommitOrder.ofPendingCommit(context, lookup, groupId(), topic, partition.partitionIndex()),
-                        CommittedOffset.NO_EXPIRY)));
+        context.write(
+                new OffsetPending(
+                        groupId(),
+                        request().producerId(),
+                        request().producerEpoch(),
+                        stamp,
+                        topic.name(),
+                        topic.id(),
+                        partition.partitionIndex(),
+                        new CommittedOffset(
+                                partition.committedOffset(),
+                                partition.committedLeaderEpoch(),
+                                Objects.requireNonNullElse(partition.committedMetadata(), ""),
+                                CommitOrder.ofPendingCommit(
+                                        context, lookup, groupId(), topic, partition.partitionIndex()),
+                                CommittedOffset.NO_EXPIRY)),
+                request().generationIdOrMemberEpoch() < 0 ? "" : request().memberId());
     }
 }

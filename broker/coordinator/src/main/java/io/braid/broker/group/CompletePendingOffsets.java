@@ -66,12 +66,14 @@ record CompletePendingOffsets(TransactionEnd end, Reply<Errors> reply) implement
         for (int i = 0; i < offsets.size(); i++) {
             OffsetPending pending = offsets.get(i);
             if (takesEffect.get(i)) {
-                context.commitOffset(new OffsetCommitted(
-                        pending.groupId(),
-                        pending.topic(),
-                        pending.topicId(),
-                        pending.partition(),
-                        CommitOrder.onCommit(context, pending)));
+                context.commitOffset(
+                        context.state().pending().committer(pending.producerId(), pending.groupId()),
+                        new OffsetCommitted(
+                                pending.groupId(),
+                                pending.topic(),
+                                pending.topicId(),
+                                pending.partition(),
+                                CommitOrder.onCommit(context, pending)));
             }
             context.write(
                     new OffsetSettled(pending.groupId(), pending.producerId(), pending.topic(), pending.partition()));

@@ -95,13 +95,15 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
         if (error != Errors.NONE) {
             return error == Errors.INVALID_COMMIT_OFFSET_SIZE ? Outcome.NO_MEMORY : Outcome.RETRY;
         }
-        context.commitOffset(new OffsetCommitted(
-                groupId(),
-                topic.name(),
-                topic.id(),
-                partition,
-                new CommittedOffset(
-                        offset.offset(), NO_LEADER_EPOCH, metadata, context.nowMs(), CommittedOffset.COPIED)));
+        context.commitOffset(
+                "",
+                new OffsetCommitted(
+                        groupId(),
+                        topic.name(),
+                        topic.id(),
+                        partition,
+                        new CommittedOffset(
+                                offset.offset(), NO_LEADER_EPOCH, metadata, context.nowMs(), CommittedOffset.COPIED)));
         return copied;
     }
 

@@ -111,8 +111,13 @@ public final class DecisionContext {
 
     /** Applies the record and queues it for the log. */
     public void write(GroupRecord record) {
+        write(record, "");
+    }
+
+    /** Like {@link #write(GroupRecord)}, with the id of the member that commits the record's offset, or "". */
+    void write(GroupRecord record, String memberId) {
         records.add(record);
-        state.apply(record);
+        state.apply(record, memberId);
     }
 
     /** Queues a record for the log without applying it, because the state already contains it. */
@@ -128,13 +133,15 @@ public final class DecisionContext {
     /**
      * Writes an offset, after deleting the offsets of an earlier topic with the same name. Stored offsets get no
      * tombstones here, because there may be too many; applying the record drops them, also during replay.
+     *
+     * @param memberId the committing member, or ""
      */
-    void commitOffset(OffsetCommitted record) {
+    void commitOffset(String memberId, OffsetCommitted record) {
         GroupOffsets offsets = state.offsets(record.groupId());
         if (offsets != null && !offsets.has(record.topic(), record.topicId())) {
             removeHeapOffsets(record.groupId(), record.topic());
         }
-        write(record);
+        write(record, memberId);
     }
 
     /** Deletes a group's committed offsets for a topic, unless they are in the store. */

@@ -18,6 +18,8 @@ import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.PartitionCursor;
+import io.braid.protocol.scan.ResumePointsRequest;
+import io.braid.protocol.scan.ResumePointsResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -243,6 +245,11 @@ public final class GroupCoordinator {
                                 error -> page.complete(Optional.empty())),
                         () -> page.complete(Optional.empty()));
         return page;
+    }
+
+    /** Loads or replaces a member's resume points. */
+    public CompletableFuture<ResumePointsResponse> resumePoints(ResumePointsRequest request, RequestInfo from) {
+        return submit(reply -> new ClaimResumePoints(request, from.user(), reply));
     }
 
     // ---- administration

@@ -146,6 +146,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     public Decision<GroupRecord, GroupRequest> onTopicsDeleted(
             Collection<TopicImage> topics, ClusterImage image, long nowMs) {
         DecisionContext context = newContext(image, nowMs);
+        state.resumePoints().onTopicsDeleted(topics);
         Map<String, Uuid> deleted = new HashMap<>();
         topics.forEach(topic -> deleted.put(topic.name(), topic.id()));
         state.offsetsByGroup().forEach((groupId, offsets) -> {

@@ -32,6 +32,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private final NavigableMap<String, Group> groups = new TreeMap<>();
     private final NavigableMap<String, GroupOffsets> offsets = new TreeMap<>();
     private final PendingOffsets pending;
+    private final ResumePoints resumePoints;
     private final MemoryAccount memory;
     private final OffsetStore store;
     private final OffsetRemovals removals = new OffsetRemovals();
@@ -56,13 +57,20 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         this.memory = memory;
         this.store = store;
         this.pending = new PendingOffsets(memory);
+        this.resumePoints = new ResumePoints(memory);
         this.consumerProtocol = consumerProtocol;
         this.config = config;
     }
 
     /** Applies a record, either newly written or replayed. */
     void apply(GroupRecord record) {
+        apply(record, "");
+    }
+
+    /** Like {@link #apply(GroupRecord)}, with the id of the member that commits the record's offset, or "". */
+    void apply(GroupRecord record, String memberId) {
         if (record instanceof OffsetCommitted committed) {
+            resumePoints.onOffsetChanged(committed.groupId(), committed.topicId(), committed.partition(), memberId);
             GroupOffsets entry = offsets.computeIfAbsent(committed.groupId(), id -> new GroupOffsets(id, store));
             if (journal.isOpen() && !repeats(entry, committed)) {
                 journal.add(new Change(committed.groupId(), committed.topic(), committed.partition()));
@@ -71,6 +79,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
             offsetCount += entry.put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
             memory.add(committed.groupId(), entry.bytes() - before);
         } else if (record instanceof OffsetRemoved removed) {
+            resumePoints.onOffsetChanged(removed.groupId(), removed.topicId(), removed.partition(), "");
             GroupOffsets entry = offsets.get(removed.groupId());
             if (entry != null) {
                 long before = entry.bytes();
@@ -81,7 +90,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
                 }
             }
         } else if (record instanceof OffsetPending added) {
-            pending.apply(added);
+            pending.apply(added, memberId);
         } else if (record instanceof OffsetSettled settled) {
             pending.apply(settled);
         } else if (record instanceof ClassicGroupChanged generation) {
@@ -129,6 +138,10 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         return store;
     }
 
+    ResumePoints resumePoints() {
+        return resumePoints;
+    }
+
     OffsetRemovals removals() {
         return removals;
     }
@@ -158,6 +171,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
             memory.add(groupId, now - before);
             if (group == null) {
                 groupBytes.remove(groupId);
+                resumePoints.onGroupRemoved(groupId);
                 removed.accept(groupId);
             } else if (now != before) {
                 groupBytes.put(groupId, now);

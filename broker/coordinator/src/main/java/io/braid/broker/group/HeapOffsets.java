@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.protocol.scan.RangeSet;
 import java.util.Arrays;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.Uuid;
@@ -78,5 +79,10 @@ final class HeapOffsets extends TopicOffsets {
         many.forEachInt((partition, offset) -> numbers[count[0]++] = partition);
         Arrays.sort(numbers);
         return numbers;
+    }
+
+    @Override
+    RangeSet occupied(RangeSet among) {
+        return RangeSet.of(Arrays.stream(partitions()).filter(among::contains));
     }
 }

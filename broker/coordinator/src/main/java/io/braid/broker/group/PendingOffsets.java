@@ -1,14 +1,20 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /** Offsets committed in open transactions, by producer and group. Owned by the core's thread. */
@@ -16,7 +22,10 @@ final class PendingOffsets {
     private static final long NONE = Long.MIN_VALUE;
 
     /** The estimated heap usage of the index entries for one producer and group. */
-    private static final int INDEX_BYTES = 400;
+    private static final int INDEX_BYTES = 480;
+
+    /** Longer member ids are not remembered, because {@link #growth} does not include them. */
+    private static final int MAX_COMMITTER_LENGTH = 256;
 
     private final MemoryAccount memory;
 
@@ -28,6 +37,10 @@ final class PendingOffsets {
 
     private static final class OfProducer {
         final Map<String, GroupOffsets> byGroup = new LinkedHashMap<>();
+
+        /** The member that committed all of a group's offsets, if known. The log does not store it. */
+        final Map<String, String> committers = new HashMap<>(2);
+
         short epoch;
         long stamp;
     }
@@ -36,12 +49,18 @@ final class PendingOffsets {
         this.memory = memory;
     }
 
-    void apply(OffsetPending record) {
+    void apply(OffsetPending record, String memberId) {
         OfProducer producer = byProducer.computeIfAbsent(record.producerId(), id -> new OfProducer());
         producer.epoch = record.producerEpoch();
         producer.stamp = record.stamp();
         GroupOffsets offsets = producer.byGroup.computeIfAbsent(record.groupId(), id -> new GroupOffsets(id));
         byGroup.computeIfAbsent(record.groupId(), id -> new LinkedHashMap<>()).put(record.producerId(), offsets);
+        if (offsets.isEmpty() && !memberId.isEmpty() && memberId.length() <= MAX_COMMITTER_LENGTH) {
+            producer.committers.put(record.groupId(), memberId);
+            memory.add(record.groupId(), Footprint.of(memberId));
+        } else if (!memberId.equals(producer.committers.get(record.groupId()))) {
+            forgetCommitter(producer, record.groupId());
+        }
         long before = bytes(offsets);
         size += offsets.put(record.topic(), record.topicId(), record.partition(), record.offset());
         memory.add(record.groupId(), bytes(offsets) - before);
@@ -58,6 +77,7 @@ final class PendingOffsets {
         memory.add(record.groupId(), bytes(offsets) - before);
         if (offsets.isEmpty()) {
             producer.byGroup.remove(record.groupId());
+            forgetCommitter(producer, record.groupId());
             Map<Long, GroupOffsets> producers = byGroup.get(record.groupId());
             producers.remove(record.producerId());
             if (producers.isEmpty()) {
@@ -67,6 +87,28 @@ final class PendingOffsets {
         if (producer.byGroup.isEmpty()) {
             byProducer.remove(record.producerId());
         }
+    }
+
+    private void forgetCommitter(OfProducer producer, String groupId) {
+        String memberId = producer.committers.remove(groupId);
+        if (memberId != null) {
+            memory.add(groupId, -Footprint.of(memberId));
+        }
+    }
+
+    /** Returns the member that committed a producer's pending offsets for a group, or "" if it is unknown. */
+    String committer(long producerId, String groupId) {
+        return byProducer.get(producerId).committers.getOrDefault(groupId, "");
+    }
+
+    /** Returns the partitions of {@code among} with a pending offset whose {@link #committer} matches. */
+    RangeSet partitions(String groupId, TopicImage topic, RangeSet among, Predicate<String> committers) {
+        return RangeSet.of(ofGroup(groupId).entrySet().stream()
+                .filter(entry -> committers.test(committer(entry.getKey(), groupId)))
+                .map(entry -> entry.getValue().of(topic.name(), topic.id()))
+                .filter(Objects::nonNull)
+                .flatMapToInt(offsets -> Arrays.stream(offsets.partitions()))
+                .filter(among::contains));
     }
 
     int size() {

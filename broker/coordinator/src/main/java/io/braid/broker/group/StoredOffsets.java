@@ -1,6 +1,8 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.group.assignment.PartitionRanges;
+import io.braid.protocol.scan.RangeSet;
 import java.util.Collection;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -53,6 +55,23 @@ final class StoredOffsets extends TopicOffsets {
         return pages.values().stream()
                 .flatMapToInt(page -> page.present().stream().map(page::partition))
                 .toArray();
+    }
+
+    @Override
+    RangeSet occupied(RangeSet among) {
+        PartitionRanges.Builder occupied = new PartitionRanges.Builder();
+        int[] bounds = among.bounds();
+        for (int i = 0; i < bounds.length; i += 2) {
+            for (OffsetPage page : pages.subMap(bounds[i] - OffsetPage.slotOf(bounds[i]), bounds[i + 1])
+                    .values()) {
+                int from = Math.max(0, bounds[i] - page.partition(0));
+                int to = Math.min(OffsetPage.SLOTS, bounds[i + 1] - page.partition(0));
+                if (page.next(from) < to) {
+                    occupied.add(page.partition(from), page.partition(to));
+                }
+            }
+        }
+        return occupied.build().toRangeSet();
     }
 
     /** Returns the page of a partition, or null if it has no offsets. */

@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.protocol.scan.RangeSet;
 import org.apache.kafka.common.Uuid;
 
 /** A group's offsets for one topic, by partition. No method reads from disk. Owned by the core's thread. */
@@ -26,4 +27,7 @@ abstract sealed class TopicOffsets permits HeapOffsets, StoredOffsets {
 
     /** Returns the partitions that have an offset, in ascending order. */
     abstract int[] partitions();
+
+    /** Returns the partitions of {@code among} that have an offset, and possibly their neighbors. */
+    abstract RangeSet occupied(RangeSet among);
 }

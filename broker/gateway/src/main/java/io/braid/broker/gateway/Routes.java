@@ -9,6 +9,9 @@ import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PageResponse;
+import io.braid.protocol.scan.ResumePointsRequest;
+import io.braid.protocol.scan.ResumePointsResponse;
+import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -157,6 +160,7 @@ final class Routes {
         return ApiKeys.hasId(key)
                 ? routings.containsKey(key) || ANYWHERE.contains(ApiKeys.forId(key))
                 : key == WatchApi.DIRECT_KEY
+                        || key == ScanApis.RESUME_POINTS
                         || OperatorApis.CATALOG.api(key).isPresent()
                         || FeedApis.CATALOG.api(key).isPresent()
                         || PageApis.CATALOG.api(key).isPresent();
@@ -213,6 +217,10 @@ final class Routes {
                 offsets(DeleteShareGroupOffsetsRequestData::groupId, DeleteShareGroupOffsetsResponseData::errorCode));
         put(ApiKeys.OFFSET_DELETE, offsets(OffsetDeleteRequestData::groupId, OffsetDeleteResponseData::errorCode));
         put(ApiKeys.OFFSET_COMMIT, offsets(OffsetCommitRequestData::groupId, Routes::errorOfCommit));
+        routings.put(
+                ScanApis.RESUME_POINTS,
+                offsets(ResumePointsRequest::groupId, (ResumePointsResponse response) -> response.error()
+                        .code()));
         put(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsRouting());
         put(ApiKeys.DELETE_GROUPS, new DeleteGroupsRouting());
         put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeRouting());

@@ -9,10 +9,13 @@ import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.TopicSumsRequest;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ResumePointsRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -78,6 +81,10 @@ class RoutesTest {
                 Arguments.of(new ListPageRequest(PageApis.TRANSACTIONS), 0, List.of(1, 2, 3)),
                 Arguments.of(new TopicSumsRequest(), 0, List.of(1, 2, 3)),
                 Arguments.of(new GroupMembersRequest(AT_2, 0), 0, List.of(2)),
+                Arguments.of(
+                        new ResumePointsRequest(AT_2, "m", 1, Uuid.ONE_UUID, RangeSet.EMPTY, false, List.of()),
+                        0,
+                        List.of(2)),
                 Arguments.of(new ShardStatsRequest(2), 0, List.of(2)),
                 Arguments.of(new DescribeHealthRequest(2), 0, List.of(2)),
                 Arguments.of(new ShardStatsRequest(), 0, List.of(1)),

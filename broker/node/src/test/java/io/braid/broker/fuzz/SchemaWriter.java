@@ -1,6 +1,8 @@
 package io.braid.broker.fuzz;
 
+import io.braid.protocol.FrameReadable;
 import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -100,6 +102,13 @@ final class SchemaWriter {
                 fields.put(tag, separately(field.type, parent, field.name));
             }
         });
+        if (choices.oneIn(parent.isEmpty() ? 8 : 200)) {
+            ByteWriter ranges = new ByteWriter();
+            ranges.writeVarint((int) choices.number(1, Integer.SIZE));
+            ranges.writeUuid(values.topicId());
+            RangeSet.range(0, (int) choices.number(1, Integer.SIZE)).write(ranges);
+            fields.put(FrameReadable.RANGES_TAG, ranges.toByteArray());
+        }
         if (choices.oneIn(parent.startsWith("partition") ? 8 : 60)) {
             int tag = choices.pick(VENDOR_TAGS);
             ByteWriter field = new ByteWriter();

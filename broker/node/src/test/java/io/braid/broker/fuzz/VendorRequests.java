@@ -10,6 +10,8 @@ import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.page.PageApis;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +21,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Generates the bodies of Braid's own requests from a table of their layouts. */
 final class VendorRequests {
-    static final ApiCatalog CATALOG =
-            FeedApis.addTo(WatchApi.addTo(PageApis.addTo(ApiCatalog.builder()))).build();
+    static final ApiCatalog CATALOG = FeedApis.addTo(
+                    WatchApi.addTo(PageApis.addTo(ScanApis.addTo(ApiCatalog.builder()))))
+            .build();
 
     /** The fields of each request as type:name. The name selects the plausible value. */
     private static final Map<Short, String> LAYOUTS = Map.ofEntries(
@@ -55,6 +58,7 @@ final class VendorRequests {
             Map.entry(FeedApis.TOPIC_CHANGES, "varint:broker_id strings:prefix int64:version string:after"),
             Map.entry(FeedApis.RULES, "varint:broker_id strings:prefix string:after"),
             Map.entry(PageApis.GROUPS, "string:prefix string:after strings:states_filter strings:types_filter"),
+            Map.entry(ScanApis.RESUME_POINTS, "string:group_id string:member_id points:member_epoch"),
             Map.entry(PageApis.GROUP_MEMBERS, "string:group_id varint:from"),
             Map.entry(PageApis.GROUP_PARTITIONS, "string:group_id string:after varint:partition boolean:sums_only"),
             Map.entry(
@@ -108,6 +112,7 @@ final class VendorRequests {
                 case "varint" -> out.writeVarint((int) choices.number(values.number(name), Integer.SIZE));
                 case "int32" -> out.writeInt32((int) choices.number(values.number(name), Integer.SIZE));
                 case "int64" -> out.writeLong(choices.number(values.number(name), Long.SIZE));
+                case "points" -> resumePoints(out, choices, values, name);
                 case "command" -> out.writeBytes(proposal(choices));
                 default -> { // an enclosed Kafka request; the type is its version
                     ApiKeys enclosed = ApiKeys.valueOf(name);
@@ -119,6 +124,24 @@ final class VendorRequests {
         }
         out.writeNoTaggedFields();
         return out.toByteArray();
+    }
+
+    /** Writes the fields of a ResumePoints request from the member epoch on. */
+    private static void resumePoints(ByteWriter out, Choices choices, FieldValues values, String epoch) {
+        out.writeSigned(choices.number(values.number(epoch), Integer.SIZE));
+        out.writeUuid(values.topicId());
+        RangeSet.range(0, (int) choices.number(1, Integer.SIZE)).write(out);
+        out.writeBoolean(choices.oneIn(2));
+        int points = choices.odd() ? choices.size(30_000) : choices.below(3);
+        out.writeVarint(points);
+        for (int i = 0; i < points; i++) {
+            RangeSet.range(i, (int) choices.number(i + 1L, Integer.SIZE)).write(out);
+            out.writeVarint(1); // one position: shard, offset and epoch
+            for (int bits : new int[] {Integer.SIZE, Long.SIZE, Integer.SIZE}) {
+                out.writeSigned(choices.number(0, bits));
+            }
+            RangeSet.range(0, choices.below(2)).write(out);
+        }
     }
 
     private static byte[] proposal(Choices choices) {

@@ -51,6 +51,9 @@ import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSumsRequest;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ResumePointsRequest;
+import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.WatchApi;
 import io.braid.quorum.message.DescribeBalancerRequest;
@@ -705,6 +708,12 @@ final class AccessRows {
         add(
                 WatchApi.DIRECT_KEY,
                 names -> new MetadataWatchRequest(MetadataWatchRequest.FROM_NOTHING, 0, List.of(), List.of()));
+        add(
+                ScanApis.RESUME_POINTS,
+                names -> new ResumePointsRequest(
+                        names.group(), "m", 1, names.topicId(), RangeSet.range(0, 1), false, List.of()),
+                group(READ),
+                topic(READ));
         add(PageApis.GROUPS, names -> new GroupsPageRequest("", "", List.of(), List.of()));
         add(PageApis.GROUP_MEMBERS, names -> new GroupMembersRequest(names.group(), 0), group(DESCRIBE));
         add(

@@ -13,6 +13,8 @@ import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PageResponse;
+import io.braid.protocol.scan.ResumePointsResponse;
+import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
@@ -196,7 +198,8 @@ class AccessTest {
             catalog.vendor(
                     api.key(), api.minVersion(), api.maxVersion(), api::newRequest, api::newResponse, api.name());
         }
-        return FeedApis.addTo(WatchApi.addTo(PageApis.addTo(catalog))).build();
+        return FeedApis.addTo(WatchApi.addTo(PageApis.addTo(ScanApis.addTo(catalog))))
+                .build();
     }
 
     // ---- requests
@@ -226,6 +229,8 @@ class AccessTest {
             text = feed.error().toString();
         } else if (response instanceof OperatorResponse operator) {
             text = operator.error() + " " + operator.message();
+        } else if (response instanceof ResumePointsResponse points) {
+            text = points.error().toString();
         } else if (response instanceof SubmitCommandResponse submit) {
             text = submit.result().toString();
         } else if (response instanceof DescribeBalancerResponse balancer) {
@@ -242,6 +247,9 @@ class AccessTest {
         }
         if (response instanceof FeedResponse feed) {
             return DENIALS.contains(feed.error());
+        }
+        if (response instanceof ResumePointsResponse points) {
+            return DENIALS.contains(points.error());
         }
         if (response instanceof PageResponse page) {
             return DENIALS.contains(page.error());

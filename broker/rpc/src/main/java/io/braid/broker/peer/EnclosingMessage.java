@@ -7,6 +7,7 @@ import io.braid.protocol.MessageReader;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 import io.braid.protocol.page.PageApis;
+import io.braid.protocol.scan.ScanApis;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -56,6 +57,7 @@ abstract class EnclosingMessage extends VendorMessage {
                 .api(key)
                 .or(() -> OperatorApis.CATALOG.api(key))
                 .or(() -> FeedApis.CATALOG.api(key))
+                .or(() -> ScanApis.CATALOG.api(key).filter(api -> key == ScanApis.RESUME_POINTS))
                 .filter(api -> api.supports(version));
     }
 

@@ -11,6 +11,7 @@ import io.braid.client.network.ApiVersionRanges;
 import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
+import io.braid.protocol.network.UnreadableResponseException;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -386,17 +388,35 @@ public final class GroupMember {
         try {
             short version = over.get().versions().version(call.key(), call.highestVersion());
             over.get().send(call.key().id, version, call.request(), timeout).whenComplete((response, lost) -> {
-                if (lost != null) {
-                    member.onNoResponse(call, System.nanoTime());
-                } else {
-                    member.onResponse(call, response, System.nanoTime());
-                }
+                onOutcome(member, call, response, Failures.cause(lost));
                 dispatchEvents();
                 wake();
             });
         } catch (UnsupportedVersionException e) {
             onFatal(e);
         }
+    }
+
+    private void onOutcome(Membership member, MemberCall call, ApiMessage response, Throwable lost) {
+        if (lost instanceof UnreadableResponseException || lost instanceof IllegalArgumentException) {
+            onCallFailed(call, lost);
+        } else if (lost != null) {
+            member.onNoResponse(call, System.nanoTime());
+        } else {
+            try {
+                member.onResponse(call, response, System.nanoTime());
+            } catch (RuntimeException e) {
+                onCallFailed(call, e);
+            }
+        }
+    }
+
+    /** Ends the membership, because a retry would send or receive the same invalid message. */
+    private void onCallFailed(MemberCall call, Throwable cause) {
+        onFatal(new KafkaException(
+                "group " + config.groupId() + ": " + call.key().name + " failed permanently: " + cause.getMessage()
+                        + "; if the assignment is too large, add members or upgrade the brokers",
+                cause));
     }
 
     private void onRoute(KnownTopic topic) {

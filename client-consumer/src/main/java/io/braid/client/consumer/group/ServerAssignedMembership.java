@@ -2,6 +2,9 @@ package io.braid.client.consumer.group;
 
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
+import io.braid.image.Promotion.Phase;
+import io.braid.protocol.scan.AssignmentRanges;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,7 +16,6 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -35,10 +37,11 @@ final class ServerAssignedMembership extends MembershipLife {
     private static final long NS_PER_MS = 1_000_000;
 
     private final Map<Uuid, String> names = new HashMap<>();
+    private final HeartbeatPartitions wire = new HeartbeatPartitions();
     private String memberId;
     private int epoch = JOIN_EPOCH;
     private Optional<PartitionSet> target = Optional.empty(); // empty until the coordinator has sent an assignment
-    private Map<Uuid, List<Integer>> unnamed = Map.of(); // assigned partitions of topics whose names are not yet known
+    private Map<Uuid, RangeSet> unnamed = Map.of(); // assigned partitions of topics whose names are not yet known
     private boolean notifyAssignment; // emit the next assignment event even if nothing was added
 
     // The state last reported to the coordinator.
@@ -88,6 +91,13 @@ final class ServerAssignedMembership extends MembershipLife {
         if (!sendsHeartbeats() || inFlight || paused(nowNs) || (!urgent && nowNs - nextHeartbeatNs < 0)) {
             return Optional.empty();
         }
+        if (phase() != Phase.LEAVING && !wire.canReport(ownership.owned())) {
+            fail(
+                    Errors.INVALID_REQUEST,
+                    "the coordinator accepts at most " + HeartbeatPartitions.MAX_LISTED
+                            + " partitions of a topic per member; add members or upgrade the brokers");
+            return Optional.empty();
+        }
         inFlight = true;
         urgent = false;
         return Optional.of(new MemberCall(ApiKeys.CONSUMER_GROUP_HEARTBEAT, HIGHEST_VERSION, heartbeat(), 0));
@@ -131,21 +141,11 @@ final class ServerAssignedMembership extends MembershipLife {
         }
         PartitionSet owned = ownership.owned();
         if (all || (!ownership.revoking() && !owned.equals(sentOwned))) {
-            request.setTopicPartitions(epoch == JOIN_EPOCH ? List.of() : wire(owned));
+            wire.report(request, epoch == JOIN_EPOCH ? PartitionSet.EMPTY : owned);
             sentOwned = owned;
         }
         sendAllFields = false;
-        return request;
-    }
-
-    private static List<TopicPartitions> wire(PartitionSet partitions) {
-        List<TopicPartitions> topics = new ArrayList<>();
-        for (PartitionSet.Topic topic : partitions.topics()) {
-            topics.add(new TopicPartitions()
-                    .setTopicId(topic.id())
-                    .setPartitions(partitions.partitions(topic).boxed().toList()));
-        }
-        return topics;
+        return AssignmentRanges.announce(request);
     }
 
     @Override
@@ -167,6 +167,15 @@ final class ServerAssignedMembership extends MembershipLife {
         ConsumerGroupHeartbeatResponseData response = (ConsumerGroupHeartbeatResponseData) message;
         ConsumerGroupHeartbeatRequestData request = (ConsumerGroupHeartbeatRequestData) call.request();
         Errors error = Errors.forCode(response.errorCode());
+        // Other errors can come from a gateway or a former coordinator, and do not show whether ranges are supported.
+        boolean fromGroup = error == Errors.NONE || error == Errors.FENCED_MEMBER_EPOCH;
+        if (fromGroup && wire.onResponse(response)) {
+            sendAllFields = true;
+            urgent = true;
+            if (error != Errors.NONE) {
+                return; // the coordinator accepts the previous epoch only together with the owned partitions
+            }
+        }
         if (error == Errors.NONE) {
             resetBackoff(nowNs);
             waits = false;
@@ -191,11 +200,11 @@ final class ServerAssignedMembership extends MembershipLife {
         if (phase() == Phase.JOINING) {
             joined();
         }
-        if (phase() == Phase.MEMBER && response.assignment() != null) {
-            Map<Uuid, List<Integer>> assigned = new TreeMap<>();
-            response.assignment().topicPartitions().forEach(topic -> assigned.put(topic.topicId(), topic.partitions()));
-            target = Optional.of(PartitionSet.EMPTY);
-            name(assigned);
+        if (phase() == Phase.MEMBER) {
+            HeartbeatPartitions.assignment(response).ifPresent(assigned -> {
+                target = Optional.of(PartitionSet.EMPTY);
+                name(assigned);
+            });
         }
         wantNames();
         reconcile();
@@ -271,15 +280,18 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     /** Adds the assigned partitions of topics with known names to the target assignment. */
-    private void name(Map<Uuid, List<Integer>> assigned) {
+    private void name(Map<Uuid, RangeSet> assigned) {
         PartitionSet.Builder known = PartitionSet.builder().addAll(target.orElseThrow());
-        Map<Uuid, List<Integer>> unknown = new TreeMap<>();
+        Map<Uuid, RangeSet> unknown = new TreeMap<>();
         assigned.forEach((id, partitions) -> {
             String name = names.get(id);
             if (name == null) {
                 unknown.put(id, partitions);
             } else {
-                partitions.forEach(partition -> known.add(name, id, partition));
+                int[] bounds = partitions.bounds();
+                for (int i = 0; i < bounds.length; i += 2) {
+                    known.add(name, id, bounds[i], bounds[i + 1]);
+                }
             }
         });
         target = Optional.of(known.build());

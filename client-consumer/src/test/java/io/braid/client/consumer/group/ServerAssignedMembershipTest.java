@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
+import io.braid.protocol.scan.AssignmentRanges;
+import io.braid.protocol.scan.RangeSet;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -103,7 +106,7 @@ class ServerAssignedMembershipTest {
         ConsumerGroupHeartbeatRequestData request = sends();
 
         assertThat(request)
-                .isEqualTo(new ConsumerGroupHeartbeatRequestData()
+                .isEqualTo(AssignmentRanges.announce(new ConsumerGroupHeartbeatRequestData())
                         .setGroupId("g")
                         .setMemberId("me")
                         .setMemberEpoch(0)
@@ -136,7 +139,7 @@ class ServerAssignedMembershipTest {
         later(5);
 
         assertThat(sends())
-                .isEqualTo(new ConsumerGroupHeartbeatRequestData()
+                .isEqualTo(AssignmentRanges.announce(new ConsumerGroupHeartbeatRequestData())
                         .setGroupId("g")
                         .setMemberId("me")
                         .setMemberEpoch(1));
@@ -226,6 +229,63 @@ class ServerAssignedMembershipTest {
 
         PartitionSet added = PartitionSet.range("u", OTHER_ID, 3, 4);
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(added, of(0).union(added)));
+    }
+
+    // ---- ranges
+
+    private void joinedWithRange(int partitions) {
+        member.subscribe(Subscription.to(Set.of("t")), nowNs);
+        know();
+        sends();
+        ConsumerGroupHeartbeatResponseData response = respond(1);
+        AssignmentRanges.add(response, Map.of(ID, RangeSet.range(0, partitions)));
+        member.onResponse(call, response, nowNs);
+        PartitionSet all = PartitionSet.range("t", ID, 0, partitions);
+        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(all, all));
+    }
+
+    @Test
+    void reportsRangesAlsoAfterTheCoordinatorMoved() {
+        joinedWithRange(10_000_000);
+        sends();
+        reportedError(Errors.NOT_COORDINATOR);
+        later(1);
+
+        ConsumerGroupHeartbeatRequestData request = sends();
+        assertThat(request.topicPartitions())
+                .as("unchanged, for a node that skips the ranges")
+                .isNull();
+        assertThat(AssignmentRanges.of(request)).contains(Map.of(ID, RangeSet.range(0, 10_000_000)));
+        member.onResponse(call, AssignmentRanges.announce(respond(1)), nowNs);
+        assertThat(member.poll(nowNs)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = Errors.class,
+            names = {"NONE", "FENCED_MEMBER_EPOCH"})
+    void repeatsSkippedRangesAsLists(Errors error) {
+        joinedWithRange(5000);
+        sends();
+        member.onResponse(call, respond(1).setErrorCode(error.code()), nowNs);
+
+        assertThat(member.takeEvents()).isEmpty();
+        assertThat(sends().topicPartitions().get(0).partitions()).hasSize(5000);
+        assertThat(reportedError(Errors.FENCED_MEMBER_EPOCH)).singleElement().isInstanceOf(MemberEvent.Lose.class);
+    }
+
+    @Test
+    void failsIfAnOlderCoordinatorCannotDecodeItsPartitions() {
+        joinedWithRange(10_000_000);
+        sends();
+        member.onResponse(call, respond(1), nowNs);
+
+        assertThat(member.poll(nowNs)).isEmpty();
+        assertThat(member.takeEvents())
+                .last()
+                .isInstanceOf(MemberEvent.Fail.class)
+                .asString()
+                .contains("upgrade the brokers");
     }
 
     // ---- failures

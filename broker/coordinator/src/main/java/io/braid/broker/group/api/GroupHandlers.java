@@ -8,6 +8,7 @@ import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.protocol.page.PageApis;
+import io.braid.protocol.scan.ScanApis;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -31,6 +32,9 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
                 .kafka(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(coordinator, authorizer))
                 .kafka(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(coordinator, authorizer))
                 .kafka(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(coordinator, authorizer))
+                .vendor(
+                        ScanApis.api(ScanApis.RESUME_POINTS),
+                        new ResumePointsHandler(coordinator, metadata, authorizer))
                 .vendor(PageApis.api(PageApis.GROUPS), new GroupsPageHandler(coordinator, authorizer))
                 .vendor(
                         PageApis.api(PageApis.GROUP_MEMBERS),

@@ -1,6 +1,7 @@
 package io.braid.broker.group.assignment;
 
 import io.braid.protocol.range.Ranges;
+import io.braid.protocol.scan.RangeSet;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 
@@ -28,6 +29,10 @@ public final class PartitionRanges {
         return first == end ? EMPTY : new PartitionRanges(new int[] {first, end});
     }
 
+    public static PartitionRanges of(RangeSet partitions) {
+        return partitions.isEmpty() ? EMPTY : new PartitionRanges(partitions.bounds());
+    }
+
     /**
      * Returns the set of the given partitions, which may be unordered and contain duplicates.
      *
@@ -41,6 +46,10 @@ public final class PartitionRanges {
             builder.add(partition, partition + 1);
         }
         return builder.build();
+    }
+
+    public RangeSet toRangeSet() {
+        return RangeSet.ofBounds(bounds);
     }
 
     public boolean isEmpty() {

@@ -7,6 +7,7 @@ import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.MemberAssignment;
 import io.braid.broker.group.RequestInfo;
+import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
@@ -17,6 +18,7 @@ import io.braid.broker.group.consumer.ConsumerRecord.TargetsComplete;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMember;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -463,7 +465,19 @@ public abstract class AssignedGroup implements ConsumerGroup {
         Member member = members.get(memberId);
         return member != null
                 && memberEpoch < member.epoch()
-                && ownershipEpochs.get(memberId).holdsSince(memberEpoch, assignmentKey(topic), partition);
+                && ownershipEpochs.get(memberId).ownedSince(memberEpoch).contains(assignmentKey(topic), partition);
+    }
+
+    @Override
+    public boolean ownsSince(String memberId, int memberEpoch, TopicImage topic, RangeSet partitions) {
+        Member member = members.get(memberId);
+        return member != null
+                && memberEpoch <= member.epoch()
+                && ownershipEpochs
+                        .get(memberId)
+                        .ownedSince(memberEpoch)
+                        .get(assignmentKey(topic))
+                        .containsAll(PartitionRanges.of(partitions));
     }
 
     /** Validates the member id and the instance id of a request (KIP-345). */

@@ -6,7 +6,11 @@ import io.braid.broker.group.assignment.PartitionList;
 import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
+import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.scan.AssignmentRanges;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,7 +109,7 @@ final class ConsumerHeartbeat {
         PartitionSet owned;
         try {
             owned = owned();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | MalformedException e) {
             return errorResponse(Errors.INVALID_REQUEST, "TopicPartitions has an invalid partition.");
         }
         error = membership.checkEpoch(request.memberEpoch(), owned);
@@ -161,7 +165,14 @@ final class ConsumerHeartbeat {
                 .setMemberId(memberId)
                 .setMemberEpoch(now.epoch())
                 .setHeartbeatIntervalMs(membership.intervalMs(resolving || membership.isWaiting()));
-        if (full || !now.assigned().equals(before.assigned())) {
+        if (!full && now.assigned().equals(before.assigned())) {
+            return response;
+        }
+        if (AssignmentRanges.isSupportedBy(request)) {
+            Map<Uuid, RangeSet> assigned = new LinkedHashMap<>();
+            now.assigned().forEach((topic, ranges) -> assigned.put(topic, ranges.toRangeSet()));
+            AssignmentRanges.add(response, assigned);
+        } else {
             Assignment assignment = new Assignment();
             now.assigned().forEach((topic, ranges) -> assignment
                     .topicPartitions()
@@ -209,7 +220,7 @@ final class ConsumerHeartbeat {
     /** Returns the partitions that the member reports as owned, or null if the request omits them. */
     private PartitionSet owned() {
         if (request.topicPartitions() == null) {
-            return null;
+            return AssignmentRanges.of(request).map(ConsumerHeartbeat::toSet).orElse(null);
         }
         Map<Uuid, PartitionRanges> owned = new TreeMap<>();
         for (ConsumerGroupHeartbeatRequestData.TopicPartitions topic : new ArrayList<>(request.topicPartitions())) {
@@ -217,5 +228,11 @@ final class ConsumerHeartbeat {
             owned.merge(topic.topicId(), PartitionRanges.ofPartitions(partitions), PartitionRanges::plus);
         }
         return PartitionSet.of(owned);
+    }
+
+    private static PartitionSet toSet(Map<Uuid, RangeSet> sortedByTopic) {
+        PartitionSet.Builder set = new PartitionSet.Builder(sortedByTopic.size());
+        sortedByTopic.forEach((topic, ranges) -> set.add(topic, PartitionRanges.of(ranges)));
+        return set.build();
     }
 }

@@ -3,7 +3,6 @@ package io.braid.broker.group.consumer;
 import io.braid.broker.group.assignment.PartitionSet;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.Uuid;
 
 /**
  * Tracks the epoch since which a member has continuously owned each partition. The member may commit a partition's
@@ -45,12 +44,14 @@ final class OwnershipEpochs {
         known = next.size() > MAX_EPOCHS ? List.copyOf(next.subList(1, next.size())) : List.copyOf(next);
     }
 
-    boolean holdsSince(int epoch, Uuid topicId, int partition) {
+    /** Returns the partitions that the member has owned continuously since an epoch. */
+    PartitionSet ownedSince(int epoch) {
+        PartitionSet owned = PartitionSet.EMPTY;
         for (Since since : known) {
-            if (since.epoch() <= epoch && since.partitions().contains(topicId, partition)) {
-                return true;
+            if (since.epoch() <= epoch) {
+                owned = since.partitions();
             }
         }
-        return false;
+        return owned;
     }
 }

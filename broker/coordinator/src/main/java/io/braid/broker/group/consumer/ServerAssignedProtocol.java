@@ -11,6 +11,7 @@ import io.braid.broker.group.Group;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.scan.AssignmentRanges;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -40,7 +41,9 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
             ConsumerGroupHeartbeatRequestData request,
             RequestInfo from,
             Reply<ConsumerGroupHeartbeatResponseData> reply) {
-        context.respond(reply, heartbeat(context, request, from));
+        ConsumerGroupHeartbeatResponseData response = heartbeat(context, request, from);
+        context.respond(
+                reply, AssignmentRanges.isSupportedBy(request) ? AssignmentRanges.announce(response) : response);
     }
 
     private ConsumerGroupHeartbeatResponseData heartbeat(

@@ -1,0 +1,120 @@
+package io.braid.broker.group;
+
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
+import io.braid.broker.coordinator.Footprint;
+import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.group.TopicResumePoints.Owned;
+import io.braid.image.TopicImage;
+import io.braid.protocol.scan.RangeSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The resume points of all groups of a core. They are never written to the log, and discarding one is always safe,
+ * because a consumer without a point compares its committed offsets with the log. Owned by the core's thread.
+ */
+final class ResumePoints {
+    /** The maximum estimated heap usage of one group's points. */
+    static final int GROUP_BYTES = 2 << 20;
+
+    private static final RangeSet ALL = RangeSet.range(0, Integer.MAX_VALUE);
+
+    private static final class OfGroup {
+        final Map<Uuid, TopicResumePoints> byTopic = new HashMap<>();
+        long bytes;
+    }
+
+    private final Map<String, OfGroup> byGroup = new HashMap<>();
+    private final MemoryAccount memory;
+
+    ResumePoints(MemoryAccount memory) {
+        this.memory = memory;
+    }
+
+    /** Stores a point that overlaps no other, unless memory is short. Points never use the node's reserve. */
+    void offer(String groupId, Uuid topicId, Owned owned, String user, long nowMs) {
+        OfGroup group = byGroup.getOrDefault(groupId, new OfGroup());
+        long bytes = bytes(groupId, owned);
+        if (!owned.point.partitions().isEmpty()
+                && group.bytes + bytes <= GROUP_BYTES
+                && !memory.isNodeNearlyFull()
+                && memory.admits(groupId, user, bytes, Growth.NEW, nowMs)) {
+            byGroup.put(groupId, group);
+            group.byTopic
+                    .computeIfAbsent(topicId, id -> new TopicResumePoints())
+                    .add(owned);
+            group.bytes += bytes;
+            memory.add(groupId, bytes);
+        }
+    }
+
+    /** Removes and returns every point that covers any of the partitions. */
+    Set<Owned> take(String groupId, Uuid topicId, RangeSet partitions) {
+        TopicResumePoints topic = of(groupId, topicId);
+        Set<Owned> taken = topic == null ? Set.of() : topic.overlapping(partitions);
+        taken.forEach(owned -> remove(groupId, topicId, owned));
+        return taken;
+    }
+
+    /**
+     * Discards the point that covers a changed offset, unless the point's owner committed the offset.
+     *
+     * @param memberId the committing member, or "" for any other change
+     */
+    void onOffsetChanged(String groupId, Uuid topicId, int partition, String memberId) {
+        TopicResumePoints topic = of(groupId, topicId);
+        Owned owned = topic == null ? null : topic.covering(partition);
+        if (owned != null && !owned.memberId.equals(memberId)) {
+            remove(groupId, topicId, owned);
+        }
+    }
+
+    void onGroupRemoved(String groupId) {
+        OfGroup group = byGroup.remove(groupId);
+        if (group != null) {
+            memory.add(groupId, -group.bytes);
+        }
+    }
+
+    void onTopicsDeleted(Collection<TopicImage> topics) {
+        if (byGroup.isEmpty()) {
+            return;
+        }
+        Set<Uuid> deleted = topics.stream().map(TopicImage::id).collect(Collectors.toSet());
+        for (String groupId : List.copyOf(byGroup.keySet())) {
+            for (Uuid topicId : List.copyOf(byGroup.get(groupId).byTopic.keySet())) {
+                if (deleted.contains(topicId)) {
+                    take(groupId, topicId, ALL);
+                }
+            }
+        }
+    }
+
+    private TopicResumePoints of(String groupId, Uuid topicId) {
+        OfGroup group = byGroup.get(groupId);
+        return group == null ? null : group.byTopic.get(topicId);
+    }
+
+    private void remove(String groupId, Uuid topicId, Owned owned) {
+        OfGroup group = byGroup.get(groupId);
+        TopicResumePoints topic = group.byTopic.get(topicId);
+        topic.remove(owned);
+        group.bytes -= bytes(groupId, owned);
+        memory.add(groupId, -bytes(groupId, owned));
+        if (topic.isEmpty()) {
+            group.byTopic.remove(topicId);
+        }
+        if (group.byTopic.isEmpty()) {
+            byGroup.remove(groupId);
+        }
+    }
+
+    private static long bytes(String groupId, Owned owned) {
+        return Footprint.of(groupId) + owned.bytes();
+    }
+}

@@ -1,0 +1,52 @@
+package io.braid.broker.group.api;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ResumePointsRequest;
+import io.braid.protocol.scan.ResumePointsResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Handles ResumePoints, which requires the same permissions as an offset commit. */
+public final class ResumePointsHandler implements RespondingHandler<ResumePointsRequest, ResumePointsResponse> {
+    private final GroupCoordinator groups;
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+
+    public ResumePointsHandler(GroupCoordinator groups, MetadataSource metadata, Authorizer authorizer) {
+        this.groups = groups;
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+    }
+
+    @Override
+    public CompletableFuture<ResumePointsResponse> respond(Caller caller, short version, ResumePointsRequest request) {
+        Errors error = authorize(caller, request);
+        return error == Errors.NONE
+                ? groups.resumePoints(request, GroupAccess.info(caller, version))
+                : CompletableFuture.completedFuture(failure(version, request, error));
+    }
+
+    private Errors authorize(Caller caller, ResumePointsRequest request) {
+        if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
+            return Errors.GROUP_AUTHORIZATION_FAILED;
+        }
+        return metadata.image()
+                .topic(request.topicId())
+                .map(topic -> authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())
+                        ? Errors.NONE
+                        : Errors.TOPIC_AUTHORIZATION_FAILED)
+                .orElse(Errors.UNKNOWN_TOPIC_ID);
+    }
+
+    @Override
+    public ResumePointsResponse failure(short version, ResumePointsRequest request, Errors error) {
+        return new ResumePointsResponse(error, List.of(), RangeSet.EMPTY);
+    }
+}
