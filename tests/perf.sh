@@ -116,6 +116,12 @@ check "fleet" 'x["heapAfterGcBytes"] > 0 and x["diskBytes"] > 0 and x["liveBytes
   fleet topics append groups restart verify --sizes 1000 --producers 2 --groups 2 --rate 1000 --warm-up 0 --seconds 1 --heap 256m --out "$work/fleet"
 case $only in "  " | *" fleet "*) [[ -s $work/fleet/raw.jsonl && -s $work/fleet/cpu.png ]] || { echo "FAIL perf fleet: no plots" >&2; exit 1; } ;; esac
 
+pipeline=(--rate 500 --warm-up 0 --seconds 1 --records 20000 --heap 256m --set group.consumer.heartbeat.interval.ms=200)
+check "pipeline" 'x.get("good", True) and all(x[field] > 0 for field in ("firstRecordMs", "p99Ms", "cpuPercent", "heapAfterGcBytes"))' \
+  pipeline --sizes 20000 --groups 2 "${pipeline[@]}"
+check "pipeline-scenarios" 'x.get("good", True) and x[{"rebalance": "restartMaxMs", "failover": "killMaxMs", "backlog": "speedOfView"}[x["scenario"]]] > 0' \
+  pipeline rebalance failover backlog --sizes 20000 "${pipeline[@]}"
+
 check "views" 'x["what"] in ("latency", "ratio") or x["records"] == 4000 and x["recordsPerS"] > 0 and x["cpuMicrosPerRecord"] > 0' \
   views --topics 2000 --records 2 --reps 1 --rate 100 --seconds 2 --heap 256m
 check "queue" 'x["good"] and x["recordsPerS"] > 0 and x["p99Ms"] > 0 and (x["ordering"] == "none" or x["throughputOfUnordered"] > 0)' \

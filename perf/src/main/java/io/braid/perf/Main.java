@@ -20,6 +20,8 @@ import io.braid.perf.load.SpreadCommand;
 import io.braid.perf.load.StandbyCommand;
 import io.braid.perf.load.TenantsCommand;
 import io.braid.perf.mirror.MirrorCommand;
+import io.braid.perf.pipeline.PipelineClientsCommand;
+import io.braid.perf.pipeline.PipelineCommand;
 import io.braid.perf.profile.AccountCommand;
 import io.braid.perf.profile.ProfileCommand;
 import io.braid.perf.queue.QueueCommand;
@@ -59,6 +61,8 @@ import picocli.CommandLine.Command;
             ReadBacklogCommand.class,
             FloodCommand.class,
             FleetCommand.class,
+            PipelineCommand.class,
+            PipelineClientsCommand.class,
             ArchiveCommand.class,
             BalanceCommand.class,
             FillCommand.class,

@@ -6,6 +6,7 @@ import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.PerfProcess;
 import io.braid.perf.nodes.TlsFiles;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,6 +2,7 @@ package io.braid.perf.compare;
 
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.nodes.BraidNodes;
+import io.braid.perf.nodes.PerfProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

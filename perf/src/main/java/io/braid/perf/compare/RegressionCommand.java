@@ -4,6 +4,7 @@ import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.PerfProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.BrokerName;
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
@@ -21,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,6 +142,9 @@ public final class FleetCommand extends PerfCommand {
         require(!onlyKafka || kafkaHome.isPresent(), "--only-kafka requires --beside-kafka");
         require(kafkaHome.map(Files::isDirectory).orElse(true), "--beside-kafka must be a directory");
         for (List<Scenario> cluster : clusters) {
+            require(
+                    cluster.get(0) != Scenario.TOPICS || options.readGroup.isEmpty(),
+                    "topics reads through a view; remove --read-group");
             int replicas = options.replicas(cluster.get(0));
             require(nodes.orElse(replicas) >= replicas, "--nodes must be at least " + replicas + ", the replica count");
             require(cluster.get(0) != Scenario.SOAK || replicas >= 3, "soak requires at least three replicas");
@@ -219,11 +220,7 @@ public final class FleetCommand extends PerfCommand {
             return FleetNodes.of(
                     new KafkaNodes.Setup(kafkaHome.orElseThrow(), directory, count, heap, all), options.limit());
         }
-        if (System.getenv("BRAID_CDS") == null) {
-            // Otherwise the node creates its class data archive during the measurement, and later starts are faster.
-            List<String> version = List.of(BraidNodes.command().toString(), "version");
-            Commands.run(Duration.ofMinutes(5), version, Map.of("BRAID_CDS", "now", "BRAID_BUILD", "off"));
-        }
+        BraidNodes.createClassDataArchive();
         all.putAll(settings);
         return FleetNodes.of(new BraidNodes.Setup(BraidNodes.command(), directory, count, heap, all), options.limit());
     }

@@ -44,6 +44,13 @@ final class FleetOptions {
             description = "Groups of the groups scenario (default: ${DEFAULT-VALUE}).")
     int groups = 20;
 
+    @Option(
+            names = "--read-group",
+            paramLabel = "NAME",
+            description =
+                    "Also run a consumer group, which must receive every record before it expires or is compacted.")
+    Optional<String> readGroup = Optional.empty();
+
     @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: 20000; soak: 10000).")
     private Optional<Integer> rate = Optional.empty();
 

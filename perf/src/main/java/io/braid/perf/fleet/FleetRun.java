@@ -50,6 +50,7 @@ final class FleetRun implements AutoCloseable {
     private final FleetWriter writer;
     private final FleetReader reader;
     private final RandomLoad load;
+    private Optional<FleetGroup> group = Optional.empty();
 
     /** @param first the scenario that fills the cluster */
     FleetRun(Target target, Scenario first, LoadTopics topics, FleetOptions options, Steps steps) {
@@ -78,6 +79,7 @@ final class FleetRun implements AutoCloseable {
                 }
             }));
         }
+        group = options.readGroup.map(name -> new FleetGroup(target.brokers(), name, topics));
         steps.run("obtaining producer ids", 0, () -> writer.initProducers(options.producers(first), retries));
         int rounds = first == Scenario.PRODUCERS ? options.producers(first) : 1;
         long records = (long) rounds * topics.partitions();
@@ -104,6 +106,11 @@ final class FleetRun implements AutoCloseable {
             case IDLE -> idle(line);
             case RESTART -> restart(line);
             case VERIFY -> verify(line, suspendRetention());
+        }
+        if (group.isPresent()) {
+            steps.run("waiting for the consumer group", ledger.records(), () -> group.orElseThrow()
+                    .await(ledger.records(), steps.progress()));
+            line.put("groupRecords", group.get().received());
         }
         if (scenario != Scenario.SOAK) {
             measure(line);
@@ -263,6 +270,7 @@ final class FleetRun implements AutoCloseable {
 
     /** Deletes the topics, and with them the committed offsets. */
     void deleteTopics() throws StepFailed {
+        group.ifPresent(FleetGroup::close);
         steps.run("deleting the topics", 0, () -> {
             try (Admin admin = Admin.create(target.brokers().forKafka())) {
                 topics.delete(admin);
@@ -276,6 +284,7 @@ final class FleetRun implements AutoCloseable {
 
     @Override
     public void close() {
+        group.ifPresent(FleetGroup::close);
         router.close();
     }
 }

@@ -44,6 +44,10 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
         return prefix + "-" + number;
     }
 
+    public List<String> names() {
+        return IntStream.range(0, topics()).mapToObj(this::topic).toList();
+    }
+
     /** Returns the topic that contains the partition with the given global index. */
     public String topicOf(int index) {
         return topic(index / perTopic);

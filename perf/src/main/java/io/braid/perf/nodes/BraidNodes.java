@@ -1,5 +1,6 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,17 @@ public final class BraidNodes {
             throw new IOException("cannot locate bin/braid to start nodes; run this tool through bin/braid");
         }
         return Path.of(command).toAbsolutePath();
+    }
+
+    /**
+     * Creates the launcher's class data archive, unless BRAID_CDS is set. Otherwise a node would create it during a
+     * measurement, and later starts would be faster.
+     */
+    public static void createClassDataArchive() throws IOException, InterruptedException {
+        if (System.getenv("BRAID_CDS") == null) {
+            List<String> version = List.of(command().toString(), "version");
+            Commands.run(Duration.ofMinutes(5), version, Map.of("BRAID_CDS", "now", "BRAID_BUILD", "off"));
+        }
     }
 
     /** Creates a cluster on free ports without starting it. */

@@ -45,7 +45,12 @@ public record FailureDiagnosis(String reason, List<String> logLines) {
     }
 
     static FailureDiagnosis of(Evidence evidence) {
-        List<String> warnings = evidence.log().stream()
+        return new FailureDiagnosis(reason(evidence) + ended(evidence), logLines(evidence.log()));
+    }
+
+    /** Returns the last warnings of a log, or its last lines if it has no warnings. */
+    public static List<String> logLines(List<String> log) {
+        List<String> warnings = log.stream()
                 .filter(line -> line.contains(" WARN ")
                         || line.contains(" ERROR ")
                         || line.contains(" FATAL ")
@@ -53,13 +58,11 @@ public record FailureDiagnosis(String reason, List<String> logLines) {
                         || line.contains("Error:"))
                 .filter(line -> !line.stripLeading().startsWith("at "))
                 .toList();
-        List<String> shown = warnings.isEmpty() ? evidence.log() : warnings;
-        return new FailureDiagnosis(
-                reason(evidence) + ended(evidence),
-                shown.stream()
-                        .skip(Math.max(0, shown.size() - LINES))
-                        .map(FailureDiagnosis::cut)
-                        .toList());
+        List<String> shown = warnings.isEmpty() ? log : warnings;
+        return shown.stream()
+                .skip(Math.max(0, shown.size() - LINES))
+                .map(FailureDiagnosis::cut)
+                .toList();
     }
 
     private static String reason(Evidence evidence) {

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Reads the end of a node's log. Stateless; blocks. */
-final class LogTail {
+public final class LogTail {
     private static final int BYTES = 256 << 10;
 
     private LogTail() {}
 
     /** Returns the complete lines in the last 256 KiB, or none if the file does not exist. */
-    static List<String> of(Path log) throws IOException {
+    public static List<String> of(Path log) throws IOException {
         if (!Files.exists(log)) {
             return List.of();
         }

@@ -1,4 +1,4 @@
-package io.braid.perf.compare;
+package io.braid.perf.nodes;
 
 import io.braid.perf.measure.ResultLine;
 import java.io.BufferedReader;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs {@code braid perf} in a separate process, so that workloads do not share JIT profiles. Stateless; blocks. */
-final class PerfProcess {
+public final class PerfProcess {
     private static final Duration LIMIT = Duration.ofMinutes(40);
 
     private final Path braid;
@@ -25,7 +25,7 @@ final class PerfProcess {
      * @param heap the heap size of the process
      * @param progress receives the standard error of the process
      */
-    PerfProcess(Path braid, String heap, PrintWriter progress) {
+    public PerfProcess(Path braid, String heap, PrintWriter progress) {
         this.braid = braid;
         this.heap = heap;
         this.progress = progress;
@@ -37,15 +37,17 @@ final class PerfProcess {
      * @param lines the result lines
      * @param problem the error, or an empty string on success
      */
-    record Outcome(List<Map<String, Object>> lines, String problem) {}
+    public record Outcome(List<Map<String, Object>> lines, String problem) {}
 
     /** Runs a command to completion, killing it after 40 minutes. */
-    Outcome run(List<String> arguments) throws IOException, InterruptedException {
+    public Outcome run(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(braid.toString(), "perf"));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("BRAID_BUILD", "off");
         builder.environment().put("BRAID_HEAP", heap);
+        builder.environment()
+                .merge("BRAID_JVM_OPTS", " -XX:+ExitOnOutOfMemoryError -XX:+DisplayVMOutputToStderr", String::concat);
         builder.environment().remove("BRAID_CLIENT_CONFIG"); // That file configures another cluster.
         Process process = builder.start();
         Thread hook = new Thread(process::destroy);

@@ -1,0 +1,44 @@
+package io.braid.perf.fleet;
+
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.GroupMember;
+import io.braid.perf.measure.LoadTopics;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A consumer group with one of Braid's consumers, which counts the fleet's records. Thread-safe. */
+final class FleetGroup implements AutoCloseable {
+    private static final long POLL_MS = 50;
+
+    private final AtomicLong received = new AtomicLong();
+    private final GroupMember member;
+
+    FleetGroup(Brokers brokers, String name, LoadTopics topics) {
+        int[] nextOffsets = new int[topics.partitions()];
+        member = new GroupMember(ClientKind.BRAID, brokers, name, topics.names(), (topic, partition, offset, value) -> {
+            int index = topics.indexOf(topic, partition);
+            if (offset >= nextOffsets[index]) { // A member that rejoins can receive records again.
+                nextOffsets[index] = Math.toIntExact(offset + 1);
+                received.incrementAndGet();
+            }
+        });
+    }
+
+    /** Waits until the group has received this many distinct records, and publishes their count meanwhile. */
+    void await(long records, AtomicLong progress) throws InterruptedException {
+        while (received.get() < records) {
+            member.throwIfFailed();
+            progress.set(received.get());
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    long received() {
+        return received.get();
+    }
+
+    @Override
+    public void close() {
+        member.close();
+    }
+}

@@ -1,0 +1,84 @@
+package io.braid.perf.measure;
+
+import io.braid.client.consumer.Consumer;
+import io.braid.client.consumer.Deserializer;
+import io.braid.client.consumer.OffsetReset;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/**
+ * A member of a consumer group that polls on a dedicated thread. It has its library's default settings, except that it
+ * starts at the earliest offsets. Thread-safe.
+ */
+public final class GroupMember implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    private final Thread thread;
+    private volatile boolean stopping;
+    private volatile boolean received;
+    private volatile Throwable failure;
+
+    /** Starts the member, which calls the visitor on its thread. */
+    public GroupMember(
+            ClientKind client, Brokers brokers, String group, List<String> topics, LoadConsumer.RecordVisitor visitor) {
+        thread = new Thread(() -> poll(subscribe(client, brokers, group, topics), visitor), group + "-member");
+        thread.setUncaughtExceptionHandler((failed, e) -> failure = e);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Subscribes without the listener of {@link LoadConsumer#subscribe}, which would list every partition. */
+    private static LoadConsumer subscribe(ClientKind client, Brokers brokers, String group, List<String> topics) {
+        if (client == ClientKind.KAFKA) {
+            Map<String, Object> config = brokers.forKafka();
+            config.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest"));
+            var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+            consumer.subscribe(topics);
+            return LoadConsumer.of(consumer, true);
+        }
+        var consumer = Consumer.builder(brokers.bootstrap(), Deserializer.bytes(), Deserializer.bytes())
+                .client(brokers::applyTo)
+                .group(group)
+                .offsetReset(OffsetReset.earliest())
+                .build();
+        consumer.subscribe(topics);
+        return LoadConsumer.of(consumer);
+    }
+
+    private void poll(LoadConsumer consumer, LoadConsumer.RecordVisitor visitor) {
+        try (consumer) {
+            while (!stopping) {
+                if (consumer.poll(POLL, visitor) > 0) {
+                    received = true;
+                }
+            }
+        }
+    }
+
+    public boolean hasReceived() {
+        return received;
+    }
+
+    /** Throws a KafkaException if an error has ended the member. */
+    public void throwIfFailed() {
+        if (failure != null) {
+            throw new KafkaException(thread.getName() + " failed: " + failure, failure);
+        }
+    }
+
+    /** Leaves the group, and waits until the consumer is closed. */
+    @Override
+    public void close() {
+        stopping = true;
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+}

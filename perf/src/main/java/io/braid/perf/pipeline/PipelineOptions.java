@@ -1,0 +1,66 @@
+package io.braid.perf.pipeline;
+
+import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.LoadTopics;
+import java.util.List;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Option;
+
+/** The options that describe the load; a picocli mixin of both processes. */
+final class PipelineOptions {
+    /** Apache Kafka rejects a topic of 10,000 partitions. */
+    private static final int KAFKA_PER_TOPIC = 1_000;
+
+    @Option(names = "--groups", paramLabel = "N", description = "Consumer groups (default: ${DEFAULT-VALUE}).")
+    int groups = 1;
+
+    @Option(names = "--members", paramLabel = "N", description = "Members per group (default: ${DEFAULT-VALUE}).")
+    int members = 2;
+
+    @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
+    int rate = 5_000;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description = "Minimum duration of the unmeasured load (default: ${DEFAULT-VALUE}).")
+    int warmUpSeconds = 30;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "Measured duration of steady (default: ${DEFAULT-VALUE}).")
+    int seconds = 30;
+
+    @Option(names = "--records", paramLabel = "N", description = "Size of the backlog (default: ${DEFAULT-VALUE}).")
+    int records = 5_000_000;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "SECONDS",
+            description = "Stop a run that waits this long for its topics or groups (default: ${DEFAULT-VALUE}).")
+    int limitSeconds = 120;
+
+    boolean valid() {
+        return warmUpSeconds >= 0
+                && IntStream.of(groups, members, rate, seconds, records, limitSeconds)
+                        .allMatch(count -> count > 0);
+    }
+
+    /** Returns the arguments that give another process the same options. */
+    List<String> arguments() {
+        return List.of(
+                "--groups=" + groups,
+                "--members=" + members,
+                "--rate=" + rate,
+                "--warm-up=" + warmUpSeconds,
+                "--seconds=" + seconds,
+                "--records=" + records,
+                "--limit=" + limitSeconds);
+    }
+
+    static LoadTopics topics(ClientKind system, Scenario scenario, int partitions) {
+        return new LoadTopics(
+                "pipeline", partitions, system == ClientKind.KAFKA ? KAFKA_PER_TOPIC : partitions, scenario.nodes());
+    }
+}

@@ -1,0 +1,32 @@
+package io.braid.perf.pipeline;
+
+import java.util.List;
+import java.util.Locale;
+
+/** The scenarios, each with the result fields that are compared across partition counts. */
+enum Scenario {
+    STEADY,
+    REBALANCE,
+    FAILOVER,
+    BACKLOG;
+
+    /** Returns the number of nodes, which is also the replication factor. */
+    int nodes() {
+        return this == FAILOVER ? 3 : 1;
+    }
+
+    List<String> metrics() {
+        return switch (this) {
+            case STEADY ->
+                List.of("firstRecordMs", "p50Ms", "p99Ms", "clientCpuPercent", "cpuPercent", "heapAfterGcBytes");
+            case REBALANCE -> List.of("joinMaxMs", "leaveMaxMs", "restartMaxMs");
+            case FAILOVER -> List.of("killMaxMs");
+            case BACKLOG -> List.of("recordsPerS", "viewRecordsPerS", "speedOfView");
+        };
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

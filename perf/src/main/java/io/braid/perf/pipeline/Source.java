@@ -1,0 +1,102 @@
+package io.braid.perf.pipeline;
+
+import io.braid.client.producer.Producer;
+import io.braid.client.producer.Serializer;
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.Feed;
+import io.braid.perf.measure.FixedSchedule;
+import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.SendLatencies;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** A producer with its library's default settings, which writes numbered records. Owned by one thread; blocks. */
+final class Source implements AutoCloseable {
+    static final int RECORD_BYTES = 100;
+
+    /** Keeps a bulk write from filling the heap with single-record batches. */
+    private static final int RECORDS_PER_FLUSH = 50_000;
+
+    private final LoadProducer producer;
+    private final Feed feed;
+    private final SendFailures failures = new SendFailures();
+    private int unfilledPartitions;
+    private Thread sender;
+    private volatile boolean stopping;
+
+    Source(ClientKind client, Brokers brokers, LoadTopics topics) {
+        producer = client == ClientKind.KAFKA
+                ? LoadProducer.of(
+                        new KafkaProducer<>(brokers.forKafka(), new ByteArraySerializer(), new ByteArraySerializer()))
+                : LoadProducer.of(Producer.builder(brokers.bootstrap(), Serializer.bytes(), Serializer.bytes())
+                        .build());
+        SplittableRandom random = new SplittableRandom(1);
+        feed = new Feed(
+                producer,
+                topics,
+                RECORD_BYTES,
+                () -> unfilledPartitions > 0
+                        ? topics.partitions() - unfilledPartitions--
+                        : random.nextInt(topics.partitions()),
+                failures);
+        feed.fetchMetadata();
+    }
+
+    /** Writes one record to each partition. Must precede {@link #start}. */
+    void fill(int partitions) {
+        unfilledPartitions = partitions;
+        write(partitions);
+    }
+
+    /** Writes to random partitions at full speed. Must precede {@link #start}. */
+    void write(long records) {
+        long end = sent() + records;
+        while (sent() < end) {
+            feed.send(Math.min(RECORDS_PER_FLUSH, end - sent()));
+            producer.flush();
+        }
+    }
+
+    /** Starts a thread that writes {@code rate} records per second to random partitions. */
+    void start(int rate) {
+        sender = new Thread(
+                () -> {
+                    SendLatencies latencies = new SendLatencies();
+                    FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
+                    try {
+                        for (long number = 0; !stopping; number++) {
+                            feed.onSchedule(schedule, number, 1, latencies);
+                        }
+                    } catch (RuntimeException e) {
+                        failures.done(-1, e);
+                    }
+                },
+                "pipeline-source");
+        sender.setDaemon(true);
+        sender.start();
+    }
+
+    /** Stops that thread, and waits for the acknowledgments. */
+    void stop() throws InterruptedException {
+        stopping = true;
+        sender.join();
+        producer.flush();
+    }
+
+    /** Returns the number of records so far, or throws a KafkaException if one has failed. */
+    long sent() {
+        failures.throwIfAny("a send failed");
+        return feed.sent();
+    }
+
+    @Override
+    public void close() {
+        stopping = true;
+        producer.close(Duration.ZERO);
+    }
+}
