@@ -73,7 +73,8 @@ services:
       BRAID_ADVERTISED_LISTENERS: PLAINTEXT://braid-3:9092,HOST://127.0.0.1:39092
       BRAID_ADVERTISED_INTER_BROKER_LISTENER: braid-3:9095
 
-  # Writes to one partition per device, with three replicas. Keeps records for a minute, and deletes its topics when it finishes.
+  # Writes to one partition per device, with three replicas, and reads every record with a consumer group. Keeps records for a
+  # minute, and deletes its topics when it finishes.
   fleet:
     profiles: [fleet]
     image: ${BRAID_IMAGE:-braid:latest}
@@ -92,11 +93,12 @@ services:
       - --rate=${FLEET_RATE:-5000}
       - --seconds=${FLEET_SECONDS:-3600}
       - --warm-up=0
+      - --read-group=fleet
     environment:
-      BRAID_HEAP: 128m
+      BRAID_HEAP: 256m
     healthcheck:
       disable: true
-    mem_limit: 384m
+    mem_limit: 640m
     security_opt: ["no-new-privileges:true"]
     cap_drop: [ALL]
 

@@ -77,7 +77,8 @@ case " ${SKIP:-} " in *" up "*) ;; *)
   FLEET_DEVICES=2000 FLEET_RATE=500 FLEET_SECONDS=1 compose --profile fleet run --rm --no-deps -T fleet > "$work/out" 2>&1 < /dev/null ||
     { cat "$work/out"; echo "FAIL the fleet profile"; exit 1; }
   grep -q '"partitions":2000,.*"replicas":3,.*"records":[1-9]' "$work/out" || { cat "$work/out"; echo "FAIL the fleet wrote nothing"; exit 1; }
-  echo "ok: the fleet profile writes to replicated partitions"
+  grep -q '"groupRecords":[1-9]' "$work/out" || { cat "$work/out"; echo "FAIL the fleet's group read nothing"; exit 1; }
+  echo "ok: the fleet profile writes to replicated partitions, and its group reads them"
   compose down -v > /dev/null 2>&1
   ;;
 esac
