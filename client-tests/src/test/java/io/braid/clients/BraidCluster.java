@@ -19,15 +19,21 @@ final class BraidCluster implements AutoCloseable {
     private static final int KINDS = 4; // ports per node: controller, Raft, client, inter-broker
 
     private final Path directory;
+    private final Map<String, String> settings;
     private final List<Integer> ports = new ArrayList<>();
     private final Map<Integer, BraidNode> running = new TreeMap<>();
 
-    private BraidCluster(Path directory) {
+    private BraidCluster(Path directory, Map<String, String> settings) {
+        this.settings = settings;
         this.directory = directory;
     }
 
     static BraidCluster start(Path directory) throws Exception {
-        BraidCluster cluster = new BraidCluster(directory);
+        return start(directory, Map.of());
+    }
+
+    static BraidCluster start(Path directory, Map<String, String> settings) throws Exception {
+        BraidCluster cluster = new BraidCluster(directory, settings);
         for (int i = 0; i < NODES * KINDS; i++) {
             cluster.ports.add(KafkaServer.freePort());
         }
@@ -43,7 +49,7 @@ final class BraidCluster implements AutoCloseable {
     }
 
     void run(int id) {
-        Map<String, String> texts = new HashMap<>();
+        Map<String, String> texts = new HashMap<>(settings);
         texts.put("log.dirs", directory.resolve("node-" + id).toString());
         texts.put("node.id", Integer.toString(id));
         texts.put("controller.listener", at(id, 0));

@@ -32,7 +32,7 @@ abstract class ConsumerFixture {
 
     abstract String bootstrap();
 
-    final ConsumerBuilder<String, String> builder() {
+    ConsumerBuilder<String, String> builder() {
         return Consumer.builder(bootstrap(), Deserializer.string(), Deserializer.string())
                 .offsetReset(OffsetReset.earliest());
     }

@@ -75,6 +75,11 @@ final class AssignedPartition {
     int memberIndex;
     long joinedSerial = Long.MAX_VALUE; // serial of the first request that listed it; earlier responses do not apply
 
+    // Scans; see ScannedTopic.
+    ScannedTopic scanned; // null unless the partition belongs to a scan
+    boolean attached; // the scan delivers its batches
+    long scannedTo = NO_OFFSET; // the offset after its last batch that the scan has passed
+
     AssignedPartition(AssignedTopic topic, int partition) {
         this.topic = topic;
         this.partition = partition;

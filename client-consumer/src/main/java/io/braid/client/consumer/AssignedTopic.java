@@ -9,6 +9,9 @@ final class AssignedTopic {
     final Int2ObjectHashMap<AssignedPartition> partitions = new Int2ObjectHashMap<>();
     Uuid id = Uuid.ZERO_UUID; // zero until the routing table has it, and on brokers without topic ids
 
+    /** Null unless some partitions are scanned. These are in {@link #partitions} only while they need a row. */
+    ScannedTopic scanned;
+
     AssignedTopic(String name) {
         this.name = name;
     }

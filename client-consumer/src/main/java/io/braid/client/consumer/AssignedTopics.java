@@ -1,10 +1,12 @@
 package io.braid.client.consumer;
 
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -46,9 +48,14 @@ final class AssignedTopics {
 
     void remove(AssignedPartition partition) {
         partition.topic.partitions.remove(partition.partition);
-        if (partition.topic.partitions.isEmpty()) {
-            byName.remove(partition.topic.name);
-            byId.remove(partition.topic.id);
+        release(partition.topic);
+    }
+
+    /** Removes a topic if it has no partitions left. */
+    void release(AssignedTopic topic) {
+        if (topic.partitions.isEmpty() && topic.scanned == null) {
+            byName.remove(topic.name);
+            byId.remove(topic.id);
         }
     }
 
@@ -85,18 +92,23 @@ final class AssignedTopics {
         return byId.size() == byName.size();
     }
 
-    /** Returns the partitions in {@code wanted} that are assigned. */
+    /** Returns the partitions in {@code wanted} that are assigned, except scanned ones without a row. */
     List<AssignedPartition> find(PartitionSet wanted) {
         List<AssignedPartition> found = new ArrayList<>();
-        wanted.forEachRange((key, from, to) -> {
-            AssignedTopic topic = byName.get(key.name());
-            for (int number = from; topic != null && number < to; number++) {
-                AssignedPartition partition = topic.partitions.get(number);
-                if (partition != null) {
-                    found.add(partition);
-                }
+        for (String name : wanted.topicNames()) {
+            AssignedTopic topic = byName.get(name);
+            RangeSet numbers = wanted.rangesOf(name);
+            if (topic != null && topic.partitions.size() < numbers.size()) {
+                topic.partitions.values().stream()
+                        .filter(row -> numbers.contains(row.partition))
+                        .forEach(found::add);
+            } else if (topic != null) {
+                numbers.stream()
+                        .mapToObj(topic.partitions::get)
+                        .filter(Objects::nonNull)
+                        .forEach(found::add);
             }
-        });
+        }
         return found;
     }
 

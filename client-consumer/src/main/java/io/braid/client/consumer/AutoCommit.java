@@ -33,7 +33,7 @@ final class AutoCommit {
     }
 
     void poll(long nowNs) {
-        if (!enabled || (started && nowNs - nextNs < 0)) {
+        if (!enabled || commits.scanned.isRunning() || (started && nowNs - nextNs < 0 && !commits.scanned.isUrgent())) {
             return;
         }
         if (started) {

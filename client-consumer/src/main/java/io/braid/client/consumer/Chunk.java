@@ -1,5 +1,6 @@
 package io.braid.client.consumer;
 
+import io.braid.protocol.scan.ShardPosition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -18,6 +19,7 @@ final class Chunk {
     final List<AbortedTransaction> aborted;
     ByteBuffer batches; // complete batches, from 0 to the limit
     Frame frame;
+    ShardPosition scannedFrom; // a position before the batches, or null unless a scan found them
     RecordReader reader; // null until reading starts
     ConsumerRecord<?, ?> failed; // the record to redeliver after a handler failure, or null
     int attempts; // failed attempts for that record

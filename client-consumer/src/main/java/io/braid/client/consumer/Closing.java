@@ -42,6 +42,7 @@ final class Closing {
         if (parts.autoCommit.enabled()) {
             inTime &= reached(parts.commits.commitRead(null), endNs);
         }
+        inTime &= reached(parts.commits.scanned.finishStarts(), endNs);
         if (selection.subscribed()) {
             inTime &= reached(leave(), endNs);
         }

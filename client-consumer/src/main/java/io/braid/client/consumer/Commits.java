@@ -1,17 +1,15 @@
 package io.braid.client.consumer;
 
-import io.braid.client.ClusterClient;
 import io.braid.client.MemberOffsets;
 import io.braid.client.consumer.group.GroupMember;
 import io.braid.client.consumer.group.MemberIdentity;
 import io.braid.client.network.Failures;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -24,7 +22,9 @@ import org.slf4j.LoggerFactory;
 final class Commits implements FetchLoop.CommittedSource {
     private static final Logger log = LoggerFactory.getLogger(Commits.class);
 
-    private final ClusterClient cluster;
+    final ScanCommits scanned;
+
+    private final CommitOrder order;
     private final SharedFetcher shared;
     private final ConsumerMetrics metrics;
     private final Consumer<Map<TopicPartition, OffsetAndMetadata>> onCommitted;
@@ -32,21 +32,14 @@ final class Commits implements FetchLoop.CommittedSource {
     private CompletableFuture<Void> pending = CompletableFuture.completedFuture(null); // guarded by this
     private GroupMember member; // set once, before any other call
 
-    /**
-     * @param onCommitted notified of committed offsets, on the event loop
-     * @param wake wakes the fetch loop
-     */
-    Commits(
-            ClusterClient cluster,
-            SharedFetcher shared,
-            ConsumerMetrics metrics,
-            Consumer<Map<TopicPartition, OffsetAndMetadata>> onCommitted,
-            Runnable wake) {
-        this.cluster = cluster;
-        this.shared = shared;
-        this.metrics = metrics;
+    /** @param onCommitted notified of committed offsets, on the event loop */
+    Commits(ConsumerParts parts, Consumer<Map<TopicPartition, OffsetAndMetadata>> onCommitted) {
+        this.order = new CommitOrder(parts.cluster.eventLoop());
+        this.shared = parts.shared;
+        this.metrics = parts.metrics;
         this.onCommitted = onCommitted;
-        this.wake = wake;
+        this.wake = parts::wakeLoop;
+        this.scanned = new ScanCommits(parts, order, this::send);
     }
 
     void member(GroupMember of) {
@@ -55,17 +48,16 @@ final class Commits implements FetchLoop.CommittedSource {
 
     /** Commits the given offsets; see {@link GroupMember#commit}. */
     CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        execute(result, () -> member.commit(offsets).whenComplete((done, failure) -> {
+        return scanned.commit(offsets);
+    }
+
+    private CompletableFuture<Void> send(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        return member.commit(offsets).whenComplete((done, failure) -> {
             metrics.onCommit(failure == null);
             if (failure == null) {
                 onCommitted.accept(offsets);
-                result.complete(null);
-            } else {
-                result.completeExceptionally(Failures.cause(failure));
             }
-        }));
-        return result;
+        });
     }
 
     /**
@@ -75,23 +67,25 @@ final class Commits implements FetchLoop.CommittedSource {
      *
      * @param among the partitions to consider, or null for all
      */
-    CompletableFuture<Void> commitRead(Collection<AssignedPartition> among) {
-        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        List<AssignedPartition> taken = shared.get(fetcher -> {
-            List<AssignedPartition> moved = fetcher.positions().takeUncommitted(among);
-            moved.stream()
-                    .filter(partition -> partition.position >= 0)
-                    .forEach(partition -> offsets.put(partition.name, position(partition)));
-            return moved;
-        });
-        return offsets.isEmpty()
-                ? pending()
-                : join(commit(offsets).whenComplete((done, failure) -> {
+    CompletableFuture<Void> commitRead(PartitionSet among) {
+        return shared.get(fetcher -> {
+            List<CompletableFuture<Void>> started = new ArrayList<>();
+            List<AssignedPartition> taken =
+                    fetcher.positions().takeUncommitted(among == null ? null : fetcher.find(among));
+            Map<TopicPartition, OffsetAndMetadata> offsets = positions(taken);
+            if (!offsets.isEmpty()) {
+                started.add(order.pipelined(() -> send(offsets)).whenComplete((done, failure) -> {
                     if (failure != null) {
                         log.debug("commit failed partitions={} cause={}", offsets.size(), failure.toString());
-                        shared.change(fetcher -> fetcher.positions().uncommit(taken));
+                        shared.change(locked -> locked.positions().uncommit(taken));
                     }
                 }));
+            }
+            started.addAll(scanned.commitChanged(fetcher.scans(), among));
+            return started.isEmpty()
+                    ? pending()
+                    : join(CompletableFuture.allOf(started.toArray(CompletableFuture[]::new)));
+        });
     }
 
     /**
@@ -103,14 +97,10 @@ final class Commits implements FetchLoop.CommittedSource {
      *     another member will read those records again
      */
     MemberOffsets take(MemberIdentity as) {
-        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        boolean lost = shared.get(fetcher -> {
-            fetcher.positions().takeUncommitted(null).stream()
-                    .filter(partition -> partition.position >= 0)
-                    .forEach(partition -> offsets.put(partition.name, position(partition)));
-            return fetcher.positions().takeLost();
-        });
-        if (lost) {
+        Map<TopicPartition, OffsetAndMetadata> offsets =
+                shared.get(fetcher -> positions(fetcher.positions().takeUncommitted(null)));
+        scanned.take(offsets);
+        if (shared.get(fetcher -> fetcher.positions().takeLost())) {
             throw new TransactionAbortableException(
                     "partitions were reassigned after records were consumed from them; abort the transaction,"
                             + " because their new owner will read those records again");
@@ -122,8 +112,7 @@ final class Commits implements FetchLoop.CommittedSource {
     void seekToCommitted() {
         long nowNs = System.nanoTime();
         shared.change(fetcher -> {
-            fetcher.find(fetcher.assignment())
-                    .forEach(partition -> fetcher.positions().restart(partition, nowNs));
+            fetcher.restart(nowNs);
             fetcher.positions().takeLost();
         });
         shared.signal();
@@ -140,32 +129,22 @@ final class Commits implements FetchLoop.CommittedSource {
         return pending;
     }
 
-    private static OffsetAndMetadata position(AssignedPartition partition) {
-        Optional<Integer> epoch = partition.positionEpoch == AssignedPartition.NO_EPOCH
-                ? Optional.empty()
-                : Optional.of(partition.positionEpoch);
-        return new OffsetAndMetadata(partition.position, epoch, "");
+    private static Map<TopicPartition, OffsetAndMetadata> positions(List<AssignedPartition> partitions) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        partitions.stream()
+                .filter(partition -> partition.position >= 0)
+                .forEach(partition -> offsets.put(partition.name, offset(partition.position, partition.positionEpoch)));
+        return offsets;
+    }
+
+    static OffsetAndMetadata offset(long position, int epoch) {
+        return new OffsetAndMetadata(
+                position, epoch == AssignedPartition.NO_EPOCH ? Optional.empty() : Optional.of(epoch), "");
     }
 
     /** See {@link GroupMember#committed}. */
     CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(PartitionSet partitions) {
-        CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> result = new CompletableFuture<>();
-        execute(result, () -> member.committed(partitions).whenComplete((offsets, failure) -> {
-            if (failure == null) {
-                result.complete(offsets);
-            } else {
-                result.completeExceptionally(Failures.cause(failure));
-            }
-        }));
-        return result;
-    }
-
-    private void execute(CompletableFuture<?> result, Runnable task) {
-        try {
-            cluster.eventLoop().execute(task);
-        } catch (RejectedExecutionException e) {
-            result.completeExceptionally(new IllegalStateException("the consumer is closed", e));
-        }
+        return order.pipelined(() -> member.committed(partitions));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
@@ -22,9 +23,9 @@ import org.apache.kafka.common.errors.TimeoutException;
  * {@link #poll} or through a {@link RecordHandler} registered with {@link #handle}.
  *
  * <p><b>Ordering.</b> The records of a partition are delivered once each and in offset order, across lost connections
- * and leader changes. After a crash, the records after the last committed offset are delivered again. An idle partition
- * costs only the memory for its position, and the cost of a poll depends on the partitions that have data, not on the
- * size of the assignment.
+ * and leader changes. After a crash, the records after the last committed offset are delivered again. The cost of a poll
+ * depends on the partitions that have data, not on the size of the assignment. An idle partition costs only the memory
+ * for its position, or nothing if its topic is {@linkplain ConsumerBuilder#scanThreshold scanned}.
  *
  * <p><b>Threads.</b> Unlike KafkaConsumer, this class is thread-safe, but only one thread may poll at a time. A polling
  * consumer must keep calling {@code poll}, because rebalances and automatic commits happen within it. Blocking methods
@@ -224,7 +225,8 @@ public final class Consumer<K, V> implements AutoCloseable {
             throw new IllegalArgumentException("offset " + offset.offset());
         }
         int epoch = offset.leaderEpoch().orElse(AssignedPartition.NO_EPOCH);
-        change(fetcher -> fetcher.positions().seek(fetcher.get(partition), offset.offset(), epoch, System.nanoTime()));
+        change(fetcher -> fetcher.positions()
+                .seek(fetcher.detach(partition, System.nanoTime()), offset.offset(), epoch, System.nanoTime()));
     }
 
     /**
@@ -247,8 +249,8 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     private void seekBy(Collection<TopicPartition> partitions, OffsetReset reset) {
         long nowNs = System.nanoTime();
-        change(fetcher ->
-                partitions.forEach(partition -> fetcher.positions().beginAt(fetcher.get(partition), reset, nowNs)));
+        change(fetcher -> partitions.forEach(
+                partition -> fetcher.positions().beginAt(fetcher.detach(partition, nowNs), reset, nowNs)));
     }
 
     private void change(java.util.function.Consumer<Fetcher> change) {
@@ -277,7 +279,8 @@ public final class Consumer<K, V> implements AutoCloseable {
      * @throws IllegalStateException if a partition is not assigned
      */
     public void pause(Collection<TopicPartition> partitions) {
-        change(fetcher -> partitions.forEach(p -> fetcher.pause(fetcher.get(p), true, System.nanoTime())));
+        long nowNs = System.nanoTime();
+        change(fetcher -> partitions.forEach(p -> fetcher.pause(fetcher.detach(p, nowNs), true, nowNs)));
     }
 
     /**
@@ -286,7 +289,7 @@ public final class Consumer<K, V> implements AutoCloseable {
      * @throws IllegalStateException if a partition is not assigned
      */
     public void resume(Collection<TopicPartition> partitions) {
-        change(fetcher -> partitions.forEach(p -> fetcher.pause(fetcher.get(p), false, System.nanoTime())));
+        change(fetcher -> partitions.forEach(p -> fetcher.resume(p, System.nanoTime())));
     }
 
     /** Returns the paused partitions. */
@@ -301,8 +304,22 @@ public final class Consumer<K, V> implements AutoCloseable {
      * @throws IllegalStateException if the partition is not assigned
      */
     public OptionalLong lag(TopicPartition partition) {
-        long lag = parts.shared.get(fetcher -> fetcher.positions().lag(fetcher.get(partition)));
+        long lag = parts.shared.get(fetcher -> fetcher.lag(partition, System.nanoTime()));
+        if (lag < 0) {
+            parts.wakeLoop();
+        }
         return lag < 0 ? OptionalLong.empty() : OptionalLong.of(lag);
+    }
+
+    /**
+     * Returns a check that becomes true once the consumer has delivered all records that its assigned, unpaused partitions
+     * have now. Later records may have been delivered too. Unlike {@link #endOffsets}, this costs nothing for the idle
+     * partitions of a {@linkplain ConsumerBuilder#scanThreshold scanned} topic. Call the check after each poll; it blocks
+     * at most once, and throws like {@link #endOffsets}.
+     */
+    public BooleanSupplier markEnd() {
+        parts.checkOpen();
+        return new EndMark(parts, logs);
     }
 
     // ---- commits

@@ -26,6 +26,7 @@ public final class ConsumerBuilder<K, V> {
     private int partitionMaxBytes = 1 << 20;
     private long prefetchBytes = 32 << 20;
     private int maxPollRecords = 500;
+    private int scanThreshold = 4096;
     private IsolationLevel isolation = IsolationLevel.READ_UNCOMMITTED;
     private OffsetReset reset = OffsetReset.latest();
     private boolean checkCrc = true;
@@ -137,6 +138,25 @@ public final class ConsumerBuilder<K, V> {
     public ConsumerBuilder<K, V> metrics(MeterRegistry meters) {
         registry = Objects.requireNonNull(meters, "metrics");
         return this;
+    }
+
+    /**
+     * Sets the number of assigned partitions of one topic from which the consumer scans the topic's shards instead of
+     * fetching each partition. The default is 4,096, and {@link Integer#MAX_VALUE} disables scans. They require direct
+     * connections to Braid, the reset policy earliest or latest, and no {@link #rack}.
+     */
+    public ConsumerBuilder<K, V> scanThreshold(int partitions) {
+        if (partitions < 1) {
+            throw new IllegalArgumentException("scanThreshold must be at least 1: " + partitions);
+        }
+        scanThreshold = partitions;
+        return this;
+    }
+
+    /** Returns the threshold, unless another setting needs a decision for each partition. */
+    int effectiveScanThreshold() {
+        boolean plainReset = reset.kind() == OffsetReset.Kind.EARLIEST || reset.kind() == OffsetReset.Kind.LATEST;
+        return plainReset && rack.isEmpty() ? scanThreshold : Integer.MAX_VALUE;
     }
 
     /**

@@ -24,6 +24,7 @@ final class ConsumerMetrics {
     private final Counter failedCommits;
     private final Counter handlerFailures;
     private final Counter rebalances;
+    private final Counter surveys;
     private final DistributionSummary fetchBytes;
     private final Timer fetches;
 
@@ -41,6 +42,7 @@ final class ConsumerMetrics {
         failedCommits = counter("commit.failures", "Commits that failed");
         handlerFailures = counter("handler.failures", "Failed attempts by a handler to process a record");
         rebalances = counter("rebalances", "Times that partitions were assigned, revoked or lost");
+        surveys = counter("scan.surveys", "Times that a scan had no resume point and compared offsets with the logs");
         fetchBytes = keep(DistributionSummary.builder("braid.consumer.fetch.size")
                 .description("Size of the batches in a fetch response")
                 .baseUnit("bytes")
@@ -69,6 +71,10 @@ final class ConsumerMetrics {
         gauge("buffer.held", "Memory held by fetch responses until they have been read", "bytes", retainedBytes);
         gauge("partitions", "Partitions assigned", null, partitions);
         gauge("lag.max", "Maximum lag of any assigned partition, in records", null, lag);
+    }
+
+    void trackedPartitions(Supplier<Number> count) {
+        gauge("partitions.tracked", "Partition positions held in memory", null, count);
     }
 
     private void gauge(String name, String description, String unit, Supplier<Number> value) {
@@ -104,6 +110,10 @@ final class ConsumerMetrics {
 
     void onHandlerFailure() {
         handlerFailures.increment();
+    }
+
+    void onSurvey() {
+        surveys.increment();
     }
 
     void onRebalance() {

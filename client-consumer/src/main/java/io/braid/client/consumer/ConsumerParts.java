@@ -32,11 +32,12 @@ final class ConsumerParts {
         config = builder.config();
         metrics = new ConsumerMetrics(builder.registry(), config.client().clientId());
         Optional<GroupConfig> group = builder.group();
-        shared = new SharedFetcher(new Fetcher(config.fetchSettings(group.isPresent())));
+        shared = new SharedFetcher(
+                new Fetcher(config.fetchSettings(group.isPresent()), builder.effectiveScanThreshold()));
         tasks = new AppTasks(shared::signal);
         cluster = ClusterClient.open(config.client());
-        commits = new Commits(cluster, shared, metrics, onCommitted, this::wakeLoop);
-        loop = new FetchLoop(cluster, shared, config, metrics, commits);
+        commits = new Commits(this, onCommitted);
+        loop = new FetchLoop(cluster, shared, config, metrics, commits, new ScanLoop(this));
         topics = new TopicsInUse(cluster, shared, loop::renewRouting);
         autoCommit = new AutoCommit(commits, config.autoCommitInterval(), config.autoCommit() && group.isPresent());
         rebalances = new Rebalances(
@@ -55,6 +56,7 @@ final class ConsumerParts {
                 () -> shared.get(Fetcher::retainedBytes),
                 () -> shared.get(Fetcher::assignment).size(),
                 () -> shared.get(fetcher -> fetcher.positions().maxLag()));
+        metrics.trackedPartitions(() -> shared.get(Fetcher::trackedPartitions));
         cluster.addListener(loop);
     }
 

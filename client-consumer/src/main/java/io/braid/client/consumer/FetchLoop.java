@@ -43,6 +43,7 @@ final class FetchLoop implements ClusterClient.Listener {
     private final ConsumerConfig config;
     private final ConsumerMetrics metrics;
     private final CommittedSource committed;
+    private final ScanLoop scans;
     private final Alarm alarm;
     private final AtomicBoolean routingChanged = new AtomicBoolean();
     private boolean closed;
@@ -61,12 +62,14 @@ final class FetchLoop implements ClusterClient.Listener {
             SharedFetcher shared,
             ConsumerConfig config,
             ConsumerMetrics metrics,
-            CommittedSource committed) {
+            CommittedSource committed,
+            ScanLoop scans) {
         this.cluster = cluster;
         this.shared = shared;
         this.config = config;
         this.metrics = metrics;
         this.committed = committed;
+        this.scans = scans;
         this.alarm = new Alarm(cluster.eventLoop(), this::poll);
     }
 
@@ -82,7 +85,7 @@ final class FetchLoop implements ClusterClient.Listener {
         }
         long nowNs = System.nanoTime();
         applyRouting(nowNs);
-        long nextNs = shared.get(fetcher -> fetcher.tick(nowNs));
+        long nextNs = Math.min(scans.poll(nowNs), shared.get(fetcher -> fetcher.tick(nowNs)));
         if (shared.get(fetcher -> fetcher.positions().unsettled())) {
             nextNs = Math.min(nextNs, lookUp(nowNs));
         }
@@ -117,9 +120,10 @@ final class FetchLoop implements ClusterClient.Listener {
         short version = to.versions()
                 .version(ApiKeys.FETCH, shared.get(Fetcher::hasIds) ? FETCH_VERSIONS : FETCH_VERSIONS_BY_NAME);
         FetchSession.Call call = shared.get(fetcher -> fetcher.sessions().next(session, version));
+        int maxWaitMs = Math.toIntExact(config.fetchMaxWait().toMillis());
         FetchRequestData request = call.request()
                 .setMinBytes(config.fetchMinBytes())
-                .setMaxWaitMs(Math.toIntExact(config.fetchMaxWait().toMillis()))
+                .setMaxWaitMs(shared.get(fetcher -> fetcher.sessions().maxWaitMs(maxWaitMs, sentNs)))
                 .setIsolationLevel(config.isolation().id());
         if (!config.rack().isEmpty()) {
             request.setRackId(config.rack());
@@ -323,6 +327,7 @@ final class FetchLoop implements ClusterClient.Listener {
 
     private void applyRouting(long nowNs) {
         if (routingChanged.compareAndSet(true, false)) {
+            scans.keepOnly(cluster.routing().brokers());
             shared.change(fetcher -> fetcher.onRouting(cluster.routing(), nowNs));
         }
     }
@@ -358,5 +363,6 @@ final class FetchLoop implements ClusterClient.Listener {
             }
             fetcher.close(nowNs);
         });
+        scans.keepOnly(Map.of());
     }
 }

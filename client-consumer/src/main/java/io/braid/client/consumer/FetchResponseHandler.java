@@ -84,6 +84,8 @@ final class FetchResponseHandler {
         call.session().onResponse(call, response.sessionId(), responded);
         if (response.throttleTimeMs() > 0) {
             call.session().backOff(nowNs + response.throttleTimeMs() * 1_000_000L);
+        } else if (frame.bytes() < call.request().maxBytes() / 2) {
+            call.session().drainedSerial = call.serial();
         }
         return stale;
     }

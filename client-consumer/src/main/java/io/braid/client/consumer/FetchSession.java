@@ -40,6 +40,10 @@ final class FetchSession {
     private static final short FIRST_VERSION_WITH_IDS = 13;
 
     final int broker;
+
+    /** The serial of the last request whose response had room to spare, and so omitted no partition. */
+    long drainedSerial;
+
     private final List<AssignedPartition> members = new ArrayList<>();
     private final Set<AssignedPartition> changed = new LinkedHashSet<>();
     // Still in the broker's session.

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -13,11 +14,15 @@ import java.util.TreeMap;
  * call {@link #place} after any change to its state. Guarded by the {@link Fetcher}'s lock.
  */
 final class FetchSessions {
+    private static final long DETACHING_NS = 2_000_000_000;
+    private static final int DETACHING_WAIT_MS = 20;
+
     private final FetchSettings settings;
     private final ReceivedChunks received;
     private final Map<Integer, FetchSession> byBroker = new TreeMap<>();
     private long serial; // of the most recent request
     private long named;
+    private OptionalLong detachedNs = OptionalLong.empty(); // when a scanned partition last joined a session
 
     FetchSessions(FetchSettings settings, ReceivedChunks received) {
         this.settings = settings;
@@ -39,12 +44,16 @@ final class FetchSessions {
             leave(partition);
             if (wanted != null) {
                 wanted.add(partition);
+                if (partition.scanned != null) {
+                    detachedNs = OptionalLong.of(nowNs);
+                }
             }
         }
     }
 
     private boolean fetchable(AssignedPartition partition) {
         return partition.stage == Stage.READY
+                && !partition.attached
                 && !partition.paused
                 && !partition.delayed
                 && partition.broker() != AssignedPartition.NO_BROKER
@@ -102,7 +111,12 @@ final class FetchSessions {
      * loop then.
      */
     boolean maySend(long nowNs) {
-        return received.mayHaveRoom() && byBroker.values().stream().anyMatch(session -> session.maySend(nowNs));
+        for (FetchSession session : byBroker.values()) {
+            if (session.maySend(nowNs)) {
+                return received.mayHaveRoom();
+            }
+        }
+        return false;
     }
 
     /** Builds the next request of a session that may send; see {@link FetchSession#next}. */
@@ -113,6 +127,17 @@ final class FetchSessions {
         call.request().setMaxBytes(received.responseBytes(brokers));
         named += call.named();
         return call;
+    }
+
+    /** Returns the serial of the most recent request. */
+    long serial() {
+        return serial;
+    }
+
+    /** Shortens a request's wait while partitions are leaving scans, because they can join only the next request. */
+    int maxWaitMs(int configuredMs, long nowNs) {
+        boolean detaching = detachedNs.isPresent() && nowNs - detachedNs.getAsLong() < DETACHING_NS;
+        return detaching ? Math.min(configuredMs, DETACHING_WAIT_MS) : configuredMs;
     }
 
     /** Returns the total number of partitions listed in requests. */

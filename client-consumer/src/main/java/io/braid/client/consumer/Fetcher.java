@@ -3,6 +3,7 @@ package io.braid.client.consumer;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
 import io.braid.client.routing.TopicRoute;
+import io.braid.protocol.scan.RangeSet;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.message.FetchResponseData;
  *   <li>{@link FetchResponseHandler}: fetch responses
  *   <li>{@link Positions}: positions, and which need a lookup or a commit
  *   <li>{@link LookupResponseHandler}: offset lookup responses
+ *   <li>{@link Scans} and {@link ScanFetches}: wide topics, which are read by shard instead of by partition
  *   <li>{@link Delays}: partitions that are backing off after an error
  *   <li>{@link ReadFailures}: errors to report to the application
  * </ul>
@@ -36,15 +38,39 @@ final class Fetcher {
     private final Positions positions;
     private final LookupResponseHandler lookups;
     private final FetchResponseHandler responses;
+    private final Scans scans;
+    private final ScanFetches scanFetches;
     private RoutingTable table = RoutingTable.EMPTY;
 
+    /** Creates a fetcher that never scans. */
     Fetcher(FetchSettings settings) {
+        this(settings, Integer.MAX_VALUE);
+    }
+
+    Fetcher(FetchSettings settings, int scanThreshold) {
         received = new ReceivedChunks(settings);
         sessions = new FetchSessions(settings, received);
         delays = new Delays(settings, sessions);
         positions = new Positions(settings, assigned, received, sessions, failures);
         lookups = new LookupResponseHandler(settings, positions, received, sessions, delays, failures);
         responses = new FetchResponseHandler(settings, assigned, received, sessions, positions, delays, failures);
+        scans = new Scans(
+                scanThreshold, assigned, positions, failures, new ScanRows(positions, received, sessions, this::route));
+        scanFetches = new ScanFetches(settings, scans, received, sessions);
+    }
+
+    Scans scans() {
+        return scans;
+    }
+
+    ScanFetches scanFetches() {
+        return scanFetches;
+    }
+
+    /** Returns whether the fetch loop has work after a chunk was handed back. */
+    boolean mayFetch(long nowNs) {
+        return sessions.maySend(nowNs)
+                || (!scans.topics().isEmpty() && (scanFetches.mayContinue() || positions.unsettled()));
     }
 
     FetchSessions sessions() {
@@ -73,16 +99,21 @@ final class Fetcher {
      * @param held whether reading is suspended until {@link AssignedPartition#HELD_UNTIL_NOTIFIED} is cleared
      */
     void add(PartitionSet added, boolean held, long nowNs) {
-        assigned.extend(added).forEachRange((key, from, to) -> {
-            AssignedTopic topic = assigned.use(key.name());
-            table.topic(topic.name).ifPresent(route -> assigned.identify(topic, route.id()));
-            for (int number = from; number < to; number++) {
-                AssignedPartition partition = assigned.add(topic, number);
-                partition.holds = held ? AssignedPartition.HELD_UNTIL_NOTIFIED : 0;
-                route(partition, nowNs);
-                positions.begin(partition, nowNs);
+        PartitionSet fresh = assigned.extend(added);
+        int holds = held ? AssignedPartition.HELD_UNTIL_NOTIFIED : 0;
+        for (String name : fresh.topicNames()) {
+            AssignedTopic topic = assigned.use(name);
+            table.topic(name).ifPresent(route -> assigned.identify(topic, route.id()));
+            RangeSet numbers = fresh.rangesOf(name);
+            if (!scans.add(topic, numbers, holds, nowNs)) {
+                numbers.stream().forEach(number -> {
+                    AssignedPartition partition = assigned.add(topic, number);
+                    partition.holds = holds;
+                    route(partition, nowNs);
+                    positions.begin(partition, nowNs);
+                });
             }
-        });
+        }
     }
 
     /** Removes partitions from the assignment and discards their fetched data. */
@@ -91,27 +122,59 @@ final class Fetcher {
             positions.end(partition, nowNs);
             assigned.remove(partition);
         }
+        scans.remove(removed);
     }
 
-    /** Like {@link #remove(PartitionSet, long)}, but skips partitions that have since been removed and reassigned. */
-    void remove(List<AssignedPartition> partitions, long nowNs) {
-        PartitionSet.Builder still = PartitionSet.builder();
-        for (AssignedPartition partition : partitions) {
-            if (assigned.contains(partition)) {
-                still.add(partition.topic.name, Uuid.ZERO_UUID, partition.partition);
-            }
-        }
-        remove(still.build(), nowNs);
-    }
-
-    /** Returns the partitions in {@code set} that are assigned. */
+    /** See {@link AssignedTopics#find}. */
     List<AssignedPartition> find(PartitionSet set) {
         return assigned.find(set);
     }
 
-    /** @throws IllegalStateException if the partition is not assigned */
+    /** @throws IllegalStateException if the partition has no row */
     AssignedPartition get(TopicPartition name) {
         return assigned.get(name);
+    }
+
+    /**
+     * Returns a partition's row, after taking the partition out of its scan.
+     *
+     * @throws IllegalStateException if the partition is not assigned
+     */
+    AssignedPartition detach(TopicPartition name, long nowNs) {
+        Scan scan = scans.of(name);
+        return scan == null ? get(name) : scans.rows.detach(scan, name.partition(), nowNs);
+    }
+
+    /** Returns the scan of a partition that has no row, or else null. */
+    private Scan scanWithoutRow(TopicPartition name) {
+        Scan scan = scans.of(name);
+        return scan == null || scan.topic.assigned.partitions.containsKey(name.partition()) ? null : scan;
+    }
+
+    /** Returns a partition's position, or -1 while it is being looked up. */
+    long position(TopicPartition name, long nowNs) {
+        Scan scan = scanWithoutRow(name);
+        if (scan == null) {
+            return get(name).position;
+        }
+        long known = scan.topic.progress.position(name.partition());
+        return known >= 0 ? known : detach(name, nowNs).position;
+    }
+
+    /** Returns a partition's lag, or -1 if it is unknown. A scan knows it only at the end of the shard. */
+    long lag(TopicPartition name, long nowNs) {
+        Scan scan = scans.of(name);
+        ScanCursor cursor = scan == null ? null : scan.cursorOf(name.partition());
+        if (cursor == null || !cursor.isCaughtUp()) {
+            return positions.lag(detach(name, nowNs));
+        }
+        return scanWithoutRow(name) != null ? 0 : positions.lag(get(name));
+    }
+
+    /** Restarts all partitions from their committed offsets. */
+    void restart(long nowNs) {
+        scans.topics().forEach(scans::restart);
+        find(assignment()).forEach(partition -> positions.restart(partition, nowNs));
     }
 
     /** Returns the name of the assigned topic with this id, or the empty string. */
@@ -128,8 +191,26 @@ final class Fetcher {
     /** Sets or clears one of the {@code HELD_} bits that suspend reading. The partition is still fetched. */
     void hold(AssignedPartition partition, int reason, boolean held, long nowNs) {
         partition.holds = held ? partition.holds | reason : partition.holds & ~reason;
+        if (held && reason == AssignedPartition.HELD_BY_RETRY) {
+            positions.detach(partition);
+        }
         received.offer(partition, false);
         sessions.place(partition, nowNs);
+    }
+
+    /** Sets or clears a {@code HELD_} bit for a set of partitions, and returns their rows. */
+    List<AssignedPartition> hold(PartitionSet set, int reason, boolean held, long nowNs) {
+        scans.hold(set, reason, held);
+        List<AssignedPartition> rows = find(set);
+        rows.forEach(row -> hold(row, reason, held, nowNs));
+        return rows;
+    }
+
+    /** @throws IllegalStateException if the partition is not assigned */
+    void resume(TopicPartition name, long nowNs) {
+        if (scanWithoutRow(name) == null) {
+            pause(get(name), false, nowNs);
+        }
     }
 
     /**
@@ -174,6 +255,9 @@ final class Fetcher {
                 assigned.identify(topic, route.id());
                 sessions.restart();
             }
+            if (another && topic.scanned != null) {
+                scans.restart(topic.scanned);
+            }
             for (AssignedPartition partition : topic.partitions.values()) {
                 if (another) { // the topic was recreated, so the old offsets are invalid
                     partition.leaderEpoch = AssignedPartition.NO_EPOCH;
@@ -182,6 +266,7 @@ final class Fetcher {
                 route(partition, nowNs);
             }
         }
+        scans.onRouting(newer, nowNs);
         sessions.onRouting(newer);
     }
 
@@ -236,18 +321,19 @@ final class Fetcher {
 
     /** Hands back a chunk with an unreadable batch or record. Returns the same result as {@link #finish}. */
     boolean onUnreadable(Chunk chunk, UnreadableRecordException reason, long nowNs) {
-        boolean wanted = finish(chunk, reason.offset(), chunk.partition.positionEpoch, true, false, nowNs);
-        stop(chunk, reason, nowNs);
-        return wanted;
+        return stop(chunk, reason.offset(), chunk.partition.positionEpoch, reason, nowNs);
     }
 
-    /** Stops the chunk's partition until the application seeks. Does nothing if the chunk is obsolete. */
-    void stop(Chunk chunk, RuntimeException reason, long nowNs) {
+    /** Hands back a chunk, and stops its partition at an offset until the application seeks. Returns the same result as {@link #finish}. */
+    boolean stop(Chunk chunk, long offset, int leaderEpoch, RuntimeException reason, long nowNs) {
         AssignedPartition partition = chunk.partition;
-        if (chunk.current()) {
+        positions.detach(partition);
+        boolean wanted = finish(chunk, offset, leaderEpoch, true, false, nowNs);
+        if (wanted) {
             positions.fetchAgain(partition, partition.position, partition.positionEpoch);
             positions.fail(partition, reason, nowNs);
         }
+        return wanted;
     }
 
     /**
@@ -265,12 +351,14 @@ final class Fetcher {
         }
         received.giveBack(chunk, wanted && !done, first);
         sessions.place(chunk.partition, nowNs);
+        ScanRows.retire(chunk.partition);
         return wanted;
     }
 
     /** Hands back a chunk after a failure that its data did not cause. The unread records are fetched again. */
     void readAgain(Chunk chunk, long nextOffset, long nowNs) {
         AssignedPartition partition = chunk.partition;
+        positions.detach(partition);
         if (finish(chunk, nextOffset, partition.positionEpoch, true, false, nowNs)) {
             positions.fetchAgain(partition, partition.position, partition.positionEpoch);
             sessions.place(partition, nowNs);
@@ -282,7 +370,9 @@ final class Fetcher {
     /** Queues an error for an unusable topic, to be reported once. Returns whether the topic is assigned. */
     boolean onUnusableTopic(String name, RuntimeException reason) {
         AssignedTopic topic = assigned.named(name);
-        if (topic != null) {
+        if (topic != null && topic.scanned != null) {
+            scans.report(topic.scanned, reason);
+        } else if (topic != null) {
             failures.put(topic.partitions.values().iterator().next(), reason);
         }
         return topic != null;
@@ -303,6 +393,14 @@ final class Fetcher {
     /** Returns the total number of partitions visited to build requests and process responses. */
     long touched() {
         return sessions.named() + responses.touched();
+    }
+
+    /** Returns the number of rows and progress entries. */
+    long trackedPartitions() {
+        return scans.progressEntries()
+                + assigned.topics().stream()
+                        .mapToLong(topic -> topic.partitions.size())
+                        .sum();
     }
 
     /** See {@link ReceivedChunks#retainedBytes}. */

@@ -227,10 +227,10 @@ final class HandlerPool<K, V> {
     private void stopAt(Chunk chunk, ConsumerRecord<K, V> record, long next, Outcome outcome) {
         AssignedPartition partition = chunk.partition;
         if (outcome == Outcome.STOPPED) {
-            giveBack(chunk, Math.max(next, record.offset()), true);
             KafkaException reason = new KafkaException(
                     "the handler stopped partition " + partition.name + " at offset " + record.offset());
-            shared.change(fetcher -> fetcher.stop(chunk, reason, System.nanoTime()));
+            shared.change(fetcher ->
+                    fetcher.stop(chunk, Math.max(next, record.offset()), chunk.nextEpoch, reason, System.nanoTime()));
             shared.signal();
             wake.run(); // memory was freed
             return;

@@ -49,7 +49,7 @@ final class LookupResponseHandler {
         }
         partition.lookupInFlight = false;
         if (offset < 0) {
-            positions.beginByReset(partition, nowNs);
+            positions.beginWithoutOffset(partition, nowNs);
         } else {
             positions.set(partition, offset, leaderEpoch);
             sessions.place(partition, nowNs);

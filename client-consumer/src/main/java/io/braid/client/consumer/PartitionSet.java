@@ -1,6 +1,7 @@
 package io.braid.client.consumer;
 
 import io.braid.protocol.range.Ranges;
+import io.braid.protocol.scan.RangeSet;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -25,6 +26,7 @@ public final class PartitionSet {
     public static final PartitionSet EMPTY = new PartitionSet(new TreeMap<>());
 
     private static final Uuid LEAST_ID = new Uuid(Long.MIN_VALUE, Long.MIN_VALUE);
+    private static final Uuid GREATEST_ID = new Uuid(Long.MAX_VALUE, Long.MAX_VALUE);
 
     // Pairs of from and to (exclusive); ascending, non-empty and non-adjacent.
     private final NavigableMap<Topic, int[]> ranges;
@@ -123,9 +125,31 @@ public final class PartitionSet {
 
     /** Returns whether this set contains the partition of a topic with this name, regardless of the topic id. */
     public boolean contains(String topic, int partition) {
-        return ranges.tailMap(new Topic(topic, LEAST_ID), true).entrySet().stream()
-                .takeWhile(entry -> entry.getKey().name().equals(topic))
-                .anyMatch(entry -> Ranges.contains(entry.getValue(), partition));
+        for (int[] bounds : named(topic)) {
+            if (Ranges.contains(bounds, partition)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Collection<int[]> named(String topic) {
+        return ranges.subMap(new Topic(topic, LEAST_ID), true, new Topic(topic, GREATEST_ID), true)
+                .values();
+    }
+
+    /** Returns the partitions of the topics with this name, regardless of the topic id. */
+    RangeSet rangesOf(String topic) {
+        return named(topic).stream()
+                .map(RangeSet::ofBounds)
+                .reduce(RangeSet::union)
+                .orElse(RangeSet.EMPTY);
+    }
+
+    static PartitionSet ofRanges(String topic, RangeSet partitions) {
+        return partitions.isEmpty()
+                ? EMPTY
+                : new PartitionSet(new TreeMap<>(Map.of(new Topic(topic, Uuid.ZERO_UUID), partitions.bounds())));
     }
 
     /** Visits all ranges, ordered by topic and then by partition. */

@@ -43,7 +43,33 @@ final class Positions {
         if (settings.fromCommitted()) {
             unsettle(partition);
         } else {
-            beginByReset(partition, nowNs);
+            beginWithoutOffset(partition, nowNs);
+        }
+    }
+
+    /** Positions a partition that has no committed offset where its scan started it, or else by the reset policy. */
+    void beginWithoutOffset(AssignedPartition partition, long nowNs) {
+        long start = partition.scanned == null
+                ? AssignedPartition.NO_OFFSET
+                : partition.scanned.startOf(partition.partition);
+        if (start > 0) {
+            set(partition, start, AssignedPartition.NO_EPOCH);
+            sessions.place(partition, nowNs);
+        } else {
+            beginAt(partition, start == 0 ? OffsetReset.earliest() : settings.reset(), nowNs);
+        }
+    }
+
+    /** Takes a partition out of its scan, if it is attached. The caller must then call {@link FetchSessions#place}. */
+    void detach(AssignedPartition partition) {
+        if (partition.attached) {
+            partition.attached = false;
+            partition.scanned.attachedRows--;
+            partition.highWatermark = AssignedPartition.NO_OFFSET;
+            partition.lastStableOffset = AssignedPartition.NO_OFFSET;
+            if (partition.fetchEpoch < partition.leaderEpoch) {
+                validate(partition);
+            }
         }
     }
 
@@ -70,7 +96,11 @@ final class Positions {
 
     /** Sets the position, discarding fetched data and any failure. */
     void seek(AssignedPartition partition, long offset, int leaderEpoch, long nowNs) {
-        uncommitted.add(partition);
+        if (partition.scanned == null) {
+            uncommitted.add(partition);
+        } else {
+            partition.scanned.progress.reposition(partition.partition, true);
+        }
         move(partition, offset, leaderEpoch);
         sessions.place(partition, nowNs);
     }
@@ -78,6 +108,9 @@ final class Positions {
     /** Schedules a lookup of the position according to a reset policy. */
     void beginAt(AssignedPartition partition, OffsetReset reset, long nowNs) {
         leave(partition);
+        if (partition.scanned != null) {
+            partition.scanned.progress.reposition(partition.partition, reset.kind() == OffsetReset.Kind.LATEST);
+        }
         if (reset.kind() == OffsetReset.Kind.NONE) {
             fail(partition, new NoOffsetForPartitionException(partition.name), nowNs);
             return;
@@ -131,11 +164,14 @@ final class Positions {
         partition.fetchEpoch = leaderEpoch;
         partition.stage = Stage.READY;
         validate(partition);
+        if (partition.scanned != null) {
+            partition.scanned.progress.update(partition.partition, offset, leaderEpoch);
+        }
     }
 
     /** Schedules a truncation check with the current leader. A position without an epoch is assumed to be valid. */
     void validate(AssignedPartition partition) {
-        if (partition.stage != Stage.READY && partition.stage != Stage.NEEDS_VALIDATION) {
+        if (partition.attached || (partition.stage != Stage.READY && partition.stage != Stage.NEEDS_VALIDATION)) {
             return;
         }
         if (partition.fetchEpoch != AssignedPartition.NO_EPOCH) {
@@ -164,9 +200,13 @@ final class Positions {
     /** Advances the consumed position. */
     void advance(AssignedPartition partition, long nextOffset, int leaderEpoch) {
         if (nextOffset > partition.position) {
+            if (partition.scanned == null) {
+                uncommitted.add(partition);
+            } else {
+                partition.scanned.progress.advance(partition.partition, partition.position, nextOffset, leaderEpoch);
+            }
             partition.position = nextOffset;
             partition.positionEpoch = leaderEpoch;
-            uncommitted.add(partition);
         }
     }
 
@@ -193,6 +233,7 @@ final class Positions {
     }
 
     private void dropChunks(AssignedPartition partition) {
+        detach(partition);
         FetchSessions.leave(partition);
         received.drop(partition);
     }
@@ -243,6 +284,11 @@ final class Positions {
             }
         }
         return taken;
+    }
+
+    /** Records that a scanned partition with an uncommitted position was removed. */
+    void onLost() {
+        lost = true;
     }
 
     /** Returns whether a partition with an uncommitted position was removed since the last call. */

@@ -39,7 +39,8 @@ final class Puller<K, V> {
     }
 
     private List<ConsumerRecord<K, V>> read(Chunk chunk, int most) {
-        List<ConsumerRecord<K, V>> run = new ArrayList<>(Math.min(most, 64));
+        List<ConsumerRecord<K, V>> run =
+                new ArrayList<>(Math.min(most, (int) Math.min(64, chunk.nextOffset - chunk.fromOffset)));
         boolean finished = false;
         try {
             if (chunk.reader == null) {

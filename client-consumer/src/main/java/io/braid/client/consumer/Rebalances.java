@@ -93,13 +93,31 @@ final class Rebalances implements GroupMember.Listener {
     @Override
     public CompletableFuture<Void> onRevoke(PartitionSet revoked) {
         metrics.onRebalance();
-        long nowNs = System.nanoTime();
-        List<AssignedPartition> partitions = shared.get(fetcher -> {
-            List<AssignedPartition> found = fetcher.find(revoked);
-            found.forEach(p -> fetcher.hold(p, AssignedPartition.HELD_BY_GROUP, true, nowNs));
-            return found;
-        });
-        Revocation revocation = new Revocation(revoked, partitions, losses.get(), new CompletableFuture<>());
+        int lossesBefore = losses.get();
+        if (!scans()) {
+            return suspend(revoked, lossesBefore);
+        }
+        // Delivery continues until the next owner can find out where each partition started.
+        return commits.scanned
+                .finishStarts()
+                .exceptionally(logged -> null)
+                .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(nothing -> suspend(revoked, lossesBefore));
+    }
+
+    private boolean scans() {
+        return shared.get(fetcher -> !fetcher.scans().topics().isEmpty());
+    }
+
+    /** Returns the partitions, or none if the assignment has been lost since. Requires the fetcher's lock. */
+    private PartitionSet unlessLost(PartitionSet partitions, int lossesBefore) {
+        return lossesBefore == losses.get() ? partitions : PartitionSet.EMPTY;
+    }
+
+    private CompletableFuture<Void> suspend(PartitionSet revoked, int lossesBefore) {
+        List<AssignedPartition> partitions = shared.get(fetcher -> fetcher.hold(
+                unlessLost(revoked, lossesBefore), AssignedPartition.HELD_BY_GROUP, true, System.nanoTime()));
+        Revocation revocation = new Revocation(revoked, partitions, lossesBefore, new CompletableFuture<>());
         synchronized (waiting) {
             waiting.add(revocation);
         }
@@ -133,19 +151,23 @@ final class Rebalances implements GroupMember.Listener {
         }
         try {
             if (autoCommit.getAsBoolean()) {
-                commit(revocation.partitions());
+                await(commits.commitRead(revocation.set()));
             }
             listener.onRevoked(revocation.set());
+            if (scans()) {
+                await(commits.scanned.handOver());
+            }
         } finally {
-            shared.change(fetcher -> fetcher.remove(revocation.partitions(), System.nanoTime()));
+            shared.change(
+                    fetcher -> fetcher.remove(unlessLost(revocation.set(), revocation.losses()), System.nanoTime()));
             revocation.done().complete(null);
             onRemoved.accept(revocation.set());
         }
     }
 
-    private void commit(List<AssignedPartition> partitions) {
+    private void await(CompletableFuture<Void> commit) {
         try {
-            commits.commitRead(partitions).get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            commit.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptException(e);
@@ -162,23 +184,22 @@ final class Rebalances implements GroupMember.Listener {
         metrics.onRebalance();
         long nowNs = System.nanoTime();
         boolean notifies = listened;
-        List<AssignedPartition> partitions = shared.get(fetcher -> {
-            fetcher.add(added, notifies, nowNs);
-            return notifies ? fetcher.find(added) : List.of();
-        });
+        int lossesBefore = losses.get();
+        shared.change(fetcher -> fetcher.add(added, notifies, nowNs));
         onAdded.accept(added);
         if (notifies) {
-            tasks.add(() -> notifyAssigned(added, partitions));
+            tasks.add(() -> notifyAssigned(added, lossesBefore));
         }
     }
 
-    private void notifyAssigned(PartitionSet added, List<AssignedPartition> partitions) {
+    private void notifyAssigned(PartitionSet added, int lossesBefore) {
         try {
             listener.onAssigned(added);
         } finally {
             long nowNs = System.nanoTime();
             shared.change(fetcher ->
-                    partitions.forEach(p -> fetcher.hold(p, AssignedPartition.HELD_UNTIL_NOTIFIED, false, nowNs)));
+                    fetcher.hold(unlessLost(added, lossesBefore), AssignedPartition.HELD_UNTIL_NOTIFIED, false, nowNs));
+            onAdded.accept(PartitionSet.EMPTY); // wakes the scans that were held
             shared.signal();
         }
     }

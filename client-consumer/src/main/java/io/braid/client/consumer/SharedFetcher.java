@@ -96,7 +96,7 @@ final class SharedFetcher {
         try {
             int epoch = done || chunk.reader == null ? chunk.nextEpoch : chunk.reader.leaderEpoch();
             boolean wanted = fetcher.finish(chunk, nextOffset, epoch, done, first, nowNs);
-            return new Finished(wanted, fetcher.sessions().maySend(nowNs));
+            return new Finished(wanted, fetcher.mayFetch(nowNs));
         } finally {
             lock.unlock();
         }

@@ -44,10 +44,11 @@ final class Waits {
         try {
             while (true) {
                 long seen = parts.shared.signals();
-                long position = parts.shared.get(fetcher -> fetcher.get(partition).position);
+                long position = parts.shared.get(fetcher -> fetcher.position(partition, System.nanoTime()));
                 if (position >= 0) {
                     return position;
                 }
+                parts.wakeLoop();
                 parts.throwFailure();
                 long leftNs = endNs - System.nanoTime();
                 if (leftNs <= 0) {

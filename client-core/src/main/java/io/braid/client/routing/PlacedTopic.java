@@ -1,6 +1,8 @@
 package io.braid.client.routing;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /** A topic in a Braid cluster, with the placement rules that map any number of partitions to shards. Immutable. */
@@ -64,6 +66,19 @@ public final class PlacedTopic extends TopicRoute {
         int at = low * INTS;
         long step = (long) (partition - rules[at]) * rules[at + 3];
         return rules[at + 1] << 16 | (int) ((rules[at + 2] + step) % rules[at + 4]);
+    }
+
+    /** Returns the shards that hold the partitions from {@code from} to {@code to} (exclusive), each with one of them. */
+    public Map<Integer, Integer> partitionByShard(int from, int to) {
+        Map<Integer, Integer> shards = new HashMap<>();
+        for (int at = 0; at < rules.length; at += INTS) {
+            int first = Math.max(from, rules[at]);
+            int end = Math.min(to, at + INTS < rules.length ? rules[at + INTS] : partitionCount());
+            for (int partition = first; partition < end && partition - first < rules[at + 4]; partition++) {
+                shards.putIfAbsent(shardOf(partition), partition);
+            }
+        }
+        return shards;
     }
 
     @Override

@@ -12,11 +12,16 @@ import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
 import io.braid.protocol.network.UnreadableResponseException;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ResumePoint;
+import io.braid.protocol.scan.ResumePointsRequest;
+import io.braid.protocol.scan.ResumePointsResponse;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -234,11 +239,37 @@ public final class GroupMember {
      * future fails with a TimeoutException or an ApiException from the broker; it is safe to retry.
      */
     public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(PartitionSet partitions) {
+        return committed(partitions, true);
+    }
+
+    /**
+     * Like {@link #committed(PartitionSet)}.
+     *
+     * @param stable whether to wait for open transactions that may change the offsets
+     */
+    public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(
+            PartitionSet partitions, boolean stable) {
         if (left.isDone()) {
             return CompletableFuture.failedFuture(
                     new IllegalStateException("the member has left group " + config.groupId()));
         }
-        return offsets.committed(partitions);
+        return offsets.committed(partitions, stable);
+    }
+
+    /** Returns a future that completes normally when all commits made so far have finished. */
+    public CompletableFuture<Void> flushed() {
+        return offsets.flushed();
+    }
+
+    /** Sends a ResumePoints request once. The future fails with the response's error. An older coordinator has no points. */
+    public CompletableFuture<ResumePointsResponse> resumePoints(
+            Uuid topicId, RangeSet partitions, boolean replace, List<ResumePoint> points) {
+        if (left.isDone()) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("the member has left group " + config.groupId()));
+        }
+        return offsets.resumePoints(new ResumePointsRequest(
+                config.groupId(), identity.memberId(), identity.epoch(), topicId, partitions, replace, points));
     }
 
     /**

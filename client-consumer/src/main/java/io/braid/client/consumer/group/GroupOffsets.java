@@ -6,6 +6,9 @@ import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.TopicRoute;
+import io.braid.protocol.scan.ResumePointsRequest;
+import io.braid.protocol.scan.ResumePointsResponse;
+import io.braid.protocol.scan.ScanApis;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,7 +52,8 @@ final class GroupOffsets {
     private boolean queriesPaused;
     private long queriesNotBeforeNs;
 
-    private record Query(CommittedQuery query, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> result) {}
+    private record Query(
+            CommittedQuery query, boolean stable, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> result) {}
 
     GroupOffsets(
             ClusterClient cluster,
@@ -94,13 +98,38 @@ final class GroupOffsets {
         return CompletableFuture.allOf(open).handle((nothing, failure) -> null);
     }
 
-    CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(PartitionSet partitions) {
-        Query query = new Query(new CommittedQuery(partitions, deadlineNs()), new CompletableFuture<>());
+    CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(PartitionSet partitions, boolean stable) {
+        Query query = new Query(new CommittedQuery(partitions, deadlineNs()), stable, new CompletableFuture<>());
         flushed().thenRun(() -> {
             queries.add(query);
             wake.run();
         });
         return query.result();
+    }
+
+    CompletableFuture<ResumePointsResponse> resumePoints(ResumePointsRequest request) {
+        Optional<BrokerLink> link = coordinator.link(System.nanoTime());
+        if (link.isEmpty()) {
+            return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
+        }
+        if (!link.get().versions().speaks(ScanApis.RESUME_POINTS)) {
+            return CompletableFuture.completedFuture(
+                    new ResumePointsResponse(Errors.NONE, List.of(), request.partitions()));
+        }
+        return link.get()
+                .send(
+                        ScanApis.RESUME_POINTS,
+                        ScanApis.VERSION,
+                        request,
+                        cluster.config().requestTimeout())
+                .thenApply(message -> {
+                    ResumePointsResponse response = (ResumePointsResponse) message;
+                    if (movedAway(response.error())) {
+                        coordinator.moved();
+                    }
+                    response.error().maybeThrow();
+                    return response;
+                });
     }
 
     void onGone(PartitionSet partitions) {
@@ -213,7 +242,7 @@ final class GroupOffsets {
         try {
             short version = link.versions().version(ApiKeys.OFFSET_FETCH, limit(FETCH_VERSIONS, piece));
             OffsetMessages messages = new OffsetMessages(config.groupId(), version, this::id);
-            ApiMessage request = messages.fetch(identity.get(), piece);
+            ApiMessage request = messages.fetch(identity.get(), piece, query.stable());
             link.send(
                             ApiKeys.OFFSET_FETCH.id,
                             version,

@@ -100,13 +100,13 @@ final class OffsetMessages {
         return outcomes;
     }
 
-    OffsetFetchRequestData fetch(MemberIdentity member, Collection<TopicPartition> partitions) {
+    OffsetFetchRequestData fetch(MemberIdentity member, Collection<TopicPartition> partitions, boolean stable) {
         Map<String, List<Integer>> byTopic = new LinkedHashMap<>();
         partitions.forEach(partition -> byTopic.computeIfAbsent(partition.topic(), t -> new ArrayList<>())
                 .add(partition.partition()));
         OffsetFetchRequestData request = new OffsetFetchRequestData();
         if (version >= FIRST_FETCH_WITH_STABLE) {
-            request.setRequireStable(true);
+            request.setRequireStable(stable);
         }
         if (version < FIRST_FETCH_WITH_GROUPS) {
             List<OffsetFetchRequestTopic> topics = new ArrayList<>();

@@ -1,0 +1,148 @@
+package io.braid.client.consumer;
+
+import io.braid.client.routing.PlacedTopic;
+import io.braid.protocol.scan.RangeSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The scanned partitions of an assigned topic. The position of such a partition is the first of these that exists:
+ *
+ * <ol>
+ *   <li>The position of its {@link AssignedPartition}, or <em>row</em>. An <em>attached</em> row receives its batches
+ *       from the scan, and exists only until they are read. A <em>detached</em> row is fetched by offset.
+ *   <li>Its entry in the {@link ProgressTable}.
+ *   <li>The group's committed offset.
+ *   <li>Its {@linkplain StartOffsets start offset}, or its log start offset.
+ * </ol>
+ *
+ * <p>Unless a partition is detached, each of its batches before the scan's cursor is buffered or precedes its position.
+ * Guarded by the {@link Fetcher}'s lock.
+ */
+final class ScannedTopic {
+    final AssignedTopic assigned;
+
+    /** Whether a group assigned the partitions, so that no other client can change their committed offsets. */
+    final boolean exclusive;
+
+    /** Stands for the entire topic in {@link ReadFailures}. */
+    final AssignedPartition placeholder;
+
+    final List<Scan> scans = new ArrayList<>();
+    final ProgressTable progress = new ProgressTable();
+    final List<ScanCheckpoint> checkpoints = new ArrayList<>(); // taken, but not yet stored
+
+    PlacedTopic route; // null until the topic is known
+    RangeSet moved = RangeSet.EMPTY;
+    int attachedRows;
+
+    /** Whether a scan has received data or a resume point. */
+    boolean used;
+
+    /** Whether the resume points must be removed before the next commit, because it lowers an offset. */
+    boolean rewound;
+
+    ScannedTopic(AssignedTopic assigned, boolean exclusive) {
+        this.assigned = assigned;
+        this.exclusive = exclusive;
+        this.placeholder = new AssignedPartition(assigned, -1);
+    }
+
+    RangeSet partitions() {
+        return scans.stream().map(scan -> scan.partitions).reduce(RangeSet.EMPTY, RangeSet::union);
+    }
+
+    /** Returns null if the partition is not scanned. */
+    Scan scanOf(int partition) {
+        for (Scan scan : scans) {
+            if (scan.partitions.contains(partition)) {
+                return scan;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the scans of the given partitions, after splitting those that also have others. */
+    List<Scan> isolate(RangeSet partitions) {
+        List<Scan> found = new ArrayList<>();
+        for (Scan scan : List.copyOf(scans)) {
+            RangeSet inside = scan.partitions.intersect(partitions);
+            if (inside.equals(scan.partitions)) {
+                found.add(scan);
+            } else if (!inside.isEmpty()) {
+                Scan part = scan.copyFor(inside);
+                found.add(part);
+                scans.add(part);
+                scans.add(scan.copyFor(scan.partitions.minus(inside)));
+                end(scan);
+            }
+        }
+        return found;
+    }
+
+    /** Merges a scan with another that has reached the same positions, if there is one. */
+    void merge(Scan scan) {
+        for (Scan other : scans) {
+            if (other != scan && scan.hasSameProgress(other)) {
+                scans.add(scan.copyFor(scan.partitions.union(other.partitions)));
+                end(scan);
+                end(other);
+                return;
+            }
+        }
+    }
+
+    void end(Scan scan) {
+        scan.stage = Scan.Stage.ENDED;
+        scans.remove(scan);
+    }
+
+    /** Returns the start of a partition without a committed offset: 0 for its log start offset, or -1 if it is unknown. */
+    long startOf(int partition) {
+        Scan scan = scanOf(partition);
+        ScanCursor cursor = scan.cursorOf(partition);
+        if (cursor == null || cursor.position == null) {
+            return AssignedPartition.NO_OFFSET;
+        }
+        if (scan.starts == null) {
+            return 0;
+        }
+        return scan.starts.unknown.contains(partition) ? AssignedPartition.NO_OFFSET : scan.starts.get(partition);
+    }
+
+    /** Returns whether only the coordinator knows the position of a scanned partition. */
+    boolean isIdle(int partition) {
+        return !progress.contains(partition) && !assigned.partitions.containsKey(partition);
+    }
+
+    /** Stores the committed offsets of partitions without an entry as their positions. */
+    void remember(RangeSet partitions, Map<TopicPartition, OffsetAndMetadata> committed) {
+        partitions.stream().filter(partition -> scanOf(partition) != null).forEach(partition -> {
+            OffsetAndMetadata at = committed.get(name(partition));
+            if (at != null) {
+                progress.remember(partition, at.offset(), at.leaderEpoch().orElse(AssignedPartition.NO_EPOCH));
+            } else {
+                progress.remember(partition, AssignedPartition.NO_OFFSET, AssignedPartition.NO_EPOCH);
+            }
+        });
+    }
+
+    /** Records that an offset is being committed. */
+    void submit(int partition, long offset) {
+        if (progress.submit(partition, offset) && exclusive) {
+            rewound = true;
+            checkpoints.forEach(checkpoint -> checkpoint.exclude(partition));
+        }
+    }
+
+    TopicPartition name(int partition) {
+        return new TopicPartition(assigned.name, partition);
+    }
+
+    PartitionSet named(RangeSet partitions) {
+        return PartitionSet.ofRanges(assigned.name, partitions);
+    }
+}

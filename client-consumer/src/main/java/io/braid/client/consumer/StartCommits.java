@@ -1,0 +1,101 @@
+package io.braid.client.consumer;
+
+import io.braid.client.consumer.group.GroupMember;
+import io.braid.protocol.scan.RangeSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Commits the offsets at which {@link OffsetReset#latest} started scanned partitions, in the background and once per
+ * group. Without them, a later member would start an idle partition at a later end, and skip records. Thread-safe.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
+final class StartCommits {
+    private static final Logger log = LoggerFactory.getLogger(StartCommits.class);
+
+    private final ConsumerParts parts;
+    private final SharedFetcher shared;
+    private final CommitOrder order;
+    private CompletableFuture<Void> running = CommitOrder.done(); // guarded by the fetcher's lock
+    private volatile boolean disabled;
+
+    StartCommits(ConsumerParts parts, CommitOrder order) {
+        this.parts = parts;
+        this.shared = parts.shared;
+        this.order = order;
+    }
+
+    /** Stops permanently, because a start offset could overwrite the offset that a transaction commits. */
+    void disable() {
+        disabled = true;
+    }
+
+    /** Returns a future that completes when the starts of all located scans are committed, or fails with the first error. */
+    CompletableFuture<Void> commit() {
+        return shared.get(fetcher -> {
+            if (running.isDone()) {
+                running = new CompletableFuture<>();
+                next(running);
+            }
+            return running;
+        });
+    }
+
+    private Optional<Scan> pending(Fetcher fetcher) {
+        return fetcher.scans().topics().stream()
+                .flatMap(topic -> topic.scans.stream())
+                .filter(scan -> !disabled
+                        && scan.starts != null
+                        && scan.isLocated()
+                        && (scan.holds & AssignedPartition.HELD_BY_GROUP) == 0)
+                .findFirst();
+    }
+
+    private void next(CompletableFuture<Void> done) {
+        if (shared.get(this::pending).isEmpty()) {
+            done.complete(null);
+            return;
+        }
+        order.exclusively(() -> shared.get(this::pending).map(this::commitPage).orElseGet(CommitOrder::done))
+                .whenComplete((nothing, failure) -> {
+                    if (failure == null) {
+                        next(done);
+                    } else {
+                        log.warn(
+                                "start offsets were not committed, retrying with the next commit cause={}",
+                                failure.toString());
+                        done.completeExceptionally(failure);
+                    }
+                });
+    }
+
+    private CompletableFuture<Void> commitPage(Scan scan) {
+        GroupMember member = parts.member.orElseThrow();
+        RangeSet left = shared.get(fetcher -> scan.uncommittedStarts);
+        RangeSet page = left.intersect(RangeSet.range(left.first(), left.first() + ScanCommits.PAGE));
+        return member.committed(scan.topic.named(page))
+                .thenCompose(committed -> member.commit(shared.get(fetcher -> starts(scan, page, committed))))
+                .thenRun(() -> shared.change(fetcher -> scan.onStartsCommitted(page)));
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> starts(
+            Scan scan, RangeSet page, Map<TopicPartition, OffsetAndMetadata> committed) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
+        ScannedTopic topic = scan.topic;
+        page.stream().forEach(partition -> {
+            if (scan.stage != Scan.Stage.ENDED && !committed.containsKey(topic.name(partition))) {
+                long start = topic.startOf(partition);
+                if (start >= 0) {
+                    offsets.put(topic.name(partition), new OffsetAndMetadata(start));
+                }
+            }
+        });
+        return offsets;
+    }
+}
