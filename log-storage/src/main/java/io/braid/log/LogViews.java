@@ -8,6 +8,7 @@ import io.braid.log.read.EntryView;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.PartitionViews;
+import io.braid.log.read.RecentBatches;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.table.AbortedRanges;
@@ -24,6 +25,7 @@ import java.util.Map;
 final class LogViews {
     private final LogEnd tail;
     private final EntryApplier applier;
+    private final RecentBatches recent = new RecentBatches();
 
     private IndexSnapshot index;
     private PartitionViews partitions;
@@ -51,7 +53,8 @@ final class LogViews {
                     tail.active(),
                     applier.nextLsn(),
                     tail.logTag(),
-                    applier.tables().countedFrom());
+                    applier.tables().countedFrom(),
+                    recent);
         }
         return entries;
     }

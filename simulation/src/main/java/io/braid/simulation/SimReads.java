@@ -1,8 +1,10 @@
 package io.braid.simulation;
 
 import io.braid.broker.shard.ColdPartitions;
+import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.RangeSnapshot;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
@@ -19,6 +21,7 @@ import io.braid.log.read.OrderedLog;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.read.SegmentSpan;
+import io.braid.log.read.TopicRanges;
 import io.braid.log.table.AbortedRanges;
 import io.braid.log.table.EpochTable;
 import java.io.IOException;
@@ -100,25 +103,45 @@ final class SimReads implements Shards.Snapshots, Shards.InterestRemoval {
         if (interest != null) {
             interests.put(interest, LogEntry::isBatch);
         }
-        SimStore store = shard.store();
-        Entries entries = new Entries(List.copyOf(store.entries()));
-        LogStarts starts = entries.offsets().lsn(fromOffset) >= replica.logStartsTakenBelow()
-                ? LogStarts.ZERO
-                : replica.logStarts();
-        SharedLogSnapshot sharedLog = new SharedLogSnapshot(
-                shard.shardId(),
-                entries,
-                store.epochs().copy(),
-                store.transactions().isUnused(),
-                starts,
-                marks(entries));
-        long committed = sharedLog.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
+        SharedLogSnapshot sharedLog = logFrom(fromOffset);
+        long committed = committedEnd(sharedLog);
         return snapshot(
                 sharedLog.startOffset(),
                 committed,
                 committed,
                 AbortedRanges.NONE,
                 Optional.of(reading.apply(sharedLog)));
+    }
+
+    @Override
+    public Optional<CommittedLog> committedLog(long fromOffset, FetchInterest interest) {
+        if (!replica.leads() || !replica.settled()) {
+            return Optional.empty();
+        }
+        if (interest != null) {
+            interests.put(interest, LogEntry::isBatch);
+        }
+        SharedLogSnapshot sharedLog = logFrom(fromOffset);
+        return Optional.of(new CommittedLog(sharedLog, replica.leaderEpoch(), committedEnd(sharedLog)));
+    }
+
+    private SharedLogSnapshot logFrom(long fromOffset) {
+        SimStore store = shard.store();
+        Entries entries = new Entries(List.copyOf(store.entries()));
+        LogStarts starts = entries.offsets().lsn(fromOffset) >= replica.logStartsTakenBelow()
+                ? LogStarts.ZERO
+                : replica.logStarts();
+        return new SharedLogSnapshot(
+                shard.shardId(),
+                entries,
+                store.epochs().copy(),
+                store.transactions().isUnused(),
+                starts,
+                marks(entries));
+    }
+
+    private long committedEnd(SharedLogSnapshot sharedLog) {
+        return sharedLog.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
     }
 
     private ViewMarks marks(Entries entries) {
@@ -148,6 +171,11 @@ final class SimReads implements Shards.Snapshots, Shards.InterestRemoval {
                 replica.settled(),
                 replica.leads(),
                 records);
+    }
+
+    @Override
+    public RangeSnapshot range(TopicRanges selected) {
+        throw new UnsupportedOperationException("simulated clients do not locate offsets");
     }
 
     @Override

@@ -66,6 +66,9 @@ import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.quota.QuotasPageHandler;
 import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.scan.LocateOffsetsHandler;
+import io.braid.broker.scan.ScanFetchHandler;
+import io.braid.broker.scan.ScanService;
 import io.braid.broker.shard.LeaderBytes;
 import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.ShardChanges;
@@ -86,6 +89,7 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.page.PageApis;
+import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
@@ -118,6 +122,7 @@ final class NodeHandlers implements AutoCloseable {
     private final ThreadPoolExecutor telemetryDecoder = pool("braid-telemetry", 1);
     private final ClientTelemetry telemetry;
     private final FetchHandler fetch;
+    private final ScanFetchHandler scan;
     private final ProduceHandler produce;
     private final CoordinatorMemory coordinatorMemory;
     private final GroupService groups;
@@ -278,6 +283,19 @@ final class NodeHandlers implements AutoCloseable {
                 .kafka(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(lookup))
                 .kafka(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersHandler(held, metadata, authorizer))
                 .kafka(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(lookup, topicSettings::of));
+        ScanService scans = new ScanService(
+                shards,
+                metadata,
+                authorizer,
+                coldReads,
+                fetch.limits(),
+                fetch.budget(),
+                clients.responses(),
+                quotas::readQuota,
+                metrics.traffic());
+        scan = new ScanFetchHandler(scans);
+        builder.vendor(ScanApis.api(ScanApis.SCAN_FETCH), scan)
+                .vendor(ScanApis.api(ScanApis.LOCATE_OFFSETS), new LocateOffsetsHandler(scans));
         GroupHandlers groupHandlers = new GroupHandlers(groups, metadata, authorizer, background);
         groupHandlers.addTo(builder);
         QueueStateTopic queueState = new QueueStateTopic(metadata, pools);
@@ -513,11 +531,12 @@ final class NodeHandlers implements AutoCloseable {
     /** Makes a client's waiting fetch respond immediately. Call on the event loop of its connection. */
     void endFetchWait(ConnectionState client) {
         fetch.endWait(client);
+        scan.endWait(client);
         queues.shares().endWait(client);
     }
 
     int waitingFetches() {
-        return fetch.waiting();
+        return fetch.waiting() + scan.waiting();
     }
 
     int waitingProduces() {

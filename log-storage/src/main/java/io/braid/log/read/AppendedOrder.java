@@ -57,6 +57,21 @@ final class AppendedOrder {
         }
     }
 
+    /** Returns whether the position is that of an entry, or of the end, in a segment. */
+    boolean isAt(Segment in, long atLsn) {
+        return segment == in && lsn == atLsn;
+    }
+
+    long position() {
+        return position;
+    }
+
+    /** Moves to the position of another reader. */
+    void moveTo(AppendedOrder other) {
+        segment = other.segment;
+        goTo(other.lsn, other.position, other.documentEnd);
+    }
+
     private long readOn(EntryView view, EntryView.Extent extent, long fromLsn, OrderedPass pass) throws IOException {
         long endLsn = Math.min(extent.endLsn(), pass.endLsn());
         long chunkBytes = Math.max(MIN_CHUNK_BYTES, Math.min(CHUNK_BYTES, pass.bytesLeft()));
@@ -168,7 +183,10 @@ final class AppendedOrder {
     private long skipIfUnwanted(ByteBuffer chunk, long start, OrderedPass pass) throws IOException {
         int header = walk.position();
         boolean wanted = EntryHeader.type(chunk, header) != EntryType.BATCH
-                || pass.wants(EntryHeader.topicIdMsb(chunk, header), EntryHeader.topicIdLsb(chunk, header));
+                || pass.wants(
+                        EntryHeader.topicIdMsb(chunk, header),
+                        EntryHeader.topicIdLsb(chunk, header),
+                        EntryHeader.partition(chunk, header));
         if (wanted || header + EntryHeader.HEADERS_SIZE > chunk.limit()) {
             return walk.bytesNeeded() - header;
         }
@@ -187,7 +205,8 @@ final class AppendedOrder {
     private boolean offer(ByteBuffer chunk, int header, OrderedPass pass) throws IOException {
         long idMsb = EntryHeader.topicIdMsb(chunk, header);
         long idLsb = EntryHeader.topicIdLsb(chunk, header);
-        if (EntryHeader.type(chunk, header) != EntryType.BATCH || !pass.wants(idMsb, idLsb)) {
+        if (EntryHeader.type(chunk, header) != EntryType.BATCH
+                || !pass.wants(idMsb, idLsb, EntryHeader.partition(chunk, header))) {
             return true;
         }
         int batch = EntryHeader.payload(chunk, header);

@@ -96,7 +96,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
     private boolean offer(Cursor cursor) throws IOException {
         LsnWindow window = cursor.window;
         int i = cursor.index;
-        if (!pass.wants(window.topicIdMsb(i), window.topicIdLsb(i))) {
+        if (!pass.wants(window.topicIdMsb(i), window.topicIdLsb(i), window.partition(i))) {
             pass.onRead(BatchHeader.SIZE);
             return true;
         }

@@ -23,6 +23,7 @@ public final class EntryView implements OrderedLog {
     private final Segment active;
     private final long activeEndPosition;
     private final LsnMarks activeMarks;
+    private final RecentBatches recent;
 
     /**
      * Creates a view. Must be called on the shard thread.
@@ -30,7 +31,8 @@ public final class EntryView implements OrderedLog {
      * @param active the active segment, or null if there is none
      * @param countedFrom see {@link io.braid.log.table.LogTables#countedFrom}
      */
-    public EntryView(SegmentSet set, Segment active, long nextLsn, int logTag, long countedFrom) {
+    public EntryView(SegmentSet set, Segment active, long nextLsn, int logTag, long countedFrom, RecentBatches recent) {
+        this.recent = recent;
         this.offsets = new LogOffsets(countedFrom);
         this.set = set;
         this.segments = set.list().inLogOrder();
@@ -107,7 +109,43 @@ public final class EntryView implements OrderedLog {
             LogOrderReader.Topics topics,
             LogOrderReader.Sink sink)
             throws IOException {
-        return reader.read(this, fromOffset, endOffset, maxBytes, topics, sink);
+        long next = readRecent(fromOffset, endOffset, maxBytes, topics, sink);
+        if (next < 0) {
+            next = reader.read(this, fromOffset, endOffset, maxBytes, topics, sink);
+            if (next >= endOffset) {
+                recent.onReached(this, reader.appended(), offsets.lsn(next));
+            }
+        }
+        return next;
+    }
+
+    @Override
+    public long readRecent(
+            long fromOffset, long endOffset, int maxBytes, LogOrderReader.Topics topics, LogOrderReader.Sink sink)
+            throws IOException {
+        long endLsn = Math.min(offsets.lsn(endOffset), nextLsn);
+        long lsn = recent.read(
+                this, offsets.lsn(fromOffset), new OrderedPass(offsets, fromOffset, endLsn, maxBytes, topics, sink));
+        return lsn < 0 ? lsn : Math.max(fromOffset, offsets.of(lsn));
+    }
+
+    @Override
+    public boolean mayHoldUncounted(TopicRanges selected) throws IOException {
+        if (offsets.countedFrom() == 0) {
+            return false;
+        }
+        for (Segment segment : segments) {
+            if (segment.firstLsn() < offsets.countedFrom() && selected.mayBeIn(segment)) {
+                return true;
+            }
+        }
+        // A compacted segment's range of LSNs does not cover the batches that have lost theirs.
+        for (CompactedSet.Member member : compacted.members()) {
+            if (selected.mayBeIn(member.segment())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -171,7 +209,7 @@ public final class EntryView implements OrderedLog {
         return low;
     }
 
-    private Extent extent(Segment found) {
+    Extent extent(Segment found) {
         return found == active
                 ? new Extent(found, nextLsn, activeEndPosition)
                 : new Extent(found, found.endLsn(), found.endPosition());
@@ -184,6 +222,15 @@ public final class EntryView implements OrderedLog {
         }
         Segment.InMemory rolled = segment.inMemory();
         return rolled != null ? rolled.rows().marks() : segment.index().marks();
+    }
+
+    /** Returns the active segment, or null. */
+    Segment active() {
+        return active;
+    }
+
+    int truncations() {
+        return truncations;
     }
 
     int logTag() {

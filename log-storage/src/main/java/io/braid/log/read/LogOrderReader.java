@@ -21,6 +21,11 @@ public final class LogOrderReader {
     public interface Topics {
         boolean contains(long idMsb, long idLsb);
 
+        /** Returns whether a partition is selected. The reader neither verifies nor downloads the batches of others. */
+        default boolean contains(long idMsb, long idLsb, int partition) {
+            return contains(idMsb, idLsb);
+        }
+
         /** Returns the offset below which a partition of a selected topic is skipped. It is not inside a batch. */
         default long firstOffset(long idMsb, long idLsb, int partition) {
             return 0;
@@ -102,6 +107,10 @@ public final class LogOrderReader {
             lsn = compacted.stoppedLsn(lsn);
         }
         return Math.max(fromOffset, offsets.of(lsn));
+    }
+
+    AppendedOrder appended() {
+        return appended;
     }
 
     /** Reads the ordinary segments, and returns the LSN to continue from. */

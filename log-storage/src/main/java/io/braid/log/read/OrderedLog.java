@@ -39,4 +39,16 @@ public interface OrderedLog {
     /** See {@link LogOrderReader#find}. */
     Optional<OffsetAndTimestamp> find(
             LogOrderReader reader, long timestampMs, long endOffset, LogOrderReader.Topics topics) throws IOException;
+
+    /** Like {@link #read}, but never blocks. Returns -1, and offers no batch, unless {@link RecentBatches} has the range. */
+    default long readRecent(
+            long fromOffset, long endOffset, int maxBytes, LogOrderReader.Topics topics, LogOrderReader.Sink sink)
+            throws IOException {
+        return -1;
+    }
+
+    /** Returns whether partitions may have batches in the older format of {@link LogOffsets}, which a read can miss. May block. */
+    default boolean mayHoldUncounted(TopicRanges selected) throws IOException {
+        return offsets().countedFrom() != 0 && nextLsn() > 0;
+    }
 }

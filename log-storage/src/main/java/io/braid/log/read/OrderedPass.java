@@ -46,8 +46,8 @@ final class OrderedPass {
         return bytesLeft > 0 && !rejected;
     }
 
-    boolean wants(long idMsb, long idLsb) {
-        return topics.contains(idMsb, idLsb);
+    boolean wants(long idMsb, long idLsb, int partition) {
+        return topics.contains(idMsb, idLsb, partition);
     }
 
     /** Announces the upcoming batches; see {@link LogOrderReader.Topics#expect}. */
@@ -70,7 +70,7 @@ final class OrderedPass {
             int first = blocks.nextClearBit(ObjectFormat.blockOf(window.position(i)));
             int end = ObjectFormat.blockOf(window.endPosition(i) - 1) + 1;
             if (first < end && !unwanted.get(window.owner(i))) {
-                if (wants(window.topicIdMsb(i), window.topicIdLsb(i))) {
+                if (wants(window.topicIdMsb(i), window.topicIdLsb(i), window.partition(i))) {
                     blocks.set(first, end);
                     count += end - first;
                 } else {

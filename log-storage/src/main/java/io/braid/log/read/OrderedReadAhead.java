@@ -48,7 +48,7 @@ final class OrderedReadAhead {
 
     private boolean add(SegmentIndex index, DirectoryEntry entry, BitSet blocks) throws IOException {
         entriesLeft--;
-        if (pass.wants(entry.topicIdMsb(), entry.topicIdLsb())) {
+        if (pass.wants(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition())) {
             long position = index.batch(entry.firstRow()).position();
             long bytes = Math.min(bytesLeft, entry.bytes());
             blocks.set(ObjectFormat.blockOf(position), ObjectFormat.blockOf(position + bytes - 1) + 1);

@@ -73,6 +73,16 @@ public final class SegmentSpan {
         return extent == null || LogOrderReader.reaches(extent.segment(), timestampMs, topics);
     }
 
+    /** Returns whether the range may hold a batch of some partitions. Reads only indexes; may block. */
+    public boolean mayHold(TopicRanges selected) throws IOException {
+        for (CompactedSet.Member member : compacted.members()) {
+            if (overlaps(member.segment()) && selected.mayBeIn(member.segment())) {
+                return true;
+            }
+        }
+        return extent == null || selected.mayBeIn(extent.segment());
+    }
+
     private boolean overlaps(Segment segment) {
         return segment.firstLsn() < endLsn && segment.endLsn() > fromLsn;
     }

@@ -109,7 +109,7 @@ final class SortedOrder {
         int at = copyAt;
         int size = window.size(next);
         copyAt += size;
-        if (!pass.wants(window.topicIdMsb(next), window.topicIdLsb(next))) {
+        if (!pass.wants(window.topicIdMsb(next), window.topicIdLsb(next), window.partition(next))) {
             pass.onRead(archived == null ? 0 : BatchHeader.SIZE); // an archive may be of any length
             return true;
         }

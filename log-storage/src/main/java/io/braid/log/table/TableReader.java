@@ -6,6 +6,7 @@ import io.braid.log.state.StateReader;
 import io.braid.log.state.StateSource;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
 
@@ -35,17 +36,30 @@ public final class TableReader implements AutoCloseable {
 
     /** Visits all partitions, ordered by topic id (unsigned) and partition. Reads all runs. */
     public void forEach(PartitionState.Visitor visitor) throws IOException {
-        forEach(new StateKey(), visitor);
+        forEach(new StateKey(), row -> true, visitor);
     }
 
     /** Like {@link #forEach(PartitionState.Visitor)}, starting at a partition, which need not exist. */
     public void forEachFrom(long idMsb, long idLsb, int partition, PartitionState.Visitor visitor) throws IOException {
-        forEach(StateEntries.partitionKey(new StateKey(), idMsb, idLsb, partition), visitor);
+        forEach(StateEntries.partitionKey(new StateKey(), idMsb, idLsb, partition), row -> true, visitor);
     }
 
-    private void forEach(StateKey from, PartitionState.Visitor visitor) throws IOException {
+    /** Visits a topic's partitions from {@code from} to {@code to}, exclusive, in order. */
+    public void forEachIn(long idMsb, long idLsb, int from, int to, PartitionState.Visitor visitor) throws IOException {
+        PartitionTableSnapshot cached = tables.partitions;
+        forEach(
+                StateEntries.partitionKey(new StateKey(), idMsb, idLsb, from),
+                row -> cached.partition(row) >= from && cached.partition(row) < to && cached.topicIdMsb(row) == idMsb,
+                state -> state.idMsb() == idMsb
+                        && state.idLsb() == idLsb
+                        && state.partition() < to
+                        && visitor.visit(state));
+    }
+
+    private void forEach(StateKey from, IntPredicate rows, PartitionState.Visitor visitor) throws IOException {
         try (StateReader reader = stored.runs().reader()) {
-            StateSource source = reader.scan(new UnflushedEntries(tables, tables.partitions::newestSegment), from);
+            StateSource source =
+                    reader.scan(new UnflushedEntries(tables, tables.partitions::newestSegment, rows), from);
             while (source.next()) {
                 StateKey found = source.key();
                 if (!StateEntries.isProducer(found) && StateEntries.partition(found) >= 0 && found.compare(from) >= 0) {

@@ -7,6 +7,7 @@ import io.braid.log.state.StateValue;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
@@ -30,12 +31,18 @@ final class UnflushedEntries implements StateSource {
 
     /** @param newestSegment returns the newest segment to store for a row */
     UnflushedEntries(TableSnapshot tables, IntUnaryOperator newestSegment) {
+        this(tables, newestSegment, row -> true);
+    }
+
+    /** Includes only some of the cached rows, which saves sorting the others. */
+    UnflushedEntries(TableSnapshot tables, IntUnaryOperator newestSegment, IntPredicate included) {
         this.tables = tables;
         this.partitions = tables.partitions;
         this.newestSegment = newestSegment;
         IntArrayList found = new IntArrayList();
         partitions.forEach(one -> {
-            if (tables.generations.isUnflushed(partitions.generation(one), partitions.newestSegment(one))) {
+            if (included.test(one)
+                    && tables.generations.isUnflushed(partitions.generation(one), partitions.newestSegment(one))) {
                 found.addInt(one);
             }
         });

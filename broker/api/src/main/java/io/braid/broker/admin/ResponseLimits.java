@@ -69,6 +69,7 @@ public final class ResponseLimits {
             FeedApis.OFFSET_CHANGES,
             FeedApis.TOPIC_CHANGES,
             FeedApis.RULES,
+            ScanApis.LOCATE_OFFSETS,
             OperatorApis.DESCRIBE_BALANCER,
             OperatorApis.DESCRIBE_STORAGE,
             OperatorApis.UPLOAD_SHARDS,

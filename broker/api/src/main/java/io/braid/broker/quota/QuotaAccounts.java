@@ -60,6 +60,11 @@ public final class QuotaAccounts {
         Account account = of(QuotaKey.CONSUMER_BYTE_RATE, fetch);
         return new ReadQuota() {
             @Override
+            public int throttleTimeMs() {
+                return (int) Math.min(account.debtMs(), RequestUsage.MAX_FIXED_WAIT_MS);
+            }
+
+            @Override
             public int allowedBytes() {
                 return account.debtMs() > READ_TOLERANCE_MS ? 0 : (int) Math.ceil(account.rate());
             }

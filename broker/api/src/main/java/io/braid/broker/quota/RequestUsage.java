@@ -2,6 +2,7 @@ package io.braid.broker.quota;
 
 import io.braid.broker.quota.QuotaAccounts.Account;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.scan.ScanFetchResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -136,6 +137,8 @@ final class RequestUsage {
             waitMs = Math.max(waitMs, settleMutations(response));
         } else if (response instanceof FetchResponseData fetched) {
             waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
+        } else if (response instanceof ScanFetchResponse scanned) {
+            waitMs = Math.max(waitMs, fetchWaitMs(bytes(scanned)));
         } else if (response instanceof ShareFetchResponseData fetched) {
             waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
         }
@@ -166,6 +169,13 @@ final class RequestUsage {
             waitMs -= ThreadLocalRandom.current().nextLong(waitMs / 2 + 1);
         }
         return account.report((double) bytes, waitMs);
+    }
+
+    private static long bytes(ScanFetchResponse response) {
+        return response.results().stream()
+                .flatMap(result -> result.shards().stream())
+                .mapToLong(shard -> shard.batches().sizeInBytes())
+                .sum();
     }
 
     private static long bytes(ShareFetchResponseData response) {

@@ -68,7 +68,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The APIs that a gateway accepts, and the routing of each. These are all client and operator APIs except
- * MetadataWatch. Immutable.
+ * MetadataWatch and scans. Immutable.
  */
 final class Routes {
     private static final short NONE = Errors.NONE.code();

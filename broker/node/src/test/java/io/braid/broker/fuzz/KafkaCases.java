@@ -7,6 +7,7 @@ import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.InvalidRequestException;
 import io.braid.protocol.RequestDecoder;
+import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -79,7 +80,12 @@ final class KafkaCases implements AutoCloseable {
 
     /** Requests that may legitimately wait for as long as they specify. The fuzzer abandons them after {@link #SHORT_WAIT}. */
     private static final Set<Short> LONG_POLLS = Set.of(
-            ApiKeys.FETCH.id, ApiKeys.SHARE_FETCH.id, ApiKeys.JOIN_GROUP.id, ApiKeys.SYNC_GROUP.id, WatchApi.KEY);
+            ApiKeys.FETCH.id,
+            ApiKeys.SHARE_FETCH.id,
+            ApiKeys.JOIN_GROUP.id,
+            ApiKeys.SYNC_GROUP.id,
+            WatchApi.KEY,
+            ScanApis.SCAN_FETCH);
 
     /** The fuzzer never changes the quorum: a generated voter would make the node connect to a generated address. */
     private static final Set<Short> VOTER_CHANGES =

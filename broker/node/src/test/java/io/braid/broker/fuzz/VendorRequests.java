@@ -45,6 +45,8 @@ final class VendorRequests {
             Map.entry(
                     OperatorApis.ALTER_MIRROR,
                     "varint:action string:link present:source string:source present:settings strings:setting present:prefixes strings:prefix present:rate varint:rate string:prefix boolean:prefixed"),
+            Map.entry(ScanApis.SCAN_FETCH, "scan:request"),
+            Map.entry(ScanApis.LOCATE_OFFSETS, "locate:request"),
             Map.entry(OperatorApis.DESCRIBE_MOVES, "string:topic"),
             Map.entry(OperatorApis.RESTART_CHECK, "varint:broker_id"),
             Map.entry(OperatorApis.SUBMIT_COMMAND, "command:proposal"),
@@ -113,6 +115,8 @@ final class VendorRequests {
                 case "int32" -> out.writeInt32((int) choices.number(values.number(name), Integer.SIZE));
                 case "int64" -> out.writeLong(choices.number(values.number(name), Long.SIZE));
                 case "points" -> resumePoints(out, choices, values, name);
+                case "scan" -> new ScanRequests(out, choices, values).writeScan();
+                case "locate" -> new ScanRequests(out, choices, values).writeLocate();
                 case "command" -> out.writeBytes(proposal(choices));
                 default -> { // an enclosed Kafka request; the type is its version
                     ApiKeys enclosed = ApiKeys.valueOf(name);

@@ -51,9 +51,12 @@ import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSumsRequest;
+import io.braid.protocol.scan.LocateOffsetsRequest;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePointsRequest;
 import io.braid.protocol.scan.ScanApis;
+import io.braid.protocol.scan.ScanFetchRequest;
+import io.braid.protocol.scan.ShardPosition;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.WatchApi;
 import io.braid.quorum.message.DescribeBalancerRequest;
@@ -175,6 +178,21 @@ final class AccessRows {
                                 .setTopic(names.topic())
                                 .setPartitions(
                                         List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20))))),
+                topic(READ));
+        RangeSet first = RangeSet.range(0, 1);
+        add(
+                ScanApis.SCAN_FETCH,
+                names -> new ScanFetchRequest(
+                        0,
+                        0,
+                        1,
+                        false,
+                        List.of(new ScanFetchRequest.Selection(
+                                names.topicId(), first, 0, List.of(ShardPosition.start(0))))),
+                topic(READ));
+        add(
+                ScanApis.LOCATE_OFFSETS,
+                names -> new LocateOffsetsRequest(names.topicId(), first, List.of(0), List.of(), true, false),
                 topic(READ));
         add(
                 ApiKeys.LIST_OFFSETS,

@@ -13,8 +13,10 @@ import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PageResponse;
+import io.braid.protocol.scan.LocateOffsetsResponse;
 import io.braid.protocol.scan.ResumePointsResponse;
 import io.braid.protocol.scan.ScanApis;
+import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -227,6 +230,10 @@ class AccessTest {
             text = watch.topics() + " " + watch.shards();
         } else if (response instanceof FeedResponse feed) {
             text = feed.error().toString();
+        } else if (scanError(response).isPresent()) {
+            // As with Fetch, a client that has the id of a topic can learn whether it exists.
+            Errors error = scanError(response).get();
+            text = (error == Errors.UNKNOWN_TOPIC_ID ? Errors.TOPIC_AUTHORIZATION_FAILED : error).name();
         } else if (response instanceof OperatorResponse operator) {
             text = operator.error() + " " + operator.message();
         } else if (response instanceof ResumePointsResponse points) {
@@ -241,7 +248,17 @@ class AccessTest {
                 .replace(names.topic(), "TOPIC");
     }
 
+    private static Optional<Errors> scanError(ApiMessage response) {
+        if (response instanceof ScanFetchResponse scan) {
+            return Optional.of(scan.results().get(0).error());
+        }
+        return response instanceof LocateOffsetsResponse located ? Optional.of(located.error()) : Optional.empty();
+    }
+
     private static boolean isDenied(ApiMessage response) {
+        if (scanError(response).isPresent()) {
+            return DENIALS.contains(scanError(response).get());
+        }
         if (response instanceof OperatorResponse operator) {
             return DENIALS.contains(operator.error());
         }

@@ -18,6 +18,7 @@ import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.page.TopicSumsResponse;
+import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -422,11 +423,11 @@ class GatewayTest {
     }
 
     @Test
-    void allApisExceptWatchesAreAdvertised() throws Exception {
+    void allApisExceptWatchesAndScansAreAdvertised() throws Exception {
         String brokers = cluster.bootstrap();
         Set<Short> missing = offered(brokers.substring(0, brokers.indexOf(',')));
         missing.removeAll(offered(cluster.gateway(1)));
-        assertThat(missing).containsExactly(WatchApi.KEY);
+        assertThat(missing).containsExactlyInAnyOrder(WatchApi.KEY, ScanApis.SCAN_FETCH, ScanApis.LOCATE_OFFSETS);
     }
 
     @Test

@@ -18,4 +18,9 @@ public interface ReadQuota {
 
     /** Charges bytes that were read. A negative number refunds bytes that are not sent after all. */
     void charge(long bytes);
+
+    /** Returns how long the client should wait before it reads again. */
+    default int throttleTimeMs() {
+        return 0;
+    }
 }

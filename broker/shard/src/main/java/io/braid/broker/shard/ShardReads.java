@@ -8,14 +8,19 @@ import io.braid.log.SharedLog;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
+import io.braid.log.read.TopicRanges;
 import io.braid.log.table.AbortedRanges;
+import io.braid.log.table.PartitionTable;
 import io.braid.log.table.TableSnapshot;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -62,15 +67,8 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
         if (interest != null) {
             notifier.addForAll(topicId, interest);
         }
-        EntryView entries = log.entries();
-        SharedLogSnapshot sharedLog = new SharedLogSnapshot(
-                shardId,
-                entries,
-                log.epochs().copy(),
-                log.transactions().isUnused(),
-                startsFrom(entries.offsets().lsn(fromOffset)),
-                marks(entries));
-        long committed = sharedLog.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
+        SharedLogSnapshot sharedLog = logFrom(fromOffset);
+        long committed = committedEnd(sharedLog);
         return new PartitionSnapshot(
                 Errors.NONE,
                 replica.leaderEpoch(),
@@ -81,6 +79,33 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
                 replica.settled(),
                 true,
                 Optional.of(reading.apply(sharedLog)));
+    }
+
+    @Override
+    public Optional<CommittedLog> committedLog(long fromOffset, FetchInterest interest) {
+        if (!replica.leads() || !replica.settled()) {
+            return Optional.empty();
+        }
+        if (interest != null) {
+            notifier.addForAll(Uuid.ZERO_UUID, interest);
+        }
+        SharedLogSnapshot sharedLog = logFrom(fromOffset);
+        return Optional.of(new CommittedLog(sharedLog, replica.leaderEpoch(), committedEnd(sharedLog)));
+    }
+
+    private SharedLogSnapshot logFrom(long fromOffset) {
+        EntryView entries = log.entries();
+        return new SharedLogSnapshot(
+                shardId,
+                entries,
+                log.epochs().copy(),
+                log.transactions().isUnused(),
+                startsFrom(entries.offsets().lsn(fromOffset)),
+                marks(entries));
+    }
+
+    private long committedEnd(SharedLogSnapshot sharedLog) {
+        return sharedLog.offsets().of(Math.min(replica.commitLsn(), replica.nextLsn()));
     }
 
     /** Returns the views' caches, which are reset in every leader epoch because the log may have been truncated. */
@@ -112,6 +137,26 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     @Override
     public long archivedLsn() {
         return log.archive().archivedLsn();
+    }
+
+    @Override
+    public RangeSnapshot range(TopicRanges selected) {
+        PartitionTable partitions = log.partitions();
+        Map<Integer, PartitionSnapshot> pending = new HashMap<>();
+        IntConsumer add = row -> {
+            if (selected.contains(partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row))) {
+                pending.put(partitions.partition(row), snapshot(row));
+            }
+        };
+        replica.forEachUncommitted(add);
+        log.transactions().forEachHeld(add);
+        return new RangeSnapshot(selected, replica.leaderEpoch(), log.tableSnapshot(), log.views(), pending);
+    }
+
+    @Override
+    public boolean isCached(Uuid topicId, int storedAs) {
+        return log.partitions().cached(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), storedAs)
+                >= 0;
     }
 
     @Override

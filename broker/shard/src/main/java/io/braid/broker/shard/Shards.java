@@ -16,6 +16,7 @@ import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
+import io.braid.log.read.TopicRanges;
 import io.braid.log.retention.RetentionPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -647,6 +648,21 @@ public final class Shards implements ShardAccess, AutoCloseable {
                 long fromOffset,
                 Function<SharedLogSnapshot, ReadableRecords> reading,
                 FetchInterest interest);
+
+        /**
+         * Like {@link #sharedLog} for a scan. Returns empty unless this broker is the shard's settled leader.
+         *
+         * @param interest null for none; remove it with the zero topic id
+         */
+        Optional<CommittedLog> committedLog(long fromOffset, FetchInterest interest);
+
+        /** Returns the state of many partitions. Requires that {@link #committedLog} is present. */
+        RangeSnapshot range(TopicRanges selected);
+
+        /** Returns false if a partition is not cached, which implies that it has no open transaction. */
+        default boolean isCached(Uuid topicId, int storedAs) {
+            return true;
+        }
 
         /** Returns all partitions of the shard that an open transaction blocks. */
         List<HeldPartition> held();

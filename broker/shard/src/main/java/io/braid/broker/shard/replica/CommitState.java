@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -68,6 +69,11 @@ final class CommitState {
     /** Returns whether a partition has uncommitted entries, which are tracked by its row number. */
     boolean holds(int row) {
         return tail.holds(row) || logStarts.holds(row);
+    }
+
+    void forEachUncommitted(IntConsumer row) {
+        tail.forEachRow(row);
+        logStarts.forEachRow(row);
     }
 
     /** Returns whether there are uncommitted batches. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import org.agrona.collections.Long2LongHashMap;
 
 /** The uncommitted changes (moves) of log start offsets, which readers do not see yet. Owned by the shard thread. */
@@ -78,6 +79,10 @@ final class PendingLogStarts {
             uncommitted.put(new LogStarts.Key(state.idMsb(), state.idLsb(), state.partition()), start);
         });
         return new LogStarts(tables, uncommitted);
+    }
+
+    void forEachRow(IntConsumer action) {
+        visible.forEachLong((row, offset) -> action.accept((int) row));
     }
 
     boolean holds(int row) {

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -503,6 +504,11 @@ public final class ShardReplica {
     /** Returns the partition's high watermark, or its log start offset while {@link #highWatermarksKnown} is false. */
     public long highWatermark(int row) {
         return commit.highWatermark(row);
+    }
+
+    /** Visits the row of each partition that has uncommitted entries, at least once. */
+    public void forEachUncommitted(IntConsumer row) {
+        commit.forEachUncommitted(row);
     }
 
     /** Returns the first offset that read_committed consumers may not see. */

@@ -3,6 +3,7 @@ package io.braid.broker.shard.replica;
 import io.braid.log.table.PartitionTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayList;
@@ -62,6 +63,10 @@ final class UncommittedTail {
             advanced.onAdvance(row, bytes);
         }
         compact();
+    }
+
+    void forEachRow(IntConsumer action) {
+        highWatermarks.forEachLong((row, offset) -> action.accept((int) row));
     }
 
     boolean holds(int row) {

@@ -1,0 +1,199 @@
+package io.braid.broker.scan;
+
+import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.shard.replica.LogStarts;
+import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.read.LogOrderReader;
+import io.braid.log.read.OrderedBatch;
+import io.braid.log.read.OrderedLog;
+import io.braid.log.read.SegmentSpan;
+import io.braid.log.remote.NotCachedException;
+import io.braid.log.store.StoreException;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.scan.ScannedBatches;
+import io.braid.protocol.scan.ShardPosition;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects the batches of one selection from one snapshot of a shard's log. Used by one thread at a time. */
+final class LogScan {
+    private static final Logger LOG = LoggerFactory.getLogger(LogScan.class);
+    private static final int MIN_STEP_BYTES = 16 << 10;
+    private static final int MAX_STEP_BYTES = 1 << 20;
+
+    private final SelectionScan selection;
+    private final ShardWatch watch;
+    private final CommittedLog committed;
+    private final OrderedLog entries;
+    private final long fromOffset;
+    private long nextOffset;
+
+    /** Null once reading has ended. */
+    private ScannedBatches.Builder builder = new ScannedBatches.Builder();
+
+    private ScannedBatches batches;
+    private Errors error = Errors.NONE;
+    private boolean storeFailed;
+    private CompletableFuture<Void> download;
+
+    /** Whether a failure or a download prevents further reads from this snapshot. */
+    private boolean stopped;
+
+    LogScan(SelectionScan selection, ShardWatch watch, CommittedLog committed, long fromOffset) {
+        this.selection = selection;
+        this.watch = watch;
+        this.committed = committed;
+        this.entries = committed.log().entries();
+        this.fromOffset = fromOffset;
+        this.nextOffset = fromOffset;
+    }
+
+    Uuid topicId() {
+        return selection.ranges().topicId();
+    }
+
+    CommittedLog committed() {
+        return committed;
+    }
+
+    ShardPosition next() {
+        return committed.positionAt(nextOffset);
+    }
+
+    /** Returns the failure, unless batches precede it. The next request then starts at the failure. */
+    Errors error() {
+        return sizeInBytes() > 0 ? Errors.NONE : error;
+    }
+
+    Optional<CompletableFuture<Void>> download() {
+        return Optional.ofNullable(download);
+    }
+
+    boolean canContinue() {
+        return !stopped && nextOffset < committed.endOffset();
+    }
+
+    /** As for Fetch, a failure of the object store waits for the deadline, so that clients do not retry in a loop. */
+    boolean endsWait() {
+        return nextOffset < committed.endOffset() && download == null && !storeFailed;
+    }
+
+    int sizeInBytes() {
+        return builder == null ? batches.sizeInBytes() : builder.sizeInBytes();
+    }
+
+    /** Ends reading, and returns the batches. */
+    ScannedBatches batches() {
+        if (builder != null) {
+            replaceBatches(builder.build());
+        }
+        return batches;
+    }
+
+    void replaceBatches(ScannedBatches replacement) {
+        builder = null;
+        batches = replacement;
+    }
+
+    /** Discards all progress. Without an error, the client simply repeats the scan. */
+    void discard(Errors reason) {
+        replaceBatches(ScannedBatches.EMPTY);
+        nextOffset = fromOffset;
+        error = reason;
+    }
+
+    /** Reads one turn. Returns false, having read nothing, if that could block and must not. */
+    boolean read(ScanShares shares, boolean mayBlock) {
+        try (LogStarts.Reader starts = committed.log().starts().reader()) {
+            LogOrderReader.Sink sink = batch -> take(batch, starts, shares);
+            if (!mayBlock) {
+                return readRecent(shares, sink);
+            }
+            if (startsInOlderFormat() && entries.mayHoldUncounted(selection.ranges())) {
+                stop(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
+            } else {
+                readSegments(shares, sink);
+            }
+        } catch (NotCachedException e) {
+            download = e.loaded();
+            stop(Errors.NONE);
+        } catch (StoreException e) {
+            storeFailed = true; // The cache logs the cause.
+            stop(Errors.KAFKA_STORAGE_ERROR);
+        } catch (SegmentDeletedException | ClosedChannelException e) {
+            stop(Errors.NONE); // The next request reads the current log.
+        } catch (IOException e) {
+            LOG.error("event=scan_failed topic={} shard={} offset={}", topicId(), watch.shardId(), nextOffset, e);
+            stop(e instanceof CorruptBatchException ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR);
+        }
+        return true;
+    }
+
+    private void stop(Errors reason) {
+        stopped = true;
+        error = reason;
+    }
+
+    private boolean startsInOlderFormat() {
+        return entries.offsets().lsn(nextOffset) < entries.offsets().countedFrom();
+    }
+
+    private boolean readRecent(ScanShares shares, LogOrderReader.Sink sink) throws IOException {
+        if (committed.log().starts() != LogStarts.ZERO || startsInOlderFormat()) {
+            return false;
+        }
+        long from = nextOffset;
+        long reached = entries.readRecent(from, committed.endOffset(), MAX_STEP_BYTES, selection.ranges(), sink);
+        nextOffset = Math.max(from, reached);
+        shares.onScanned(Math.min(MIN_STEP_BYTES, (nextOffset - from) * BatchHeader.SIZE));
+        return reached >= 0;
+    }
+
+    /** Reads in steps that fit into the response. After a step that found nothing, the index may rule out the segment. */
+    private void readSegments(ScanShares shares, LogOrderReader.Sink sink) throws IOException {
+        LogOrderReader reader = watch.reader();
+        int stepBytes = MIN_STEP_BYTES;
+        boolean foundNothing = false;
+        long checkedTo = 0;
+        while (canContinue() && shares.turnContinues()) {
+            SegmentSpan span = entries.spanFrom(nextOffset).orElse(null);
+            long to = Math.min(committed.endOffset(), span == null ? Long.MAX_VALUE : span.endOffset());
+            if (span == null || (foundNothing && to > checkedTo && !span.mayHold(selection.ranges()))) {
+                nextOffset = to;
+                shares.onScanned(MIN_STEP_BYTES);
+                continue;
+            }
+            checkedTo = foundNothing ? to : checkedTo;
+            stepBytes = Math.min(
+                    MAX_STEP_BYTES, Math.max(MIN_STEP_BYTES, foundNothing ? 2 * stepBytes : shares.turnBytes()));
+            int bytesBefore = sizeInBytes();
+            long from = Math.min(to, Math.max(nextOffset, span.fromOffset()));
+            long reached = entries.read(reader, from, to, stepBytes, selection.ranges(), sink);
+            // A step in a sorted segment can end inside a compacted batch that it has delivered.
+            nextOffset = Math.max(nextOffset, reached);
+            foundNothing = sizeInBytes() == bytesBefore;
+            shares.onScanned(Math.max(reached < to ? stepBytes : MIN_STEP_BYTES, span.estimateBytes(from, reached)));
+        }
+    }
+
+    private boolean take(OrderedBatch batch, LogStarts.Reader starts, ScanShares shares) throws IOException {
+        long logStart = selection.hasMoved(batch.partition())
+                ? Long.MAX_VALUE
+                : starts.of(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
+        if (BatchHeader.lastOffset(batch.bytes(), batch.at()) >= logStart) {
+            if (!shares.tryTake(ScannedBatches.PREFIX_BYTES + batch.sizeBytes())) {
+                return false;
+            }
+            builder.add(batch.partition(), ScannedBatches.Kind.READABLE, logStart, batch.bytes(), batch.at());
+        }
+        nextOffset = batch.offset() + BatchHeader.lastOffsetDelta(batch.bytes(), batch.at()) + 1;
+        return true;
+    }
+}

@@ -1,0 +1,97 @@
+package io.braid.broker.scan;
+
+import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.RangeSnapshot;
+import io.braid.image.TopicImage;
+import io.braid.log.read.LogOffsets;
+import io.braid.log.read.PartitionView;
+import io.braid.protocol.scan.LocateOffsetsRequest;
+import io.braid.protocol.scan.LocateOffsetsResponse;
+import io.braid.protocol.scan.PartitionOffset;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ShardPosition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Builds the response to one LocateOffsets request, shard by shard. Used by one thread at a time; blocks. */
+final class OffsetLocator {
+    private final LocateOffsetsRequest request;
+    private final Map<Integer, Map<Integer, PartitionOffset>> offsetsByShard = new HashMap<>();
+    private final List<ShardPosition> positions = new ArrayList<>();
+    private final List<PartitionOffset> ends = new ArrayList<>();
+    private final IntStream.Builder invalid = IntStream.builder();
+
+    /** The LSN of the first unread batch that was found in the current shard. */
+    private long firstLsn;
+
+    OffsetLocator(LocateOffsetsRequest request, TopicImage topic) {
+        this.request = request;
+        request.shards().forEach(shardId -> offsetsByShard.put(shardId, new HashMap<>()));
+        for (PartitionOffset offset : request.offsets()) {
+            if (request.partitions().contains(offset.partition())) {
+                Map<Integer, PartitionOffset> ofShard = offsetsByShard.get(topic.shardOf(offset.partition()));
+                if (ofShard != null) {
+                    ofShard.put(offset.partition(), offset);
+                }
+            }
+        }
+    }
+
+    /** Adds the next shard, given snapshots of its log and its partitions from the same moment. */
+    void add(TopicImage topic, CommittedLog committed, RangeSnapshot partitions) throws IOException {
+        LogOffsets logOffsets = committed.log().offsets();
+        Map<Integer, PartitionOffset> offsets =
+                offsetsByShard.remove(committed.log().shardId());
+        firstLsn = logOffsets.lsn(committed.endOffset());
+        partitions.forEach((partition, snapshot) -> {
+            if (topic.storedAs(partition) == partition) {
+                visit(partition, snapshot, offsets.remove(partition));
+            }
+        });
+        // The remaining partitions have moved, or have never had data.
+        offsets.forEach((partition, offset) -> {
+            if (offset.offset() != 0 && topic.storedAs(partition) == partition) {
+                invalid.add(partition);
+            }
+        });
+        positions.add(committed.positionAt(logOffsets.of(firstLsn)));
+    }
+
+    /** @param given null if the request has no offset for the partition */
+    private void visit(int partition, PartitionSnapshot snapshot, PartitionOffset given) throws IOException {
+        long from = snapshot.logStartOffset();
+        if (given != null) {
+            if (snapshot.check(given.offset()) != Errors.NONE || isTruncated(snapshot, given)) {
+                invalid.add(partition);
+                return;
+            }
+            from = given.offset();
+        } else if (request.othersAtEnd()) {
+            from = snapshot.endOffset(request.readCommitted());
+            if (from > 0) {
+                ends.add(new PartitionOffset(partition, from, -1));
+            }
+        }
+        if (from < snapshot.highWatermark()) {
+            PartitionView records = (PartitionView) snapshot.view().orElseThrow();
+            firstLsn = Math.min(firstLsn, records.lsnOf(from).orElse(firstLsn));
+        }
+    }
+
+    private static boolean isTruncated(PartitionSnapshot snapshot, PartitionOffset given) throws IOException {
+        return given.leaderEpoch() >= 0
+                && snapshot.endOfEpoch(given.leaderEpoch())
+                        .filter(end -> given.offset() > end.endOffset())
+                        .isPresent();
+    }
+
+    LocateOffsetsResponse response() {
+        return new LocateOffsetsResponse(Errors.NONE, positions, ends, RangeSet.of(invalid.build()));
+    }
+}

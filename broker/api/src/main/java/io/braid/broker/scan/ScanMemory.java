@@ -1,0 +1,66 @@
+package io.braid.broker.scan;
+
+import io.braid.broker.fetch.FetchBudget;
+import io.braid.broker.handler.ResponseBudget;
+import io.braid.broker.handler.ResponseMemory;
+import io.braid.protocol.Principal;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.SharedBudget;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Charges the batches of one response until it is encoded: to the budget of fetches, and to that of responses, because
+ * they are on the heap. When either is exhausted, responses become small. Thread-safe.
+ */
+final class ScanMemory extends ResponseMemory {
+    private static final int SMALL_BYTES = 64 << 10;
+
+    private final SharedBudget heap;
+    private final FetchBudget fetches;
+    private final AtomicLong unsentBytes;
+    private final Principal principal;
+    private long heldBytes;
+    private long heapBytes;
+
+    /** @param unsentBytes the total for all responses of the connection */
+    ScanMemory(ResponseBudget responses, FetchBudget fetches, AtomicLong unsentBytes, RequestContext request) {
+        super(responses, request.principal(), request.isForwarded(), Errors.REQUEST_TIMED_OUT);
+        this.heap = responses.heap();
+        this.fetches = fetches;
+        this.unsentBytes = unsentBytes;
+        this.principal = request.principal();
+    }
+
+    /** Returns the bytes that the response may hold; 0 if memory is scarce and the client has not read earlier responses. */
+    synchronized int reserve(int wanted) {
+        if (fetches.excludesConnection()) {
+            return 0;
+        }
+        int granted = fetches.reserve((int) Math.min(wanted, Math.min(maxWireBytes(), heap.maxOf(principal)) / 4));
+        long earlierBytes = unsentBytes.getAndAdd(granted);
+        heldBytes = granted;
+        if (heap.tryTake(principal, granted)) {
+            heapBytes = granted;
+            return granted;
+        }
+        return earlierBytes > SMALL_BYTES ? 0 : Math.min(granted, SMALL_BYTES);
+    }
+
+    /** Replaces the reservation with the actual size. */
+    synchronized void hold(long bytes) {
+        fetches.add(bytes - heldBytes);
+        unsentBytes.addAndGet(bytes - heldBytes);
+        heldBytes = bytes;
+        if (bytes < heapBytes) {
+            heap.release(principal, heapBytes - bytes);
+            heapBytes = bytes;
+        }
+    }
+
+    @Override
+    public void release() {
+        hold(0);
+        super.release();
+    }
+}

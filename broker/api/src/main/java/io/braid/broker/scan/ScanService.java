@@ -1,0 +1,54 @@
+package io.braid.broker.scan;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.fetch.FetchBudget;
+import io.braid.broker.fetch.FetchLimits;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ReadQuota;
+import io.braid.broker.handler.ResponseBudget;
+import io.braid.broker.handler.TrafficListener;
+import io.braid.broker.shard.ShardAccess;
+import io.braid.image.TopicImage;
+import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.scan.RangeSet;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The components that the scans of all connections share. Thread-safe.
+ *
+ * @param readers runs reads that may block on disk
+ * @param budget limits unsent records, together with those of ordinary fetches
+ * @param quotas returns the quota of the client that sent a request
+ */
+public record ScanService(
+        ShardAccess shards,
+        MetadataSource metadata,
+        Authorizer authorizer,
+        Executor readers,
+        FetchLimits limits,
+        FetchBudget budget,
+        ResponseBudget responses,
+        Function<RequestContext, ReadQuota> quotas,
+        TrafficListener traffic) {
+
+    /** Returns the reason why a client cannot scan partitions of a topic, or NONE. */
+    Errors check(Caller caller, Optional<TopicImage> found, RangeSet partitions) {
+        if (found.isEmpty()) {
+            return Errors.UNKNOWN_TOPIC_ID;
+        }
+        TopicImage topic = found.get();
+        if (!authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        if (topic.isView() || topic.internal()) {
+            return Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
+        }
+        // The client may know of partitions that this broker's metadata lacks, and must not skip their batches.
+        return partitions.end() > topic.partitionCount() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.NONE;
+    }
+}

@@ -1,0 +1,86 @@
+package io.braid.broker.scan;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.handler.ResponseMemory;
+import io.braid.broker.handler.TrafficListener;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.log.read.TopicRanges;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ScanFetchRequest;
+import io.braid.protocol.scan.ScanFetchResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** One selection of a request, checked against the metadata. Used by one thread at a time. */
+final class SelectionScan {
+    private final ScanFetchRequest.Selection request;
+    private final TopicRanges ranges;
+    private final List<ShardCursor> cursors;
+    private Errors error = Errors.NONE;
+    private MovedSet moved = MovedSet.NONE;
+    private long movedDigest;
+
+    SelectionScan(ScanFetchRequest.Selection request) {
+        this.request = request;
+        this.ranges = new TopicRanges(request.topicId(), request.partitions());
+        this.cursors = new ArrayList<>(request.positions().size());
+    }
+
+    /** Applies an image. An error is final, and drops the cursors. */
+    void check(ScanService service, ScanConnection connection, Caller caller, ClusterImage image) {
+        Optional<TopicImage> topic = image.topic(request.topicId());
+        error = error != Errors.NONE ? error : service.check(caller, topic, request.partitions());
+        if (error != Errors.NONE) {
+            cursors.clear();
+            return;
+        }
+        long digestBefore = movedDigest;
+        moved = connection.movedOf(topic.orElseThrow());
+        movedDigest = moved.digest(request.partitions());
+        if (cursors.isEmpty()) {
+            request.positions().forEach(at -> cursors.add(new ShardCursor(this, connection.watch(at.shard()), at)));
+        } else if (movedDigest != digestBefore) {
+            cursors.forEach(ShardCursor::dropMoved);
+        }
+    }
+
+    TopicRanges ranges() {
+        return ranges;
+    }
+
+    boolean hasMoved(int partition) {
+        return moved.contains(partition);
+    }
+
+    List<ShardCursor> cursors() {
+        return cursors;
+    }
+
+    boolean endsWait() {
+        return error != Errors.NONE || movedDigest != request.movedDigest();
+    }
+
+    /** Builds the result and reports its traffic. Fails like {@link ResponseMemory#charge(long)}. */
+    ScanFetchResponse.Result result(ResponseMemory memory, TrafficListener traffic) {
+        if (error != Errors.NONE) {
+            traffic.rejected(ApiKeys.FETCH, error);
+            return new ScanFetchResponse.Result(error, request.movedDigest(), RangeSet.EMPTY, List.of());
+        }
+        RangeSet listed = RangeSet.EMPTY;
+        if (movedDigest != request.movedDigest()) {
+            listed = moved.among(request.partitions());
+            memory.charge(2L * Integer.BYTES * listed.size());
+        }
+        List<ScanFetchResponse.Shard> shards = new ArrayList<>(cursors.size());
+        for (ShardCursor cursor : cursors) {
+            ScanFetchResponse.Shard shard = cursor.result();
+            TrafficSample.report(traffic, request.topicId(), shard);
+            shards.add(shard);
+        }
+        return new ScanFetchResponse.Result(error, movedDigest, listed, shards);
+    }
+}

@@ -1,0 +1,127 @@
+package io.braid.broker.scan;
+
+import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.ViewMarks;
+import io.braid.broker.shard.replica.FetchInterest;
+import io.braid.log.read.LogOrderReader;
+import io.braid.protocol.scan.ShardPosition;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A connection's interest in one shard. It remembers where the log ended at the last snapshot, and whether the scanned
+ * topics were written since. An idle shard therefore needs no snapshot, and other topics' batches are skipped unread.
+ *
+ * <p>The shard signals at any time. All other methods belong to the thread that runs the connection's current step.
+ */
+final class ShardWatch implements FetchInterest {
+    /** Limits the age of the remembered end, because entries other than batches move it without a signal. */
+    private static final long MAX_AGE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final int shardId;
+    private final ScanSignal signal;
+    private final boolean kept;
+
+    /** A Bloom filter of the scanned topics; see {@link #bitsOf}. */
+    private volatile long topics;
+
+    private volatile boolean changed;
+    private volatile boolean topicsChanged;
+
+    /** Null unless the last snapshot succeeded. */
+    private ShardPosition end;
+
+    /** Identifies the open log and the leader epoch of {@link #end}. */
+    private ViewMarks tenure;
+
+    private long capturedNs;
+    private LogOrderReader reader;
+
+    /** @param kept whether the connection has the memory to keep this object between requests */
+    ShardWatch(int shardId, ScanSignal signal, boolean kept) {
+        this.shardId = shardId;
+        this.signal = signal;
+        this.kept = kept;
+    }
+
+    /** Returns up to four bits that represent a topic. Topic ids are random. */
+    static long bitsOf(long topicIdLsb) {
+        return (1L << topicIdLsb)
+                | (1L << (topicIdLsb >>> 6))
+                | (1L << (topicIdLsb >>> 12))
+                | (1L << (topicIdLsb >>> 18));
+    }
+
+    int shardId() {
+        return shardId;
+    }
+
+    boolean isKept() {
+        return kept;
+    }
+
+    LogOrderReader reader() {
+        LogOrderReader result = reader == null ? new LogOrderReader() : reader;
+        reader = kept ? result : null;
+        return result;
+    }
+
+    /** Returns whether the log still ends at a position, and the next write to these topics will be signaled. */
+    boolean isIdleAt(ShardPosition position, long wanted, long nowNs) {
+        return !changed && covers(wanted) && position.equals(end) && nowNs - capturedNs < MAX_AGE_NS;
+    }
+
+    private boolean covers(long wanted) {
+        return (topics & wanted) == wanted;
+    }
+
+    /** Registers with the shard and gives all cursors the same snapshot. Requires exclusive access to the shard. */
+    void capture(Shards.Snapshots shard, List<ShardCursor> cursors, long wanted, long nowNs) {
+        long from = Long.MAX_VALUE;
+        for (ShardCursor cursor : cursors) {
+            long offset = cursor.position().offset();
+            from = offset == ShardPosition.END ? from : Math.min(from, offset);
+        }
+        ShardPosition unwrittenFrom = !topicsChanged && covers(wanted) ? end : null;
+        topics = wanted;
+        changed = false;
+        topicsChanged = false;
+        end = null;
+        CommittedLog log = shard.committedLog(from, this).orElse(null);
+        if (log == null) {
+            return;
+        }
+        if (log.log().marks() != tenure) {
+            tenure = log.log().marks();
+            reader = null; // The log may have been truncated.
+            unwrittenFrom = null;
+        }
+        end = log.positionAt(log.endOffset());
+        capturedNs = nowNs;
+        for (ShardCursor cursor : cursors) {
+            cursor.onSnapshot(log, cursor.position().equals(unwrittenFrom));
+        }
+    }
+
+    @Override
+    public void onShardData(long topicIdMsb, long topicIdLsb, int bytes) {
+        if (covers(bitsOf(topicIdLsb))) {
+            onData(bytes);
+        } else if (!changed) {
+            changed = true;
+        }
+    }
+
+    @Override
+    public void onData(int bytes) {
+        topicsChanged = true;
+        changed = true;
+        signal.add(bytes);
+    }
+
+    @Override
+    public void onChange() {
+        onData(Integer.MAX_VALUE);
+    }
+}

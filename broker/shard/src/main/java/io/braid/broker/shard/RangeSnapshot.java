@@ -1,0 +1,76 @@
+package io.braid.broker.shard;
+
+import io.braid.log.read.PartitionViews;
+import io.braid.log.read.TopicRanges;
+import io.braid.log.table.PartitionState;
+import io.braid.log.table.TableReader;
+import io.braid.log.table.TableSnapshot;
+import io.braid.protocol.scan.RangeSet;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The state of ranges of partitions on a settled leader, at one moment. Immutable and usable from any thread. */
+public final class RangeSnapshot {
+    /** Receives partitions. */
+    public interface Visitor {
+        void visit(int storedAs, PartitionSnapshot snapshot) throws IOException;
+    }
+
+    private final TopicRanges selected;
+    private final int leaderEpoch;
+    private final TableSnapshot tables;
+    private final PartitionViews views;
+    private final Map<Integer, PartitionSnapshot> pending;
+
+    /** @param pending the partitions with an uncommitted entry or an open transaction, whose visible offsets the tables lack */
+    RangeSnapshot(
+            TopicRanges selected,
+            int leaderEpoch,
+            TableSnapshot tables,
+            PartitionViews views,
+            Map<Integer, PartitionSnapshot> pending) {
+        this.selected = selected;
+        this.leaderEpoch = leaderEpoch;
+        this.tables = tables;
+        this.views = views;
+        this.pending = pending;
+    }
+
+    /** Visits the partitions that have ever had data, in order, without caching their rows. Blocks. */
+    public void forEach(Visitor visitor) throws IOException {
+        Uuid id = selected.topicId();
+        RangeSet partitions = selected.partitions();
+        try (TableReader reader = tables.reader()) {
+            reader.forEachIn(
+                    id.getMostSignificantBits(),
+                    id.getLeastSignificantBits(),
+                    partitions.first(),
+                    partitions.end(),
+                    state -> {
+                        if (partitions.contains(state.partition())) {
+                            visitor.visit(state.partition(), snapshot(state));
+                        }
+                        return true;
+                    });
+        }
+    }
+
+    private PartitionSnapshot snapshot(PartitionState state) {
+        PartitionSnapshot known = pending.get(state.partition());
+        return known != null
+                ? known
+                : new PartitionSnapshot(
+                        Errors.NONE,
+                        leaderEpoch,
+                        state.logStartOffset(),
+                        state.nextOffset(),
+                        state.nextOffset(),
+                        state.aborted(),
+                        true,
+                        true,
+                        Optional.of(views.of(state)));
+    }
+}

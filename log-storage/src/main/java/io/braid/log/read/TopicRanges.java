@@ -1,0 +1,55 @@
+package io.braid.log.read;
+
+import io.braid.log.index.PartitionKey;
+import io.braid.log.index.SegmentIndex;
+import io.braid.log.segment.Segment;
+import io.braid.protocol.scan.RangeSet;
+import java.io.IOException;
+import org.apache.kafka.common.Uuid;
+
+/** Selects ranges of one topic's partitions, by the numbers under which a log stores them. */
+public record TopicRanges(Uuid topicId, RangeSet partitions) implements LogOrderReader.Topics {
+    @Override
+    public boolean contains(long idMsb, long idLsb) {
+        return idMsb == topicId.getMostSignificantBits() && idLsb == topicId.getLeastSignificantBits();
+    }
+
+    @Override
+    public boolean contains(long idMsb, long idLsb, int partition) {
+        return contains(idMsb, idLsb) && partitions.contains(partition);
+    }
+
+    /** Returns false if a segment is sealed and its index has none of the partitions. Blocks. */
+    boolean mayBeIn(Segment segment) throws IOException {
+        if (!segment.isSealed()) {
+            return true;
+        }
+        SegmentIndex index = segment.index();
+        PartitionKey first = new PartitionKey(
+                topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partitions.first());
+        for (int row = ceiling(index, first); row < index.partitions(); row++) {
+            PartitionKey key = index.key(row);
+            if (!contains(key.idMsb(), key.idLsb()) || key.partition() >= partitions.end()) {
+                return false;
+            }
+            if (partitions.contains(key.partition())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static int ceiling(SegmentIndex index, PartitionKey key) throws IOException {
+        int low = 0;
+        int high = index.partitions();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (index.key(middle).compareTo(key) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+}
