@@ -120,9 +120,10 @@ public final class RecentBatches {
     private synchronized ByteBuffer rows(EntryView view, long fromLsn, long toLsn) {
         ByteBuffer rows = block.get();
         firstLsn = rows == null ? endLsn : firstLsn;
-        if (!matches(view) || fromLsn < firstLsn) {
+        if (!matches(view)) {
             return null;
         }
+        // Even a reader that starts too early extends the cache, because it would otherwise overtake and restart it.
         rows = toLsn > endLsn ? fill(view, rows, toLsn) : rows;
         return rows == null || fromLsn < firstLsn ? null : rows.duplicate().flip();
     }

@@ -23,6 +23,9 @@ final class ScanMemory extends ResponseMemory {
     private long heldBytes;
     private long heapBytes;
 
+    /** A closing connection may release the response while a pass is still reading. */
+    private boolean ended;
+
     /** @param unsentBytes the total for all responses of the connection */
     ScanMemory(ResponseBudget responses, FetchBudget fetches, AtomicLong unsentBytes, RequestContext request) {
         super(responses, request.principal(), request.isForwarded(), Errors.REQUEST_TIMED_OUT);
@@ -34,7 +37,7 @@ final class ScanMemory extends ResponseMemory {
 
     /** Returns the bytes that the response may hold; 0 if memory is scarce and the client has not read earlier responses. */
     synchronized int reserve(int wanted) {
-        if (fetches.excludesConnection()) {
+        if (ended || fetches.excludesConnection()) {
             return 0;
         }
         int granted = fetches.reserve((int) Math.min(wanted, Math.min(maxWireBytes(), heap.maxOf(principal)) / 4));
@@ -49,6 +52,9 @@ final class ScanMemory extends ResponseMemory {
 
     /** Replaces the reservation with the actual size. */
     synchronized void hold(long bytes) {
+        if (ended) {
+            return;
+        }
         fetches.add(bytes - heldBytes);
         unsentBytes.addAndGet(bytes - heldBytes);
         heldBytes = bytes;
@@ -60,7 +66,10 @@ final class ScanMemory extends ResponseMemory {
 
     @Override
     public void release() {
-        hold(0);
+        synchronized (this) {
+            hold(0);
+            ended = true;
+        }
         super.release();
     }
 }
