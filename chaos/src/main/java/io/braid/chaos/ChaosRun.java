@@ -117,7 +117,7 @@ final class ChaosRun {
         Nemesis nemesis = new Nemesis(cluster, admin, braidFaults, done);
         try (Load load = new Load(load(plan, cluster), history);
                 TransactionalLoad transactions =
-                        new TransactionalLoad(clients(cluster), RunPlan.TOPIC, history, plan.seed());
+                        new TransactionalLoad(plan.client(), clients(cluster), RunPlan.TOPIC, history, plan.seed());
                 Mix mix = new Mix(clients(cluster), cluster.gateways(), history)) {
             load.start();
             if (plan.transactions()) {

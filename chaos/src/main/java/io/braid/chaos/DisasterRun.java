@@ -74,8 +74,8 @@ final class DisasterRun {
         cluster.start();
         try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers());
                 Load load = new Load(ChaosRun.load(plan, cluster), history);
-                TransactionalLoad transactions =
-                        new TransactionalLoad(cluster.bootstrap(), RunPlan.TOPIC, history, plan.seed())) {
+                TransactionalLoad transactions = new TransactionalLoad(
+                        plan.client(), cluster.bootstrap(), RunPlan.TOPIC, history, plan.seed())) {
             oldLoad = load;
             oldTransactions = transactions;
             admin.createTopic(RunPlan.TOPIC, plan.partitions(), plan.replicas(), plan.minInSync());

@@ -45,8 +45,8 @@ final class MoveRun {
             log.accept("starting " + plan.nodes() + " nodes in " + plan.directory());
             cluster.start();
             try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers());
-                    TransactionalLoad load =
-                            new TransactionalLoad(cluster.bootstrap(), RunPlan.TOPIC, history, plan.seed())) {
+                    TransactionalLoad load = new TransactionalLoad(
+                            plan.client(), cluster.bootstrap(), RunPlan.TOPIC, history, plan.seed())) {
                 for (String topic : load.topics()) {
                     admin.createTopic(topic, load.partitions(), plan.replicas(), plan.minInSync());
                 }

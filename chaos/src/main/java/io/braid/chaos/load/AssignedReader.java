@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads all partitions from offset 0 with manual assignment, and occasionally seeks back in one. It has no reset
- * policy, so an out-of-range position is an error.
+ * Reads all partitions from offset 0 with manual assignment, and occasionally seeks back in one. An out-of-range
+ * position is an error.
  */
 final class AssignedReader implements TailReader {
     private static final Duration POLL = Duration.ofMillis(200);

@@ -11,7 +11,7 @@ interface ClientLibrary {
     /** Creates an idempotent producer with acks=all, unless the plan overrides these settings. */
     LoadProducer producer(LoadPlan plan, String name);
 
-    /** Creates a consumer with manual assignment and no offset reset policy. */
+    /** Creates a consumer with manual assignment and, unless it scans, no offset reset policy. */
     LoadConsumer reader(LoadPlan plan, String name);
 
     /**

@@ -36,7 +36,7 @@ public final class Load implements AutoCloseable {
 
     public Load(LoadPlan plan, HistoryFile history) {
         this.plan = plan;
-        this.clients = plan.client() == ClientKind.BRAID ? new BraidLibrary() : new KafkaLibrary();
+        this.clients = plan.client() == ClientKind.BRAID ? BraidLibrary.FETCHING : new KafkaLibrary();
         this.history = history;
         this.random = new Random(plan.seed());
     }
@@ -169,8 +169,8 @@ public final class Load implements AutoCloseable {
 
     private void addReader() {
         String name = "r" + ++tailsCreated;
-        AssignedReader reader =
-                new AssignedReader(plan, history, name, clients.reader(plan, name), plan.seed() + 1000 + tailsCreated);
+        AssignedReader reader = new AssignedReader(
+                plan, history, name, tailLibrary().reader(plan, name), plan.seed() + 1000 + tailsCreated);
         tails.put(reader, start(name, reader));
     }
 
@@ -182,9 +182,14 @@ public final class Load implements AutoCloseable {
                 history,
                 name,
                 group,
-                clients.member(plan, name, group, protocol, random.nextBoolean()),
+                tailLibrary().member(plan, name, group, protocol, random.nextBoolean()),
                 progress.computeIfAbsent(group, g -> new ConcurrentHashMap<>()));
         tails.put(member, start(name, member));
+    }
+
+    /** Returns the library of the newest reader or member. Two in three of Braid's consumers scan, so groups mix both kinds. */
+    private ClientLibrary tailLibrary() {
+        return plan.client() == ClientKind.BRAID && tailsCreated % 3 != 1 ? BraidLibrary.SCANNING : clients;
     }
 
     private Thread start(String name, Runnable work) {

@@ -2,6 +2,7 @@ package io.braid.chaos.load;
 
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
+import io.braid.perf.measure.ClientKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +25,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * The transactional load, which uses kafka-clients. Two producers write transactions to a dedicated topic, and two
+ * The transactional load. Two producers write transactions to a dedicated topic, and two
  * group members copy them exactly once to a result topic. Used by one thread; each client has a dedicated thread.
  */
 public final class TransactionalLoad implements AutoCloseable {
@@ -34,6 +35,7 @@ public final class TransactionalLoad implements AutoCloseable {
     /** The first transactional producer's number; greater than those of all non-transactional producers. */
     private static final int FIRST_NUMBER = 60_000;
 
+    private final ClientKind client;
     private final String bootstrap;
     private final String topic;
     private final HistoryFile history;
@@ -44,20 +46,28 @@ public final class TransactionalLoad implements AutoCloseable {
     /** The offset of the last record that the final read returned from each partition. */
     private final Map<TopicPartition, Long> lastRecord = new HashMap<>();
 
-    /** Creates a load whose topic names start with {@code topic}. */
-    public TransactionalLoad(String bootstrap, String topic, HistoryFile history, long seed) {
+    /**
+     * Creates a load whose topic names start with {@code topic}.
+     *
+     * @param client the library of one group member; all other clients use kafka-clients
+     */
+    public TransactionalLoad(ClientKind client, String bootstrap, String topic, HistoryFile history, long seed) {
+        this.client = client;
         this.bootstrap = bootstrap;
         this.topic = topic;
         this.history = history;
         for (int i = 0; i < CLIENTS; i++) {
             writers.add(new TransactionWriter(this, history, FIRST_NUMBER + i, seed + i));
-            transformers.add(new Transformer(this, history, "x" + i, seed + CLIENTS + i));
+            transformers.add(
+                    i == 0 && client == ClientKind.BRAID
+                            ? new ScanningTransformer(this, history, "x" + i, seed + CLIENTS + i)
+                            : new KafkaTransformer(this, history, "x" + i, seed + CLIENTS + i));
         }
     }
 
     /** Returns a load for another cluster, with the same transactional ids and new values. Call after {@link #close}. */
     public TransactionalLoad successor(String nextBootstrap, long seed) {
-        TransactionalLoad load = new TransactionalLoad(nextBootstrap, topic, history, seed);
+        TransactionalLoad load = new TransactionalLoad(client, nextBootstrap, topic, history, seed);
         for (int i = 0; i < CLIENTS; i++) {
             load.writers.get(i).continueAfter(writers.get(i));
         }
@@ -79,6 +89,10 @@ public final class TransactionalLoad implements AutoCloseable {
 
     public int partitions() {
         return PARTITIONS;
+    }
+
+    String bootstrap() {
+        return bootstrap;
     }
 
     String inputTopic() {
@@ -104,11 +118,11 @@ public final class TransactionalLoad implements AutoCloseable {
         transformers.forEach(transformer -> transforming.add(start(transformer)));
     }
 
-    private Thread start(Runnable client) {
+    private Thread start(Runnable work) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        client.run();
+                        work.run();
                     } catch (InterruptException e) {
                         // The client was abandoned.
                     } catch (RuntimeException | Error e) {
