@@ -107,11 +107,11 @@ final class Scan {
 
     /** Adopts the shards and leaders of the topic's current route. */
     void route(RoutingTable table) {
-        Map<Integer, Integer> shards = topic.route.partitionByShard(partitions.first(), partitions.end());
+        Map<Integer, Integer> shards = topic.route.partitionByShard();
         boolean first = cursors.isEmpty();
         cursors.keySet().retainAll(shards.keySet());
         shards.forEach((shard, partition) -> {
-            // A shard that appears later holds only moved partitions, and serves to report them.
+            // Any of the scan's partitions in a shard that appears later have moved there.
             ScanCursor cursor =
                     cursors.computeIfAbsent(shard, id -> new ScanCursor(id, first ? null : ShardPosition.end(id)));
             int epoch = table.leaderEpoch(topic.route, partition);

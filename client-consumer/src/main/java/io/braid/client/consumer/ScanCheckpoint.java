@@ -85,7 +85,7 @@ final class ScanCheckpoint {
                     points.add(new ResumePoint(scan.partitions, List.copyOf(positions.values()), own));
                 }
             });
-            topic.progress.removeCommitted();
+            topic.forgetCommitted();
         }
         return points;
     }

@@ -83,7 +83,7 @@ final class ScanCommits {
     List<CompletableFuture<Void>> commitChanged(Scans scans, PartitionSet among) {
         List<CompletableFuture<Void>> commits = new ArrayList<>();
         for (ScannedTopic topic : scans.topics()) {
-            ProgressTable.Snapshot changed = topic.progress.takeChanged(
+            ProgressTable.Snapshot changed = topic.takeChanged(
                     among == null ? partition -> true : among.rangesOf(topic.assigned.name)::contains);
             if (changed.size() > 0) {
                 commits.add(commitPages(topic, changed));
@@ -108,7 +108,7 @@ final class ScanCommits {
         int last = (changed.size() - 1) / PAGE;
         return order.pipelined(
                         () -> {
-                            shared.change(fetcher -> submit(topic, changed));
+                            shared.change(fetcher -> topic.submit(changed));
                             CompletableFuture<Void> sent = points.removeRewound();
                             for (int page = 0; page < last; page++) {
                                 int from = page * PAGE;
@@ -123,12 +123,6 @@ final class ScanCommits {
                                 fetcher -> Arrays.stream(changed.partitions).forEach(topic.progress::uncommit));
                     }
                 });
-    }
-
-    private static void submit(ScannedTopic topic, ProgressTable.Snapshot changed) {
-        for (int i = 0; i < changed.size(); i++) {
-            topic.submit(changed.partitions[i], changed.offsets[i]);
-        }
     }
 
     private CompletableFuture<Void> sendPage(ScannedTopic topic, ProgressTable.Snapshot changed, int from) {
@@ -153,8 +147,8 @@ final class ScanCommits {
         starts.disable();
         boolean rewound = shared.get(fetcher -> {
             for (ScannedTopic topic : fetcher.scans().topics()) {
-                ProgressTable.Snapshot changed = topic.progress.takeChanged(partition -> true);
-                submit(topic, changed);
+                ProgressTable.Snapshot changed = topic.takeChanged(partition -> true);
+                topic.submit(changed);
                 copy(topic, changed, 0, changed.size(), offsets);
             }
             return fetcher.scans().topics().stream().anyMatch(topic -> topic.rewound);

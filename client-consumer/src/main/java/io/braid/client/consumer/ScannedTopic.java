@@ -3,8 +3,12 @@ package io.braid.client.consumer;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -34,6 +38,7 @@ final class ScannedTopic {
     final List<Scan> scans = new ArrayList<>();
     final ProgressTable progress = new ProgressTable();
     final List<ScanCheckpoint> checkpoints = new ArrayList<>(); // taken, but not yet stored
+    private final Set<ProgressTable.Snapshot> queued = new HashSet<>(); // taken, but not yet submitted
 
     PlacedTopic route; // null until the topic is known
     RangeSet moved = RangeSet.EMPTY;
@@ -128,6 +133,29 @@ final class ScannedTopic {
                 progress.remember(partition, AssignedPartition.NO_OFFSET, AssignedPartition.NO_EPOCH);
             }
         });
+    }
+
+    /** Returns the changed positions, which the caller must later pass to {@link #submit(ProgressTable.Snapshot)}. */
+    ProgressTable.Snapshot takeChanged(IntPredicate among) {
+        ProgressTable.Snapshot changed = progress.takeChanged(among);
+        if (changed.size() > 0) {
+            queued.add(changed);
+        }
+        return changed;
+    }
+
+    /** Forgets the positions that the coordinator has, unless a queued commit will replace them there. */
+    void forgetCommitted() {
+        queued.forEach(changed -> Arrays.stream(changed.partitions)
+                .forEach(partition -> progress.confirm(partition, AssignedPartition.NO_OFFSET)));
+        progress.removeCommitted();
+    }
+
+    void submit(ProgressTable.Snapshot changed) {
+        queued.remove(changed);
+        for (int i = 0; i < changed.size(); i++) {
+            submit(changed.partitions[i], changed.offsets[i]);
+        }
     }
 
     /** Records that an offset is being committed. */

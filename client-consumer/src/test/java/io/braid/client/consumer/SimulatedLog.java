@@ -22,7 +22,7 @@ final class SimulatedLog {
         return nextOffsets.isEmpty() ? 0 : nextOffsets.get(nextOffsets.size() - 1);
     }
 
-    void append(Random random) {
+    MemoryRecords append(Random random) {
         long base = end() + (random.nextInt(4) == 0 ? random.nextInt(3) : 0);
         SimpleRecord[] records = new SimpleRecord[1 + random.nextInt(4)];
         for (int i = 0; i < records.length; i++) {
@@ -31,6 +31,7 @@ final class SimulatedLog {
         }
         batches.add(MemoryRecords.withRecords(base, Compression.NONE, leaderEpoch, records));
         nextOffsets.add(base + records.length);
+        return batches.get(batches.size() - 1);
     }
 
     /** Returns at least one complete batch, starting with the one that contains the offset. */

@@ -68,12 +68,12 @@ public final class PlacedTopic extends TopicRoute {
         return rules[at + 1] << 16 | (int) ((rules[at + 2] + step) % rules[at + 4]);
     }
 
-    /** Returns the shards that hold the partitions from {@code from} to {@code to} (exclusive), each with one of them. */
-    public Map<Integer, Integer> partitionByShard(int from, int to) {
+    /** Returns the topic's shards, each with one of its partitions. */
+    public Map<Integer, Integer> partitionByShard() {
         Map<Integer, Integer> shards = new HashMap<>();
         for (int at = 0; at < rules.length; at += INTS) {
-            int first = Math.max(from, rules[at]);
-            int end = Math.min(to, at + INTS < rules.length ? rules[at + INTS] : partitionCount());
+            int first = rules[at];
+            int end = at + INTS < rules.length ? rules[at + INTS] : partitionCount();
             for (int partition = first; partition < end && partition - first < rules[at + 4]; partition++) {
                 shards.putIfAbsent(shardOf(partition), partition);
             }
