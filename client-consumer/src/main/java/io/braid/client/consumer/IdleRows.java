@@ -34,7 +34,7 @@ final class IdleRows {
             for (AssignedPartition row : List.copyOf(session.members())) {
                 visited++;
                 if (row.scanned != null
-                        && row.highWatermark == row.fetchOffset
+                        && row.highWatermark <= row.fetchOffset
                         && row.scannedTo <= row.fetchOffset
                         && rows.mayAttach(row)) {
                     check(row, before.get(row), scanSerial);
@@ -54,11 +54,13 @@ final class IdleRows {
             probes.put(row, new Probe(row.fetchOffset, row.joinedSerial, scanSerial, NOT_YET));
         } else if (probe.fetchSerial() == NOT_YET && cursor.caughtUpSerial > probe.scanSerial()) {
             probes.put(row, new Probe(row.fetchOffset, row.joinedSerial, scanSerial, sessions.serial()));
-        } else if (row.session.drainedSerial > probe.fetchSerial()) {
+        } else if (row.session.drainedSerial <= probe.fetchSerial()) {
+            probes.put(row, probe);
+        } else if (row.highWatermark == row.fetchOffset) {
             rows.attach(row);
             ScanRows.retire(row);
-        } else {
-            probes.put(row, probe);
+        } else if (row.highWatermark == AssignedPartition.NO_OFFSET) {
+            row.session.restart(); // only a full response repeats a high watermark that has not changed
         }
     }
 }
