@@ -146,7 +146,7 @@ const Details = component((/** @type {{ group: Api.Group, after?: string }} */ {
 
 export const Group = component((/** @type {{ id: string, query: Ui.Query }} */ { id, query: { after, reset, remove } }) => {
   /** @type {Loaded<Api.Group>} */
-  const group = useList(['groups', id], {}, REFRESH_MS);
+  const group = useList(['groups', id], { recent: true }, REFRESH_MS);
   const onClose = () => close(relink({ reset: '', remove: '' }));
   return [
     div(

@@ -49,7 +49,7 @@ const NoGroups = (prefix) =>
 
 export const Groups = component((/** @type {{ query: Ui.Query }} */ { query: { prefix = '', contains } }) => {
   /** @type {Loaded<Api.GroupPage>} */
-  const list = useList(['groups'], { prefix, contains, lag: true }, REFRESH_MS);
+  const list = useList(['groups'], { prefix, contains, lag: true, recent: true }, REFRESH_MS);
   return [
     h1({ tabIndex: -1 }, 'Consumer groups'),
     FilterBar(FilterField('Group ID contains'), FilterField('Group ID prefix', 'prefix')),
@@ -59,7 +59,7 @@ export const Groups = component((/** @type {{ query: Ui.Query }} */ { query: { p
 
 export const TopicConsumers = component((/** @type {{ topic: Api.Topic }} */ { topic }) => {
   /** @type {Loaded<Api.GroupPage>} */
-  const list = useList(['topics', topic.name, 'groups'], {}, REFRESH_MS);
+  const list = useList(['topics', topic.name, 'groups'], { recent: true }, REFRESH_MS);
   const empty = Empty({ title: 'No consumer group reads this topic', children: p('A group appears here when it is assigned a partition or commits an offset.') });
   return loaded(list, (page) => GroupList(page, 'Lag in this topic', empty));
 });

@@ -82,7 +82,9 @@ class ArchitectureTest {
             "Workers",
             "GroupCoordinator",
             "GroupService",
-            "GroupStatsCollector");
+            "GroupStatsCollector",
+            "LagSweep",
+            "LagSweeper");
 
     private static final Set<String> IMPURE_CLASSES =
             Set.of("java.util.concurrent.ThreadLocalRandom", "java.security.SecureRandom");

@@ -110,7 +110,8 @@ public final class ProtocolClient implements AutoCloseable {
      * Sends a request, which must not be modified afterward. The response is on the heap and remains valid.
      *
      * <p>The future fails with an IllegalArgumentException if the request is not in the catalog or cannot be encoded in
-     * this version. It fails with an IOException if the connection closes, which a malformed response also causes.
+     * this version. It fails with an IOException if the connection closes. A malformed or oversized response closes
+     * it too, and causes an {@link UnreadableResponseException}.
      * After a TimeoutException, the connection stays open and a late response is dropped.
      */
     public CompletableFuture<ApiMessage> send(short apiKey, short version, ApiMessage request, Duration timeout) {

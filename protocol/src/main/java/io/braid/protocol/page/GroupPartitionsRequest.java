@@ -9,6 +9,7 @@ public final class GroupPartitionsRequest extends VendorMessage {
     private String group = "";
     private PartitionCursor from = PartitionCursor.START;
     private boolean sumsOnly;
+    private boolean acceptsRecent;
 
     public GroupPartitionsRequest() {
         super(PageApis.GROUP_PARTITIONS);
@@ -24,6 +25,21 @@ public final class GroupPartitionsRequest extends VendorMessage {
         this.group = group;
         this.from = from;
         this.sumsOnly = sumsOnly;
+    }
+
+    /**
+     * Creates a request for a page's total lag.
+     *
+     * @param acceptsRecent whether the page may cover an entire wide topic with the coordinator's last periodic measurement
+     */
+    public static GroupPartitionsRequest sum(String group, PartitionCursor from, boolean acceptsRecent) {
+        GroupPartitionsRequest request = new GroupPartitionsRequest(group, from, true);
+        request.acceptsRecent = acceptsRecent;
+        return request;
+    }
+
+    public boolean acceptsRecent() {
+        return acceptsRecent;
     }
 
     public String group() {
@@ -50,5 +66,17 @@ public final class GroupPartitionsRequest extends VendorMessage {
         group = in.readString();
         from = PartitionCursor.read(in);
         sumsOnly = in.readBoolean();
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        if (acceptsRecent) {
+            out.writeBoolean(true);
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        acceptsRecent = in.readBoolean();
     }
 }

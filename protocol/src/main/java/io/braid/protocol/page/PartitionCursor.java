@@ -43,4 +43,9 @@ public record PartitionCursor(String topic, int partition) implements Comparable
     static PartitionCursor read(ByteReader in) {
         return new PartitionCursor(in.readString(), in.readVarint());
     }
+
+    /** Returns the cursor between a topic and the next. "!" sorts before every character that is legal in a topic name. */
+    public static PartitionCursor after(String topic) {
+        return new PartitionCursor(topic + '!', 0);
+    }
 }

@@ -23,6 +23,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProtocolClientTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -126,6 +128,27 @@ class ProtocolClientTest {
                 thread.join();
             }
             assertThat(right).hasValue(800);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.BYTES, 200 << 20})
+    void truncatedOrOversizedResponseIsNotReportedAsALostConnection(int frameBytes) throws Exception {
+        try (TestServer loops = server(request -> {});
+                ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ProtocolClient client = ProtocolClient.connect(
+                                "127.0.0.1", listener.getLocalPort(), EchoMessage.CATALOG, loops.group)
+                        .get(60, TimeUnit.SECONDS);
+                Socket accepted = listener.accept()) {
+            CompletableFuture<ApiMessage> response = send(client, payload(1));
+            assertThat(accepted.getInputStream().read()).isNotNegative();
+            accepted.getOutputStream()
+                    .write(ByteBuffer.allocate(2 * Integer.BYTES)
+                            .putInt(frameBytes)
+                            .array());
+
+            assertThatThrownBy(() -> response.get(60, TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(UnreadableResponseException.class);
         }
     }
 

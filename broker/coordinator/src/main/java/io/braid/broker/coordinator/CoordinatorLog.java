@@ -15,6 +15,11 @@ public interface CoordinatorLog {
      */
     boolean run(int partition, LongConsumer task);
 
+    /** Like {@link #run}, but lets the appends that are waiting complete first. Must be called on the partition's thread. */
+    default boolean runAfterAppends(int partition, LongConsumer task) {
+        return run(partition, task);
+    }
+
     /** Runs a short task in place of the partition's thread if that is idle, and otherwise returns false. Callable from any thread. */
     default boolean runHere(int partition, LongConsumer task) {
         return false;

@@ -65,6 +65,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private final Workers workers;
     private final CoordinatorEvents events;
     private final Callbacks callbacks = new Callbacks();
+    private final SlicedRequests<Q> requests;
 
     private Phase phase = Phase.LOADING;
     // Incremented on every load and unload. Callbacks from an earlier incarnation are ignored.
@@ -116,6 +117,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         this.image = image;
         this.workers = workers;
         this.events = events;
+        this.requests = new SlicedRequests<>(this::handle, task -> log.runAfterAppends(partition, task));
     }
 
     // ---- calls from other threads
@@ -132,7 +134,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** Passes a request to the core, or rejects it. Callable from any thread. */
     public void submit(Q request) {
-        LongConsumer task = nowMs -> handle(request, nowMs);
+        LongConsumer task = nowMs -> requests.submit(request, nowMs);
         boolean ranHere = smallState && request.isSmall() && log.runHere(partition, task);
         if (!ranHere && !log.run(partition, task)) {
             request.reject(Errors.COORDINATOR_NOT_AVAILABLE);
@@ -417,6 +419,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             writer = null;
             closing.close(error);
         }
+        requests.rejectAll(error);
         if (core != null) {
             core.onUnload(error).forEach(DeferredResponse::send);
             core = null;

@@ -12,6 +12,11 @@ public interface CoordinatorRequest {
         return false;
     }
 
+    /** Returns whether the last decision processed only a slice of the request, so that the core must decide it again. */
+    default boolean isUnfinished() {
+        return false;
+    }
+
     /** Fails the request because this coordinator cannot process it. */
     default void reject(Errors error) {}
 }

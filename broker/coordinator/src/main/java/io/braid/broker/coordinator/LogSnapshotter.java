@@ -56,6 +56,11 @@ final class LogSnapshotter<R> {
         return writing || outdated;
     }
 
+    /** Returns whether a snapshot waits for the steps that copy the state on disk. */
+    boolean awaitsStored() {
+        return writing && awaitsStored;
+    }
+
     /** Returns whether a slice is due, either to start a snapshot or to continue one. */
     boolean isDue(CoordinatorState<R> state) {
         return writing

@@ -127,7 +127,12 @@ public final class MemoryAccount {
 
     /** Returns whether the uncommitted records of all coordinators on this node exceed their memory limit. */
     public boolean isQueueFull() {
-        return memory.queued.get() > memory.queueLimitBytes();
+        return isQueueFullWithout(0);
+    }
+
+    /** Like {@link #isQueueFull}, but disregards the records of the calling request. */
+    public boolean isQueueFullWithout(long ownBytes) {
+        return memory.queued.get() - ownBytes > memory.queueLimitBytes();
     }
 
     /** Returns whether one request may queue {@code recordBytes} of records; a rejection is counted and logged. */

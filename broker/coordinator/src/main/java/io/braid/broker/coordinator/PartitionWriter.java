@@ -93,6 +93,11 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
             inFlight.getLast().responses.addAll(decision.responses());
         } else {
             decision.responses().forEach(DeferredResponse::send);
+            if (snapshotter.awaitsStored()) {
+                // If the last steps find only deleted state, no append continues the snapshot.
+                writeSnapshotIfDue(nowMs);
+                checkpointIfDue();
+            }
         }
     }
 

@@ -62,6 +62,11 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
     }
 
     @Override
+    public boolean runAfterAppends(int partition, LongConsumer task) {
+        return shards.runInNextPoll(topic.shardOf(partition), task);
+    }
+
+    @Override
     public boolean runHere(int partition, LongConsumer task) {
         return shards.runHere(topic.shardOf(partition), task);
     }

@@ -13,35 +13,40 @@ final class CommitAdmission {
     /** The approximate size of an offset's record, excluding its names and metadata. */
     static final int RECORD_BYTES = 64;
 
-    private final DecisionContext context;
+    private final GroupState state;
+    private final long nowMs;
     private final String groupId;
     private final String user;
 
+    // Sampled once, so that the first slices of a request never cause the rejection of its others.
     private final boolean flushBehind;
+    private final boolean queueFull;
+    private final long diskBytes;
+
     private long storedBytes;
     private long recordBytes;
     private long repeatedNameBytes;
 
     CommitAdmission(DecisionContext context, String groupId, String user) {
-        this.context = context;
+        this.state = context.state();
+        this.nowMs = context.nowMs();
         this.groupId = groupId;
         this.user = user;
-        this.flushBehind = context.state().store().isBehind();
+        this.flushBehind = state.store().isBehind();
+        this.queueFull = state.memory().isQueueFull();
+        this.diskBytes = state.store().storage().diskBytes();
     }
 
     /** Checks an offset outside a transaction; the metadata may be null. */
     Errors check(TopicImage topic, int partition, String metadata) {
-        GroupOffsets offsets = context.state().offsets(groupId);
+        GroupOffsets offsets = state.offsets(groupId);
         return check(topic, partition, metadata, GroupOffsets.growth(offsets, groupId, topic, partition, metadata));
     }
 
     /** Checks an offset that the given producer commits in a transaction. */
     Errors checkPending(long producerId, TopicImage topic, int partition, String metadata) {
         return check(
-                topic,
-                partition,
-                metadata,
-                context.state().pending().growth(groupId, producerId, topic, partition, metadata));
+                topic, partition, metadata, state.pending().growth(groupId, producerId, topic, partition, metadata));
     }
 
     private Errors check(TopicImage topic, int partition, String metadata, long moreBytes) {
@@ -49,13 +54,13 @@ final class CommitAdmission {
         int names = groupId.length() + topic.name().length();
         recordBytes += RECORD_BYTES + names + (metadata == null ? 0 : metadata.length());
         repeatedNameBytes += Footprint.ofRepeatedNames(names);
-        if (!context.memory().mayQueue(groupId, user, repeatedNameBytes, context.nowMs())) {
+        if (!state.memory().mayQueue(groupId, user, repeatedNameBytes, nowMs)) {
             return Errors.INVALID_COMMIT_OFFSET_SIZE;
         }
-        if (recordBytes > SMALL_REQUEST_BYTES && context.memory().isQueueFull()) {
+        if (recordBytes > SMALL_REQUEST_BYTES && (queueFull || state.memory().isQueueFullWithout(recordBytes))) {
             return Errors.COORDINATOR_LOAD_IN_PROGRESS;
         }
-        GroupOffsets committed = context.state().offsets(groupId);
+        GroupOffsets committed = state.offsets(groupId);
         boolean known = committed != null && committed.has(topic.name(), topic.id(), partition);
         if (committed != null && committed.goesToStore(topic.name(), topic.id(), partition)) {
             Errors error = checkStore(known, metadata == null ? "" : metadata);
@@ -63,7 +68,7 @@ final class CommitAdmission {
                 return error;
             }
         }
-        return context.admits(groupId, user, moreBytes, known ? Growth.EXISTING : Growth.NEW)
+        return state.memory().admits(groupId, user, moreBytes, known ? Growth.EXISTING : Growth.NEW, nowMs)
                 ? Errors.NONE
                 : Errors.INVALID_COMMIT_OFFSET_SIZE;
     }
@@ -72,10 +77,10 @@ final class CommitAdmission {
         if (flushBehind) {
             return Errors.COORDINATOR_LOAD_IN_PROGRESS;
         }
-        // A flush can start only after the request, so all its values must fit on the heap.
+        // A flush may not end before the request does, so all its values must fit on the heap.
         storedBytes += OffsetChanges.VALUE_BYTES + Footprint.of(metadata);
-        boolean fits = context.memory().mayHold(groupId, user, storedBytes, context.nowMs())
-                && context.state().store().storage().admits(known, !metadata.isEmpty(), context.nowMs());
+        boolean fits = state.memory().mayHold(groupId, user, storedBytes, nowMs)
+                && state.store().storage().admits(diskBytes, known, !metadata.isEmpty(), nowMs);
         return fits ? Errors.NONE : Errors.INVALID_COMMIT_OFFSET_SIZE;
     }
 }

@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.image.TopicImage;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -15,7 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Processes OffsetCommit from a member, or from any client while the group is empty. Topics are identified by name, or
- * by id from version 10. Each partition has its own error code.
+ * by id from version 10. Each partition has its own error code. A large request is decided in slices, each of which validates
+ * the member again. Owned by the core's thread.
  */
 final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommitResponseData> {
     /** The first version that returns GROUP_ID_NOT_FOUND for an unknown group (KIP-848). */
@@ -26,9 +28,17 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
     /** The approximate size of a small commit's records: about 100 offsets without metadata. */
     private static final int SMALL_BYTES = 8 << 10;
 
+    /** The number of offsets in one decision, which delays the appends of the shard's thread. */
+    static final int SLICE_OFFSETS = 512;
+
     private final RequestInfo from;
     private final GroupConfig config;
     private final Predicate<String> mayRead;
+    private final OffsetCommitResponseData response = new OffsetCommitResponseData();
+
+    // Null before the first slice.
+    private CommitAdmission admission;
+    private int finishedTopics;
 
     /** @param mayRead tests whether the caller may read a topic */
     CommitOffsets(
@@ -60,37 +70,62 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
     }
 
     @Override
+    public boolean isUnfinished() {
+        return admission != null && finishedTopics < request().topics().size();
+    }
+
+    @Override
     public void decide(DecisionContext context) {
+        admission = admission == null ? new CommitAdmission(context, groupId(), from.user()) : admission;
         Errors groupError = checkGroup(context);
-        CommitAdmission admission = new CommitAdmission(context, groupId(), from.user());
-        OffsetCommitResponseData response = new OffsetCommitResponseData();
-        for (OffsetCommitRequestTopic requested : request().topics()) {
-            boolean byId = from.version() >= TOPIC_IDS_VERSION;
-            Optional<TopicImage> topic = byId
-                    ? context.image().topic(requested.topicId())
-                    : context.image().topic(requested.name());
-            Errors topicError =
-                    topicError(byId, byId ? topic.map(TopicImage::name) : Optional.of(requested.name()), topic);
-            OffsetCommitResponseTopic result =
-                    new OffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
-            for (OffsetCommitRequestPartition partition : requested.partitions()) {
-                Errors error = topicError != Errors.NONE ? topicError : partitionError(topic.get(), partition);
-                error = error != Errors.NONE ? error : memberError(context, groupError, topic.get(), partition);
-                error = error != Errors.NONE ? error : metadataError(partition);
-                error = error != Errors.NONE
-                        ? error
-                        : admission.check(topic.get(), partition.partitionIndex(), partition.committedMetadata());
-                if (error == Errors.NONE) {
-                    write(context, topic.get(), partition);
-                }
-                result.partitions()
-                        .add(new OffsetCommitResponsePartition()
-                                .setPartitionIndex(partition.partitionIndex())
-                                .setErrorCode(error.code()));
-            }
-            response.topics().add(result);
+        for (int room = SLICE_OFFSETS; room > 0 && isUnfinished(); ) {
+            room -= Math.max(1, continueTopic(context, groupError, room));
         }
-        context.respond(reply(), response);
+        if (!isUnfinished()) {
+            context.respond(reply(), response);
+        }
+    }
+
+    /** Commits up to {@code room} offsets of the first unfinished topic, and returns their number. */
+    private int continueTopic(DecisionContext context, Errors groupError, int room) {
+        OffsetCommitRequestTopic requested = request().topics().get(finishedTopics);
+        boolean byId = from.version() >= TOPIC_IDS_VERSION;
+        Optional<TopicImage> topic = byId
+                ? context.image().topic(requested.topicId())
+                : context.image().topic(requested.name());
+        Errors topicError = topicError(byId, byId ? topic.map(TopicImage::name) : Optional.of(requested.name()), topic);
+        if (response.topics().size() == finishedTopics) {
+            response.topics()
+                    .add(new OffsetCommitResponseTopic()
+                            .setName(requested.name())
+                            .setTopicId(requested.topicId()));
+        }
+        List<OffsetCommitResponsePartition> results =
+                response.topics().get(finishedTopics).partitions();
+        int count = Math.min(room, requested.partitions().size() - results.size());
+        for (OffsetCommitRequestPartition partition :
+                requested.partitions().subList(results.size(), results.size() + count)) {
+            Errors error = topicError != Errors.NONE ? topicError : commit(context, groupError, topic.get(), partition);
+            results.add(new OffsetCommitResponsePartition()
+                    .setPartitionIndex(partition.partitionIndex())
+                    .setErrorCode(error.code()));
+        }
+        finishedTopics += results.size() == requested.partitions().size() ? 1 : 0;
+        return count;
+    }
+
+    private Errors commit(
+            DecisionContext context, Errors groupError, TopicImage topic, OffsetCommitRequestPartition partition) {
+        Errors error = partitionError(topic, partition);
+        error = error != Errors.NONE ? error : memberError(context, groupError, topic, partition);
+        error = error != Errors.NONE ? error : metadataError(partition);
+        error = error != Errors.NONE
+                ? error
+                : admission.check(topic, partition.partitionIndex(), partition.committedMetadata());
+        if (error == Errors.NONE) {
+            write(context, topic, partition);
+        }
+        return error;
     }
 
     private Errors checkGroup(DecisionContext context) {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads one group's committed offsets, starting at a cursor, and its members' assignments. */
@@ -67,22 +66,12 @@ final class DescribeGroupPartitions extends GroupCall<PartitionCursor, GroupPart
             int from = request().firstPartitionOf(name);
             int count = topic.get().partitionCount();
             int last = (int) Math.min(count, (long) from + room);
-            to.add(committed(reads, offsets.of(name), topic.get(), from, last));
+            to.add(reads.readRange(offsets.of(name), topic.get(), from, last));
             if (last < count) {
                 return new PartitionCursor(name, last);
             }
             room -= Math.max(1, last - from);
         }
         return PartitionCursor.START;
-    }
-
-    private static Committed committed(OffsetReads reads, TopicOffsets of, TopicImage topic, int from, int end) {
-        int[] partitions = IntStream.range(from, end).filter(of::has).toArray();
-        long[] offsets = new long[partitions.length];
-        for (int i = 0; i < partitions.length; i++) {
-            int index = i;
-            reads.read(of, partitions[i], offset -> offsets[index] = offset.offset());
-        }
-        return new Committed(topic, partitions, offsets);
     }
 }

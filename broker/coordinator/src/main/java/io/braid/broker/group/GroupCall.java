@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A client request for one group. Immutable; used once.
+ * A client request for one group. Used once.
  *
  * @param <Q> the request type
  * @param <R> the response type

@@ -247,6 +247,10 @@ public final class GroupCoordinator {
         return page;
     }
 
+    CompletableFuture<GroupPartitionsPage.Committed> readRange(String groupId, TopicImage topic, int from, int end) {
+        return submit(reply -> new ReadOffsetRange(groupId, topic, from, end, reply));
+    }
+
     /** Loads or replaces a member's resume points. */
     public CompletableFuture<ResumePointsResponse> resumePoints(ResumePointsRequest request, RequestInfo from) {
         return submit(reply -> new ClaimResumePoints(request, from.user(), reply));

@@ -1,8 +1,13 @@
 package io.braid.broker.group;
 
+import io.braid.broker.peer.HighWatermarksResponse;
+import io.braid.broker.peer.PartitionEnd;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.PartitionCursor;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * A group's committed offsets in a range of topic partitions, with its members' assignments. Immutable.
@@ -24,5 +29,21 @@ public record GroupPartitionsPage(List<Committed> topics, List<MemberAssignment>
      * @param offsets one per partition
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record Committed(TopicImage topic, int[] partitions, long[] offsets) {}
+    public record Committed(TopicImage topic, int[] partitions, long[] offsets) {
+        /** Returns the total lag, given the end of the partition at each index, or empty if an end is unknown. */
+        Optional<Long> lag(IntFunction<PartitionEnd> ends) {
+            boolean known = IntStream.range(0, offsets.length)
+                    .allMatch(i -> ends.apply(i).highWatermark() != HighWatermarksResponse.UNKNOWN);
+            return known ? Optional.of(knownLag(ends)) : Optional.empty();
+        }
+
+        /** Like {@link #lag}, but omits the partitions whose end is unknown. */
+        public long knownLag(IntFunction<PartitionEnd> ends) {
+            long lag = 0;
+            for (int i = 0; i < offsets.length; i++) {
+                lag += offsets[i] < 0 ? 0 : ends.apply(i).lag(offsets[i]);
+            }
+            return lag;
+        }
+    }
 }

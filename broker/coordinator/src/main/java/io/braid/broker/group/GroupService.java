@@ -25,7 +25,9 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -66,6 +68,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
     private final GroupCoordinator coordinator;
     private final GroupStatsCollector stats;
+    private final LagSweeper sweeper;
     private final LagHistory lags = new LagHistory();
     private volatile HighWatermarks leaders =
             (broker, partitions) -> CompletableFuture.failedFuture(new IOException("the node is starting"));
@@ -102,7 +105,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         metadata::image,
                         node.workers(),
                         node.events()));
-        stats = new GroupStatsCollector(partitions, node.workers().reading());
+
         CoordinatorTopic offsetsTopic = new CoordinatorTopic(
                 TOPIC,
                 metadata,
@@ -112,10 +115,19 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         node.pools()));
         coordinator = new GroupCoordinator(
                 partitions, offsetsTopic, consumerProtocol, config, node.events(), node.joins(), node.clockMs());
+        Executor readers = node.workers().reading();
+        sweeper = new LagSweeper(
+                new LagSweep.Sources(coordinator::readRange, highWatermarks(), metadata::image, readers),
+                us -> CompletableFuture.delayedExecutor(us, TimeUnit.MICROSECONDS, Runnable::run));
+        stats = new GroupStatsCollector(partitions, sweeper, readers);
     }
 
     public GroupCoordinator coordinator() {
         return coordinator;
+    }
+
+    public LagSweeper lagSweeper() {
+        return sweeper;
     }
 
     public LagHistory lagHistory() {

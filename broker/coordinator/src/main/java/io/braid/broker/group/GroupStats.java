@@ -1,5 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.GroupPartitionsPage.Committed;
+import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,8 @@ import org.apache.kafka.common.Uuid;
  *
  * @param groups the number of groups by type and state
  * @param lags the lag in records by group and topic; at most {@link #MAX_LAGS} entries
- * @param unmeasured the groups whose lag is incomplete because some partition leaders did not respond
+ * @param unmeasured the groups whose lag is incomplete because some partition leaders did not respond, or because
+ *     their first sweep has not finished
  */
 public record GroupStats(Map<Kind, Long> groups, List<Lag> lags, Set<String> unmeasured) {
     /** The maximum number of group and topic pairs whose lag is measured. */
@@ -41,37 +44,41 @@ public record GroupStats(Map<Kind, Long> groups, List<Lag> lags, Set<String> unm
         }
     }
 
-    /** One group as read on its partition's thread, with the offsets whose lag will be measured. */
-    record Sample(String groupId, Kind kind, List<Committed> offsets) {}
-
-    record Committed(Uuid topicId, int partition, long offset) {}
+    /**
+     * One group as read on its partition's thread.
+     *
+     * @param offsets all its offsets, if it has few
+     * @param swept otherwise, the topics that the {@link LagSweeper} must measure
+     */
+    record Counted(String groupId, Kind kind, List<Committed> offsets, List<Uuid> swept) {}
 
     /**
      * Reads the groups of a partition and at most {@code maxOffsets} of their offsets. Runs on the partition's thread.
-     * The samples are complete once {@code reads} has delivered its values.
+     * The results are complete once {@code reads} has delivered its values.
      */
-    static List<Sample> count(GroupState state, int maxOffsets, OffsetReads reads) {
-        List<Sample> counted = new ArrayList<>();
+    static List<Counted> count(GroupState state, ClusterImage image, int maxOffsets, OffsetReads reads) {
+        List<Counted> counted = new ArrayList<>();
         long left = maxOffsets;
+        int topicsLeft = MAX_LAGS;
         for (String groupId : state.groupIds()) {
             Kind kind = state.group(groupId)
                     .map(group -> new Kind(group.type().toString(), group.stateName()))
                     .orElseGet(() -> new Kind(GroupType.CLASSIC.toString(), ClassicState.EMPTY.protocolName()));
             List<Committed> offsets = new ArrayList<>();
+            List<Uuid> swept = new ArrayList<>();
             GroupOffsets of = state.offsets(groupId);
             if (of != null && of.size() <= left) {
                 left -= of.size();
                 for (String name : of.topics()) {
                     TopicOffsets topic = of.of(name);
-                    for (int partition : topic.partitions()) {
-                        reads.read(
-                                topic,
-                                partition,
-                                offset -> offsets.add(new Committed(topic.topicId(), partition, offset.offset())));
-                    }
+                    image.topic(topic.topicId())
+                            .ifPresent(known -> offsets.add(reads.readRange(topic, known, 0, known.partitionCount())));
                 }
+            } else if (of != null && of.topicCount() <= topicsLeft) {
+                topicsLeft -= of.topicCount();
+                of.topics().forEach(name -> swept.add(of.of(name).topicId()));
             }
-            counted.add(new Sample(groupId, kind, offsets));
+            counted.add(new Counted(groupId, kind, offsets, swept));
         }
         return counted;
     }

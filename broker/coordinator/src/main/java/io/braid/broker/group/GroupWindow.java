@@ -21,11 +21,6 @@ import java.util.function.Predicate;
  */
 public final class GroupWindow {
     private static final int NONE = GroupPartitionsResponse.NONE;
-    /**
-     * Sorts before every character that is legal in a topic name, so appending it gives a lower bound for the next
-     * name.
-     */
-    private static final char LOWEST_SUFFIX = '!';
 
     /**
      * A partition of the page.
@@ -142,7 +137,7 @@ public final class GroupWindow {
             passed = name;
         }
         if (more) {
-            next = new PartitionCursor(passed + LOWEST_SUFFIX, 0);
+            next = PartitionCursor.after(passed);
         }
     }
 

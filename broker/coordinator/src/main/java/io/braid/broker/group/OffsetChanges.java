@@ -109,8 +109,13 @@ final class OffsetChanges {
         return out;
     }
 
+    /** Decodes only the first field of a value. */
+    static long decodeOffset(StateValue in) {
+        return in.getSigned();
+    }
+
     static CommittedOffset decode(StateValue in) {
-        long offset = in.getSigned();
+        long offset = decodeOffset(in);
         int leaderEpoch = (int) in.getSigned();
         long commitMs = in.getSigned();
         long expireMs = in.getSigned();

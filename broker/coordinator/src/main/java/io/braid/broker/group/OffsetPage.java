@@ -84,6 +84,13 @@ final class OffsetPage {
         return present;
     }
 
+    /** Returns a copy of {@link #present()} for a range of partitions that overlaps this page. */
+    BitSet present(int fromPartition, int endPartition) {
+        BitSet slots = present.get(0, endPartition - firstPartition);
+        slots.clear(0, Math.max(0, fromPartition - firstPartition));
+        return slots;
+    }
+
     /** Returns the first slot from {@code slot} on that has an offset, or {@link #SLOTS}. */
     int next(int slot) {
         int found = present.nextSetBit(slot);

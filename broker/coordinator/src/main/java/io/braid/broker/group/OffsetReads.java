@@ -1,5 +1,7 @@
 package io.braid.broker.group;
 
+import io.braid.broker.group.GroupPartitionsPage.Committed;
+import io.braid.image.TopicImage;
 import io.braid.log.state.StateKey;
 import io.braid.log.state.StateReader;
 import io.braid.log.state.StateRuns;
@@ -7,19 +9,50 @@ import io.braid.log.state.StateValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.agrona.collections.LongArrayList;
 
 /**
  * Reads offsets as of one decision. A value on the heap is delivered immediately, and a value in a run is delivered
- * later, on another thread. Owned by the core's thread until {@link #detach}.
+ * later, on another thread and in key order. Owned by the core's thread until {@link #detach}.
  */
 final class OffsetReads {
+    /** A read of one or more values, from a key on. */
+    private interface Read {
+        long key();
+
+        /** Returns the heap usage of the delivered values. */
+        long deliver(StateReader reader, StateKey buffer) throws IOException;
+    }
+
+    private record Single(long key, Consumer<CommittedOffset> receiver) implements Read {
+        @Override
+        public long deliver(StateReader reader, StateKey buffer) throws IOException {
+            CommittedOffset offset = OffsetChanges.decode(value(reader, key, buffer));
+            receiver.accept(offset);
+            return OffsetChanges.bytesOf(offset);
+        }
+    }
+
+    /** Fills the {@code missing} elements of a result, counted from {@code first}. They share the page that starts at {@code key}. */
+    private record OfPage(long key, Committed result, int first, BitSet missing) implements Read {
+        @Override
+        public long deliver(StateReader reader, StateKey buffer) throws IOException {
+            for (int i = missing.nextSetBit(0); i >= 0; i = missing.nextSetBit(i + 1)) {
+                int slot = OffsetPage.slotOf(result.partitions()[first + i]);
+                result.offsets()[first + i] = OffsetChanges.decodeOffset(value(reader, key + slot, buffer));
+            }
+            return 0;
+        }
+    }
+
     private final OffsetStore store;
-    private final LongArrayList keys = new LongArrayList();
-    private final List<Consumer<CommittedOffset>> receivers = new ArrayList<>();
+    private final List<Read> reads = new ArrayList<>();
 
     OffsetReads(OffsetStore store) {
         this.store = store;
@@ -47,14 +80,62 @@ final class OffsetReads {
         if (unflushed != null) {
             receiver.accept(unflushed);
         } else {
-            keys.addLong(key);
-            receivers.add(receiver);
+            reads.add(new Single(key, receiver));
         }
+    }
+
+    /**
+     * Returns the offsets of the partitions from {@code from} to {@code end}, exclusive, without creating an object for each.
+     * The result is complete once all values have been delivered.
+     *
+     * @param offsets null if the group has none for the topic
+     */
+    Committed readRange(TopicOffsets offsets, TopicImage topic, int from, int end) {
+        if (offsets instanceof StoredOffsets stored && from < end) {
+            return readPages(stored.pages(from, end), topic, from, end);
+        }
+        if (offsets instanceof HeapOffsets heap) {
+            int[] partitions = Arrays.stream(heap.partitions())
+                    .filter(partition -> partition >= from && partition < end)
+                    .toArray();
+            return new Committed(
+                    topic,
+                    partitions,
+                    Arrays.stream(partitions)
+                            .mapToLong(partition -> heap.get(partition).offset())
+                            .toArray());
+        }
+        return new Committed(topic, new int[0], new long[0]);
+    }
+
+    private Committed readPages(Collection<OffsetPage> pages, TopicImage topic, int from, int end) {
+        int count = pages.stream()
+                .mapToInt(page -> page.present(from, end).cardinality())
+                .sum();
+        Committed result = new Committed(topic, new int[count], new long[count]);
+        int index = 0;
+        for (OffsetPage page : pages) {
+            OfPage read = new OfPage(page.key(0), result, index, new BitSet());
+            BitSet slots = page.present(from, end);
+            for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1), index++) {
+                result.partitions()[index] = page.partition(slot);
+                CommittedOffset unflushed = store.unflushed().latest(page.key(slot));
+                if (unflushed == null) {
+                    read.missing().set(index - read.first());
+                } else {
+                    result.offsets()[index] = unflushed.offset();
+                }
+            }
+            if (!read.missing().isEmpty()) {
+                reads.add(read);
+            }
+        }
+        return result;
     }
 
     /** Returns whether all values have been delivered without a read from disk. */
     boolean isComplete() {
-        return keys.isEmpty();
+        return reads.isEmpty();
     }
 
     /**
@@ -87,15 +168,18 @@ final class OffsetReads {
     private boolean deliver(StateReader reader, long maxBytes) throws IOException {
         StateKey key = new StateKey();
         long bytes = 0;
-        for (int i = 0; i < keys.size() && bytes <= maxBytes; i++) {
-            StateValue value = reader.get(OffsetChanges.encodeKey(keys.getLong(i), key));
-            if (value == null) {
-                throw new IllegalStateException("no run holds the value of stored offset " + key);
-            }
-            CommittedOffset offset = OffsetChanges.decode(value);
-            bytes += OffsetChanges.bytesOf(offset);
-            receivers.get(i).accept(offset);
+        reads.sort(Comparator.comparingLong(Read::key));
+        for (int i = 0; i < reads.size() && bytes <= maxBytes; i++) {
+            bytes += reads.get(i).deliver(reader, key);
         }
         return bytes <= maxBytes;
+    }
+
+    private static StateValue value(StateReader reader, long key, StateKey buffer) throws IOException {
+        StateValue value = reader.get(OffsetChanges.encodeKey(key, buffer));
+        if (value == null) {
+            throw new IllegalStateException("no run holds the value of stored offset " + buffer);
+        }
+        return value;
     }
 }

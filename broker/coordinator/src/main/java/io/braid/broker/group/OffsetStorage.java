@@ -76,9 +76,10 @@ public final class OffsetStorage {
     /**
      * Returns whether the disk limit admits a commit; a rejection is counted and logged. An existing offset can grow
      * only by its metadata, which is admitted up to twice the limit so that running consumers keep working.
+     *
+     * @param used the {@link #diskBytes} when the request started
      */
-    boolean admits(boolean exists, boolean hasMetadata, long nowMs) {
-        long used = diskBytes.get();
+    boolean admits(long used, boolean exists, boolean hasMetadata, long nowMs) {
         long maxDiskBytes = limits.maxDiskBytes();
         if (exists ? !hasMetadata || used / 2 < maxDiskBytes : used < maxDiskBytes) {
             return true;

@@ -11,6 +11,9 @@ import java.util.Set;
  * its values on another thread. Owned by the core's thread.
  */
 final class PageScans {
+    /** About 3,500 offsets, so that a step delays the appends of the shard's thread only briefly. */
+    private static final int STEP_BYTES = 256 << 10;
+
     /** Receives the current value of each offset that exists when its step runs. */
     interface Visitor {
         /** Called before the first offset of a page. */
@@ -49,7 +52,7 @@ final class PageScans {
     }
 
     void poll(DecisionContext context) {
-        long room = context.stepBytes();
+        long room = Math.min(context.stepBytes(), STEP_BYTES);
         if (!isDue() || room <= 0) {
             return;
         }

@@ -18,9 +18,9 @@ import org.apache.kafka.common.Uuid;
  * The resume points of all groups of a core. They are never written to the log, and discarding one is always safe,
  * because a consumer without a point compares its committed offsets with the log. Owned by the core's thread.
  */
-final class ResumePoints {
+public final class ResumePoints {
     /** The maximum estimated heap usage of one group's points. */
-    static final int GROUP_BYTES = 2 << 20;
+    public static final int GROUP_BYTES = 2 << 20;
 
     private static final RangeSet ALL = RangeSet.range(0, Integer.MAX_VALUE);
 

@@ -22,6 +22,9 @@ final class StoredOffsets extends TopicOffsets {
     /** The pages that have offsets, by their first partition. */
     private final NavigableMap<Integer, OffsetPage> pages = new TreeMap<>();
 
+    /** The result of the last lookup, because a commit looks up its page several times. An empty page is obsolete. */
+    private OffsetPage recent;
+
     private int size;
 
     StoredOffsets(String groupId, String name, Uuid topicId, OffsetStore store) {
@@ -62,8 +65,7 @@ final class StoredOffsets extends TopicOffsets {
         PartitionRanges.Builder occupied = new PartitionRanges.Builder();
         int[] bounds = among.bounds();
         for (int i = 0; i < bounds.length; i += 2) {
-            for (OffsetPage page : pages.subMap(bounds[i] - OffsetPage.slotOf(bounds[i]), bounds[i + 1])
-                    .values()) {
+            for (OffsetPage page : pages(bounds[i], bounds[i + 1])) {
                 int from = Math.max(0, bounds[i] - page.partition(0));
                 int to = Math.min(OffsetPage.SLOTS, bounds[i + 1] - page.partition(0));
                 if (page.next(from) < to) {
@@ -76,12 +78,21 @@ final class StoredOffsets extends TopicOffsets {
 
     /** Returns the page of a partition, or null if it has no offsets. */
     OffsetPage page(int partition) {
-        return pages.get(partition - OffsetPage.slotOf(partition));
+        int first = partition - OffsetPage.slotOf(partition);
+        if (recent == null || recent.partition(0) != first || recent.present().isEmpty()) {
+            recent = pages.get(first);
+        }
+        return recent;
     }
 
     /** Returns the pages in partition order. The collection is not a copy. */
     Collection<OffsetPage> pages() {
         return pages.values();
+    }
+
+    /** Returns the pages that overlap the partitions from {@code from} to {@code end}, exclusive. */
+    Collection<OffsetPage> pages(int from, int end) {
+        return pages.subMap(from - OffsetPage.slotOf(from), end).values();
     }
 
     /** Returns the key of a partition's value in the store. The partition must have an offset. */

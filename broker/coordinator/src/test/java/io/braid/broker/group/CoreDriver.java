@@ -157,7 +157,10 @@ final class CoreDriver {
 
     <R> Sent<R> submit(Function<Reply<R>, GroupRequest> request) {
         Sent<R> sent = new Sent<>();
-        take(core.decide(request.apply(sent), image(), nowMs));
+        GroupRequest created = request.apply(sent);
+        do {
+            take(core.decide(created, image(), nowMs));
+        } while (created.isUnfinished());
         return sent;
     }
 

@@ -58,6 +58,43 @@ class StoredOffsetsTest {
     private CoreDriver world = new CoreDriver(CONFIG);
     private long stamp;
 
+    // ---- large commits
+
+    @Test
+    void largeCommitYieldsToOtherGroupsButIsNeverOvertaken() {
+        world.createTopic("t", WIDE);
+        OffsetsPartition partition = new OffsetsPartition(world, BUDGET, LIMITS);
+        Sent<OffsetCommitResponseData> large = new Sent<>();
+        partition.runtime.submit(commit("g", 0, REQUEST, 1).apply(large));
+        partition.runtime.submit(commit("g", REQUEST - 1, 1, 2).apply(new Sent<>()));
+        Sent<OffsetCommitResponseData> other = new Sent<>();
+        partition.runtime.submit(commit("other", 0, 1, 1).apply(other));
+        while (!other.isDone()) {
+            partition.log.tasks.remove().accept(partition.log.nowMs);
+        }
+        assertThat(partition.core.state().offsets("g").size()).isLessThan(REQUEST);
+
+        partition.settle();
+        assertThat(large.response.topics().get(0).partitions()).hasSize(REQUEST).allMatch(one -> one.errorCode() == 0);
+        TopicImage topic = world.image().topic("t").orElseThrow();
+        GroupPartitionsPage.Committed last = partition.<GroupPartitionsPage.Committed>call(
+                        reply -> new ReadOffsetRange("g", topic, REQUEST - 2, WIDE, reply))
+                .response;
+        assertThat(last.offsets()).containsExactly(1, 2);
+    }
+
+    @Test
+    void lostLeadershipFailsAnUnfinishedCommitAndThoseWaitingForIt() {
+        world.createTopic("t", WIDE);
+        OffsetsPartition partition = new OffsetsPartition(world, BUDGET, LIMITS);
+        List<Sent<OffsetCommitResponseData>> commits = List.of(new Sent<>(), new Sent<>());
+        commits.forEach(
+                sent -> partition.runtime.submit(commit("g", 0, REQUEST, 1).apply(sent)));
+        partition.stop();
+
+        assertThat(commits).allMatch(sent -> sent.error == Errors.NOT_COORDINATOR);
+    }
+
     // ---- comparison with offsets on the heap
 
     @ParameterizedTest

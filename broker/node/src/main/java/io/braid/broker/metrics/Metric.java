@@ -500,7 +500,7 @@ enum Metric {
             "records",
             "The lag of each group that this broker coordinates, summed over a topic's partitions."
                     + " Updated every 10 s for at most 1,000 pairs of group and topic. A topic is omitted while one"
-                    + " of its leaders does not respond.",
+                    + " of its leaders does not respond. Groups with very many offsets are measured less often.",
             "group",
             "topic"),
 

@@ -458,6 +458,15 @@ public final class Shards implements ShardAccess, AutoCloseable {
         }
     }
 
+    /** Like {@link #run}, but ends the current poll, so that staged batches are appended first. Shard thread. */
+    public boolean runInNextPoll(int shardId, LongConsumer task) {
+        ShardHost host = open.find(shardId);
+        if (host != null) {
+            host.thread().endPoll();
+        }
+        return run(shardId, task);
+    }
+
     /**
      * Like {@link #read}, for a small number of partitions. If the shard thread is idle, the read runs on the calling
      * thread, and {@code onDone} has run when this method returns. Any thread.

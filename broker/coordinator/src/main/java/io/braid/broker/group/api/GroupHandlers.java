@@ -42,7 +42,12 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
                 .vendor(
                         PageApis.api(PageApis.GROUP_PARTITIONS),
                         new GroupPartitionsHandler(
-                                coordinator, metadata, authorizer, groups.highWatermarks(), background));
+                                coordinator,
+                                metadata,
+                                authorizer,
+                                groups.highWatermarks(),
+                                groups.lagSweeper(),
+                                background));
     }
 
     /** Registers the APIs of streams groups. */

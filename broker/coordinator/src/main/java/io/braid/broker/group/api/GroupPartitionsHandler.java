@@ -4,28 +4,31 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.GroupPartitionsPage;
+import io.braid.broker.group.GroupPartitionsPage.Committed;
 import io.braid.broker.group.GroupWindow;
 import io.braid.broker.group.GroupWindow.Row;
+import io.braid.broker.group.LagSweeper;
+import io.braid.broker.group.PartitionEnds;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
-import io.braid.broker.peer.HighWatermarksRequest;
 import io.braid.broker.peer.PartitionEnd;
 import io.braid.broker.replication.HighWatermarks;
 import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.GroupPartitionsResponse.Partition;
 import io.braid.protocol.page.GroupPartitionsResponse.Topic;
+import io.braid.protocol.page.PartitionCursor;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -43,6 +46,7 @@ public final class GroupPartitionsHandler
     private final MetadataSource metadata;
     private final Authorizer authorizer;
     private final HighWatermarks leaders;
+    private final LagSweeper sweeper;
     private final Executor background;
 
     public GroupPartitionsHandler(
@@ -50,11 +54,13 @@ public final class GroupPartitionsHandler
             MetadataSource metadata,
             Authorizer authorizer,
             HighWatermarks leaders,
+            LagSweeper sweeper,
             Executor background) {
         this.groups = groups;
         this.metadata = metadata;
         this.authorizer = authorizer;
         this.leaders = leaders;
+        this.sweeper = sweeper;
         this.background = background;
     }
 
@@ -68,14 +74,7 @@ public final class GroupPartitionsHandler
         Predicate<String> visible = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
         return groups.describePartitions(request.group(), request.from(), max, visible)
                 .thenComposeAsync(
-                        page -> {
-                            ClusterImage image = metadata.image();
-                            GroupWindow window = GroupWindow.of(page, request.from(), max, image, visible);
-                            return ends(window.rows(), image)
-                                    .thenApplyAsync(
-                                            ends -> response(request.sumsOnly(), page, window, ends), background);
-                        },
-                        background);
+                        page -> request.sumsOnly() ? sum(request, page) : list(request, page, visible), background);
     }
 
     @Override
@@ -83,38 +82,44 @@ public final class GroupPartitionsHandler
         return new GroupPartitionsResponse(error);
     }
 
-    /** Fetches the high watermark of each partition of the page from its leader. */
-    private CompletableFuture<PartitionEnd[]> ends(List<Row> rows, ClusterImage image) {
-        Map<Integer, List<Integer>> byLeader = new HashMap<>();
-        for (int i = 0; i < rows.size(); i++) {
-            int leader =
-                    image.shardOf(rows.get(i).topic(), rows.get(i).partition()).leader();
-            if (leader != ShardImage.NO_LEADER) {
-                byLeader.computeIfAbsent(leader, id -> new ArrayList<>()).add(i);
-            }
-        }
-        PartitionEnd[] ends = new PartitionEnd[rows.size()];
-        Arrays.fill(ends, PartitionEnd.UNKNOWN);
-        List<CompletableFuture<Void>> responses = new ArrayList<>();
-        byLeader.forEach((leader, requested) -> responses.add(leaders.fetch(
-                        leader,
-                        requested.stream()
-                                .map(rows::get)
-                                .map(row -> HighWatermarksRequest.Partition.forLag(
-                                        row.topic(), row.partition(), row.committed()))
-                                .toList())
-                .handle((found, failure) -> {
-                    for (int i = 0; failure == null && i < requested.size(); i++) {
-                        ends[requested.get(i)] = found.get(i);
-                    }
-                    return null;
-                })));
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                .thenApply(done -> ends);
+    /** Returns the swept lag of a topic that starts in this page and is wider than any page, so it is the page's last. */
+    private Optional<Long> sweptLag(GroupPartitionsRequest request, GroupPartitionsPage page) {
+        return page.topics().stream()
+                .map(Committed::topic)
+                .filter(topic ->
+                        topic.partitionCount() > MAX_SUMMED && request.from().firstPartitionOf(topic.name()) == 0)
+                .findFirst()
+                .flatMap(topic -> sweeper.lag(request.group(), topic.id()));
     }
 
-    private static GroupPartitionsResponse response(
-            boolean sumsOnly, GroupPartitionsPage page, GroupWindow window, PartitionEnd[] ends) {
+    private CompletableFuture<GroupPartitionsResponse> sum(GroupPartitionsRequest request, GroupPartitionsPage page) {
+        Optional<Long> swept = request.acceptsRecent() ? sweptLag(request, page) : Optional.empty();
+        List<Committed> topics = page.topics().subList(0, page.topics().size() - (swept.isPresent() ? 1 : 0));
+        PartitionCursor next =
+                swept.isPresent() ? PartitionCursor.after(page.end().topic()) : page.end();
+        PartitionEnds wanted = new PartitionEnds(metadata.image());
+        int[] firstEnds = topics.stream().mapToInt(wanted::addAll).toArray();
+        return wanted.fetch(leaders)
+                .thenApplyAsync(
+                        ends -> {
+                            long lag = IntStream.range(0, topics.size())
+                                    .mapToLong(topic -> topics.get(topic).knownLag(i -> ends[firstEnds[topic] + i]))
+                                    .sum();
+                            return new GroupPartitionsResponse(List.of(), List.of(), lag + swept.orElse(0L), next);
+                        },
+                        background);
+    }
+
+    private CompletableFuture<GroupPartitionsResponse> list(
+            GroupPartitionsRequest request, GroupPartitionsPage page, Predicate<String> visible) {
+        ClusterImage image = metadata.image();
+        GroupWindow window = GroupWindow.of(page, request.from(), MAX_PARTITIONS, image, visible);
+        PartitionEnds wanted = new PartitionEnds(image);
+        window.rows().forEach(row -> wanted.add(row.topic(), row.partition(), row.committed()));
+        return wanted.fetch(leaders).thenApplyAsync(ends -> response(page, window, ends), background);
+    }
+
+    private static GroupPartitionsResponse response(GroupPartitionsPage page, GroupWindow window, PartitionEnd[] ends) {
         List<Topic> topics = new ArrayList<>();
         List<GroupMember> members = new ArrayList<>();
         Map<Integer, Integer> indexes = new HashMap<>();
@@ -123,7 +128,7 @@ public final class GroupPartitionsHandler
         List<Row> rows = window.rows();
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
-            int member = row.member() == NONE || sumsOnly
+            int member = row.member() == NONE
                     ? NONE
                     : indexes.computeIfAbsent(row.member(), of -> {
                         members.add(page.assignments().get(of).member());
@@ -136,12 +141,10 @@ public final class GroupPartitionsHandler
                     member,
                     row.committed() == NONE ? 0 : ends[i].lag(row.committed()));
             lag += partition.lag();
-            if (!sumsOnly) {
-                partitions.add(partition);
-                if (i + 1 == rows.size() || !rows.get(i + 1).topic().equals(row.topic())) {
-                    topics.add(new Topic(row.topic().name(), partitions));
-                    partitions.clear();
-                }
+            partitions.add(partition);
+            if (i + 1 == rows.size() || !rows.get(i + 1).topic().equals(row.topic())) {
+                topics.add(new Topic(row.topic().name(), partitions));
+                partitions.clear();
             }
         }
         return new GroupPartitionsResponse(topics, members, lag, window.next());

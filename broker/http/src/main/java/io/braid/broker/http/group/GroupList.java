@@ -33,6 +33,7 @@ final class GroupList {
     static CompletableFuture<Response> page(Call call) {
         Paging paging = Paging.of(call.query());
         Substring search = Substring.of(call.query());
+        boolean recent = call.query().flag("recent");
         boolean withLag = call.query().flag("lag");
         Client client = call.client();
         GroupsPageRequest request =
@@ -40,7 +41,9 @@ final class GroupList {
         return groups(client, request).thenCompose(all -> all.filter(group -> search.occursIn(group.id()))
                 .limit(paging.limit(), Group::id)
                 .lookUp(Group::id, group -> (withLag && GroupType.parse(group.type()) != GroupType.SHARE
-                                ? GroupLag.total(client, group.id()).handle((lag, failure) -> Optional.ofNullable(lag))
+                                ? new LagSum(client, group.id(), recent)
+                                        .total()
+                                        .handle((lag, failure) -> Optional.ofNullable(lag))
                                 : CompletableFuture.completedFuture(Optional.<GroupLag>empty()))
                         .thenCompose(lag -> row(client, group, lag)))
                 .thenApply(page -> page.toResponse(
@@ -50,11 +53,13 @@ final class GroupList {
     /** Lists the groups that have committed offsets or assigned partitions in a topic, with their lag in it. */
     static CompletableFuture<Response> ofTopic(Cluster cluster, Call call) {
         String topic = cluster.topic(call).name();
+        boolean recent = call.query().flag("recent");
         Paging paging = Paging.of(call.query());
         Client client = call.client();
         return groups(client, GroupsPageRequest.consuming(topic, paging.after()))
                 .thenCompose(all -> all.limit(paging.limit(), Group::id)
-                        .lookUp(Group::id, group -> GroupLag.inTopic(client, group.id(), topic)
+                        .lookUp(Group::id, group -> new LagSum(client, group.id(), recent)
+                                .inTopic(topic)
                                 .thenCompose(lag -> lag.isPresent()
                                         ? row(client, group, lag)
                                         : CompletableFuture.completedFuture(Optional.<Row>empty()))))

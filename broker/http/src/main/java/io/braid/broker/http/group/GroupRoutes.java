@@ -47,9 +47,14 @@ public final class GroupRoutes {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/v1/groups", GroupList::page, "prefix", "contains", "lag", "after", "limit"),
-                Route.get("/v1/topics/{topic}/groups", call -> GroupList.ofTopic(cluster, call), "after", "limit"),
-                Route.get("/v1/groups/{group}", this::view, "after", "limit"),
+                Route.get("/v1/groups", GroupList::page, "prefix", "contains", "lag", "recent", "after", "limit"),
+                Route.get(
+                        "/v1/topics/{topic}/groups",
+                        call -> GroupList.ofTopic(cluster, call),
+                        "recent",
+                        "after",
+                        "limit"),
+                Route.get("/v1/groups/{group}", this::view, "recent", "after", "limit"),
                 Route.delete("/v1/groups/{group}", this::delete),
                 Route.post("/v1/groups/{group}/offsets", this::reset));
     }

@@ -53,6 +53,7 @@ final class GroupView {
     }
 
     static CompletableFuture<Response> of(Cluster cluster, Call call) {
+        boolean recent = call.query().flag("recent");
         GroupView view = new GroupView(cluster, call);
         return view.client
                 .request(new GroupMembersRequest(view.group, 0), PageApis.VERSION, GroupMembersResponse.class)
@@ -60,7 +61,8 @@ final class GroupView {
                     HttpError.check(
                             members.error().code(),
                             "group " + view.group + ": " + members.error().message());
-                    return view.page().thenCompose(page -> GroupLag.total(view.client, view.group)
+                    return view.page().thenCompose(page -> new LagSum(view.client, view.group, recent)
+                            .total()
                             .thenCompose(lag -> view.respond(members, page, lag)));
                 });
     }
@@ -78,10 +80,7 @@ final class GroupView {
     }
 
     private CompletableFuture<GroupPartitionsResponse> page() {
-        return GroupLag.request(client, group, from, false).thenApply(page -> {
-            HttpError.check(page.error().code(), "");
-            return page;
-        });
+        return LagSum.partitions(client, group, from).thenApply(LagSum::checked);
     }
 
     /**

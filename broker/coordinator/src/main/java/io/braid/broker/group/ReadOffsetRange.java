@@ -1,0 +1,25 @@
+package io.braid.broker.group;
+
+import io.braid.broker.coordinator.Reply;
+import io.braid.broker.group.GroupPartitionsPage.Committed;
+import io.braid.image.TopicImage;
+
+/** Reads a group's committed offsets for consecutive partitions of a topic. */
+final class ReadOffsetRange extends GroupCall<TopicImage, Committed> {
+    private final int from;
+    private final int end;
+
+    ReadOffsetRange(String groupId, TopicImage topic, int from, int end, Reply<Committed> reply) {
+        super(groupId, topic, reply);
+        this.from = from;
+        this.end = end;
+    }
+
+    @Override
+    public void decide(DecisionContext context) {
+        OffsetReads reads = new OffsetReads(context.state().store());
+        TopicOffsets offsets =
+                context.state().offsets(groupId(), request().name(), request().id());
+        context.respondAfter(reads, reply(), reads.readRange(offsets, request(), from, end));
+    }
+}
