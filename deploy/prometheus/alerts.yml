@@ -121,6 +121,15 @@ groups:
           summary: '{{ $labels.instance }} has reached a connection limit and is rejecting connections.'
           runbook: docs/guides/troubleshoot.md#braidconnectionsrefused
 
+      - alert: BraidFetchSessionsRejected
+        expr: sum by (instance, setting) (rate(braid_fetch_sessions_rejected_total[5m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} is rejecting fetch sessions because of {{ $labels.setting }}.'
+          runbook: docs/guides/troubleshoot.md#braidfetchsessionsrejected
+
   - name: braid-storage
     rules:
       - alert: BraidLogDirectoryReadOnly

@@ -16,7 +16,7 @@ public interface HeapMeter {
     /** The estimate for a string or byte array, in addition to its length. */
     int STRING_BYTES = 80;
 
-    /** The estimate for a partition of a fetch session, in addition to the name of its topic. */
+    /** The estimate for an unpacked partition of a fetch session, in addition to the name of its topic. */
     int SESSION_PARTITION_BYTES = 256;
 
     /** Estimates the heap usage of one fetch session partition. The topic is empty if the client uses topic ids. */

@@ -14,6 +14,7 @@ import io.braid.broker.quota.QuotaLevel;
 import io.braid.broker.shard.Shards;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
+import io.braid.protocol.network.SharedBudget;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -47,6 +48,12 @@ final class BrokerMetrics {
         gauges.bind(NodeGauges.Level.FETCH_BYTES_HELD, handlers::fetchBytesHeld);
         gauges.bind(NodeGauges.Level.READER_QUEUE, handlers::readerQueue);
         gauges.bind(NodeGauges.Level.FETCH_SESSIONS, handlers::fetchSessions);
+        ClientMemory clients = handlers.clients();
+        gauges.bind(NodeGauges.Level.FETCH_SESSION_BYTES, clients.sessionHeap()::used);
+        for (SharedBudget budget : List.of(clients.sessionSlots(), clients.sessionHeap())) {
+            gauges.bindRejectedSessions(
+                    budget.setting(), () -> handlers.sessionRejections().count(budget));
+        }
         metrics.queues().watchSessions(handlers.queues().shares()::sessions);
         gauges.bind(NodeGauges.Level.SHARDS, () -> shards.ids().size());
         gauges.bind(NodeGauges.Level.METADATA_VERSION, () -> metadata.image().version());

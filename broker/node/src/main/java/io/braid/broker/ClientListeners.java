@@ -117,7 +117,8 @@ final class ClientListeners implements AutoCloseable {
                 new Gateway.Settings(
                         config.values().get(GatewayKeys.HOLD_MS),
                         config.values().get(GatewayKeys.HOLD_MAX_BYTES),
-                        handlers.clients().sessionHeap()));
+                        handlers.clients().sessionHeap(),
+                        handlers.sessionRejections()));
         metrics.gauges().bind(NodeGauges.Labeled.PURGATORY, "gateway", created::heldRequests);
         metrics.gauges().bind(NodeGauges.Level.GATEWAY_BYTES_HELD, created::heldBytes);
         return created;

@@ -22,6 +22,7 @@ import io.braid.broker.coordinator.Workers;
 import io.braid.broker.delegation.TokenHandlers;
 import io.braid.broker.fetch.FetchHandler;
 import io.braid.broker.fetch.FetchLimits;
+import io.braid.broker.fetch.SessionRejections;
 import io.braid.broker.group.GroupService;
 import io.braid.broker.group.OffsetStorage;
 import io.braid.broker.group.api.FindCoordinatorHandler;
@@ -545,6 +546,10 @@ final class NodeHandlers implements AutoCloseable {
 
     int fetchSessions() {
         return fetch.sessions();
+    }
+
+    SessionRejections sessionRejections() {
+        return fetch.rejections();
     }
 
     long fetchBytesHeld() {

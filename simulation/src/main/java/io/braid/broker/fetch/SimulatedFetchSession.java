@@ -55,10 +55,11 @@ public final class SimulatedFetchSession {
             int maxBytes,
             int partitionMaxBytes,
             Consumer<List<Result>> respond) {
-        List.copyOf(session.partitions()).stream()
+        session.endRound();
+        List.copyOf(session.unpacked()).stream()
                 .map(FetchPartition::key)
                 .filter(key -> !offsets.containsKey(key.partition()))
-                .forEach(session::forget);
+                .forEach(key -> session.forget(key, new InterestRemovals(session)));
         offsets.forEach((partition, offset) ->
                 session.addOrGet(new FetchKey(topic, "", partition)).update(offset, partitionMaxBytes, -1, -1));
         FetchParams terms =

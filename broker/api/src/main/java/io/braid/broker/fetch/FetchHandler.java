@@ -9,14 +9,12 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.view.TopicNames;
-import io.braid.protocol.HeapMeter;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -50,6 +48,7 @@ public final class FetchHandler implements ApiHandler {
     private static final int SCARCE_MEMORY_WAIT_MS = 500;
 
     private final FetchService service;
+    private final SessionRejections rejections = new SessionRejections();
     private final TrafficListener traffic;
     private final Authorizer authorizer;
     private final Function<RequestContext, ReadQuota> quotas;
@@ -108,6 +107,11 @@ public final class FetchHandler implements ApiHandler {
         return service.budget();
     }
 
+    /** Returns the record of sessions that did not fit, to which the gateway also reports. */
+    public SessionRejections rejections() {
+        return rejections;
+    }
+
     /** Returns the number of open incremental fetch sessions. */
     public int sessions() {
         return (int) service.limits().sessionSlots().used();
@@ -159,7 +163,7 @@ public final class FetchHandler implements ApiHandler {
         Client client = new Client(
                 connection.eventLoop(),
                 service.forConnection(),
-                new FetchSessions(service.limits(), connection.principal()));
+                new FetchSessions(service.limits(), rejections, connection.principal()));
         connection.put(client);
         connection.onClose(() -> {
             if (client.round != null) {
@@ -168,7 +172,7 @@ public final class FetchHandler implements ApiHandler {
             // Even an abandoned request needs a reply, which releases its frame.
             client.fetches.forEach(ctx -> ctx.reply(failed(Errors.NONE, FetchSession.NO_SESSION)));
             client.fetches.clear();
-            client.sessions.all().forEach(s -> FetchRound.removeInterests(service, s.partitions()));
+            client.sessions.all().forEach(s -> InterestRemovals.removeAll(s, service.shards()));
             client.sessions.clear();
         });
         return client;
@@ -182,14 +186,12 @@ public final class FetchHandler implements ApiHandler {
         if (epoch == FINAL_EPOCH || epoch == INITIAL_EPOCH) {
             end(client, id);
             boolean wantsSession = epoch == INITIAL_EPOCH && ctx.apiVersion() >= 7;
-            long estimate = wantsSession ? HeapMeter.sessionBytes(request) : 0;
-            int newId = wantsSession ? client.sessions.allocate(estimate) : FetchSession.NO_SESSION;
+            int newId = wantsSession ? client.sessions.allocate(partitionCount(request)) : FetchSession.NO_SESSION;
             FetchSession session = new FetchSession(newId, namesById(ctx), client.eventLoop);
             update(ctx, session, request);
             if (newId != FetchSession.NO_SESSION) {
                 session.advanceEpoch();
                 client.sessions.add(session);
-                client.sessions.tryCharge(session.heapBytes() - estimate); // never positive
             }
             run(client, ctx, session, newId != FetchSession.NO_SESSION, true);
             return;
@@ -204,12 +206,11 @@ public final class FetchHandler implements ApiHandler {
             done(client, ctx, failed(Errors.FETCH_SESSION_TOPIC_ID_ERROR, id));
         } else {
             session.advanceEpoch();
-            long before = session.heapBytes();
             update(ctx, session, request);
-            if (client.sessions.tryCharge(session.heapBytes() - before)) {
+            if (client.sessions.tryReserve(id, session.size())) {
                 run(client, ctx, session, true, false);
             } else { // like an eviction in Kafka: the client continues with a full fetch
-                end(client, session, before);
+                end(client, id);
                 done(client, ctx, failed(Errors.FETCH_SESSION_ID_NOT_FOUND, FetchSession.NO_SESSION));
             }
         }
@@ -218,13 +219,16 @@ public final class FetchHandler implements ApiHandler {
     private void end(Client client, int id) {
         FetchSession old = client.sessions.get(id);
         if (old != null) {
-            end(client, old, old.heapBytes());
+            client.sessions.remove(old);
+            InterestRemovals.removeAll(old, service.shards());
         }
     }
 
-    private void end(Client client, FetchSession session, long chargedBytes) {
-        client.sessions.remove(session, chargedBytes);
-        FetchRound.removeInterests(service, session.partitions());
+    /** Returns the number of partitions that a request lists. */
+    public static int partitionCount(FetchRequestData request) {
+        return request.topics().stream()
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
     }
 
     private void update(RequestContext ctx, FetchSession session, FetchRequestData request) {
@@ -235,16 +239,13 @@ public final class FetchHandler implements ApiHandler {
                         .update(p.fetchOffset(), p.partitionMaxBytes(), p.currentLeaderEpoch(), p.lastFetchedEpoch());
             }
         }
-        List<FetchPartition> removed = new ArrayList<>();
+        InterestRemovals removals = new InterestRemovals(session);
         for (FetchRequestData.ForgottenTopic topic : request.forgottenTopicsData()) {
             for (int partition : topic.partitions()) {
-                FetchPartition forgotten = session.forget(key(byId, topic.topicId(), topic.topic(), partition));
-                if (forgotten != null) {
-                    removed.add(forgotten);
-                }
+                session.forget(key(byId, topic.topicId(), topic.topic(), partition), removals);
             }
         }
-        FetchRound.removeInterests(service, removed);
+        removals.submit(service.shards());
     }
 
     private static boolean namesById(RequestContext ctx) {
@@ -259,7 +260,7 @@ public final class FetchHandler implements ApiHandler {
         FetchRequestData request = (FetchRequestData) ctx.body();
         Caller caller = Caller.of(ctx);
         int maxBytes = Math.min(request.maxBytes(), service.limits().maxResponseBytes());
-        int minBytes = session.partitions().isEmpty() && !keeps ? 0 : Math.min(request.minBytes(), maxBytes);
+        int minBytes = session.size() == 0 && !keeps ? 0 : Math.min(request.minBytes(), maxBytes);
         client.round = new FetchRound(
                 client.service,
                 session,
@@ -283,9 +284,23 @@ public final class FetchHandler implements ApiHandler {
                 quotas.apply(ctx),
                 found -> {
                     client.round = null;
-                    done(client, ctx, response(ctx, session, found));
+                    FetchResponseData response = response(ctx, session, found);
+                    if (keeps && !retain(client, session) && fullResponse) {
+                        response.setSessionId(FetchSession.NO_SESSION);
+                    }
+                    done(client, ctx, response);
                 });
         client.round.start();
+    }
+
+    /** Shrinks a session after a round. If it still does not fit, ends it and returns false. */
+    private boolean retain(Client client, FetchSession session) {
+        session.endRound();
+        boolean fits = client.sessions.trySettle(session);
+        if (!fits) {
+            end(client, session.id());
+        }
+        return fits;
     }
 
     private void done(Client client, RequestContext ctx, FetchResponseData response) {

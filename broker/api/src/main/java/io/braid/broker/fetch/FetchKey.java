@@ -7,6 +7,10 @@ import org.apache.kafka.common.Uuid;
  * zero).
  */
 record FetchKey(Uuid topicId, String topic, int partition) {
+    FetchKey withPartition(int other) {
+        return new FetchKey(topicId, topic, other);
+    }
+
     boolean byId() {
         return topic.isEmpty();
     }

@@ -24,9 +24,6 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Owned by the connection's event loop. The shard thread calls {@link #onData} and {@link #onChange}.
  */
 final class FetchPartition implements FetchInterest {
-    /** A byte count large enough to end any wait. */
-    private static final int WAKE_IMMEDIATELY = 1 << 30;
-
     static final int NO_SHARD = -1;
 
     private final FetchSession session;
@@ -47,6 +44,12 @@ final class FetchPartition implements FetchInterest {
     private FetchSource source = PartitionSource.INSTANCE;
 
     private boolean inReadyList;
+
+    /** Whether the partition got records the last time that it was considered for a response. */
+    private boolean served;
+
+    /** The topic that is registered in this partition's place and can store it, or null. */
+    private PackedTopic packedTopic;
 
     // The registration with a shard. The shard thread reads interestShard, to skip a registration that was canceled.
     private volatile int interestShard = NO_SHARD;
@@ -98,6 +101,53 @@ final class FetchPartition implements FetchInterest {
         return currentLeaderEpoch;
     }
 
+    int lastFetchedEpoch() {
+        return lastFetchedEpoch;
+    }
+
+    boolean served() {
+        return served;
+    }
+
+    void served(boolean hadRecords) {
+        served = hadRecords;
+    }
+
+    PackedTopic packedTopic() {
+        return packedTopic;
+    }
+
+    /** Returns the object that the shard signals. */
+    FetchInterest interest() {
+        return packedTopic == null ? this : packedTopic;
+    }
+
+    /** Makes the topic this partition's interest. The partition must not be registered by itself. */
+    void registerThrough(PackedTopic topic) {
+        packedTopic = topic;
+        interestTopic = topic.id();
+        interestStoredAs = key.partition();
+        interestShard = topic.shardOf(key.partition());
+    }
+
+    void leavePackedTopic() {
+        packedTopic = null;
+    }
+
+    /**
+     * Returns whether the session may pack this partition after a round. It may not if the partition stays ready without
+     * ending a wait, because a backlog of such partitions would make the client poll without a pause.
+     */
+    boolean isPackable() {
+        return fetchOffset >= 0 && shardId != NO_SHARD && download == null && !storeFailed;
+    }
+
+    /** Releases the snapshot, which refers to the partition's state and to the log's segments. */
+    void dropSnapshot() {
+        snapshot = null;
+        aborted = List.of();
+    }
+
     boolean inReadyList() {
         return inReadyList;
     }
@@ -118,7 +168,7 @@ final class FetchPartition implements FetchInterest {
 
     @Override
     public void onChange() {
-        onData(WAKE_IMMEDIATELY);
+        onData(FetchSession.WAKE_IMMEDIATELY);
     }
 
     int interestShard() {
@@ -145,7 +195,10 @@ final class FetchPartition implements FetchInterest {
 
     /** Returns whether the partition is still registered at a location that it has left. */
     boolean isRegisteredElsewhere() {
-        return interestShard != NO_SHARD && (interestShard != shardId || interestStoredAs != storedAs);
+        return interestShard != NO_SHARD
+                && (interestShard != shardId
+                        || interestStoredAs != storedAs
+                        || (packedTopic != null && !topicId.equals(interestTopic)));
     }
 
     void onUnregistering() {

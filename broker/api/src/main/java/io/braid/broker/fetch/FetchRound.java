@@ -13,9 +13,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -113,7 +111,7 @@ final class FetchRound {
     void abandon() {
         end();
         if (!params.keepsInterests()) {
-            removeInterests(service, session.partitions());
+            InterestRemovals.removeAll(session, service.shards());
         }
     }
 
@@ -123,12 +121,13 @@ final class FetchRound {
         }
         state = State.READING;
         passes++;
-        candidates = params.fullResponse() ? all() : session.takeReady();
+        candidates = params.fullResponse() ? session.takeAll() : session.takeReady();
         ClusterImage image = service.image();
         seenVersion = image.version();
         PartitionReads<FetchPartition> reads = new PartitionReads<>();
+        InterestRemovals removals = new InterestRemovals(session);
         for (FetchPartition p : candidates) {
-            locate(p, image);
+            locate(p, image, removals);
             if (p.error() == Errors.NONE) {
                 if (p.source().supportsFollowerReads()) {
                     p.prefer(service.selector().select(image, p.shardId(), params.rack(), params.listener()));
@@ -138,6 +137,7 @@ final class FetchRound {
                 rejected.add(p);
             }
         }
+        removals.submit(service.shards());
         if (reads.isEmpty()) {
             evaluate(reads);
             return;
@@ -162,7 +162,7 @@ final class FetchRound {
     private void capture(Shards.Snapshots shard, FetchPartition p, ColdPartitions cold) {
         p.armSignal();
         // If the connection was closed during this pass, the removal of the interest may already have run.
-        FetchInterest interest = p.interestShard() == FetchPartition.NO_SHARD ? null : p;
+        FetchInterest interest = p.interestShard() == FetchPartition.NO_SHARD ? null : p.interest();
         p.source()
                 .snapshot(
                         shard,
@@ -195,12 +195,7 @@ final class FetchRound {
                         p.currentLeaderEpoch(), image, p.topicId(), p.key().partition());
     }
 
-    private List<FetchPartition> all() {
-        session.takeReady();
-        return new ArrayList<>(session.partitions());
-    }
-
-    private void locate(FetchPartition p, ClusterImage image) {
+    private void locate(FetchPartition p, ClusterImage image, InterestRemovals removals) {
         FetchKey key = p.key();
         Optional<TopicImage> topic = key.byId() ? image.topic(key.topicId()) : image.topic(key.topic());
         if (!key.byId() && !params.mayRead().test(key.topic())) {
@@ -221,8 +216,9 @@ final class FetchRound {
             p.source(FetchSource.of(topic.get(), params.committed(), p.source(), service));
             p.locate(topic.get());
             if (p.isRegisteredElsewhere()) {
-                removeInterests(service, List.of(p));
+                session.unregister(p, removals);
             }
+            session.preparePacking(p, topic.get(), removals);
         }
     }
 
@@ -291,7 +287,7 @@ final class FetchRound {
             deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DOWNLOAD_WAIT_MS);
         }
         boolean enough = found.bytes() >= params.minBytes() && !needsDownload;
-        if (mustRespond || enough || System.nanoTime() - deadlineNs >= 0) {
+        if (mustRespond || enough || (session.hasBacklog() && !needsDownload) || System.nanoTime() - deadlineNs >= 0) {
             if (needsDownload && !mustRespond) {
                 candidates.stream().filter(p -> p.download() != null).forEach(FetchPartition::onStoreFailed);
             }
@@ -313,9 +309,7 @@ final class FetchRound {
 
     private boolean allRejected() {
         // The verification tool ignores errors and never backs off, so it always waits.
-        return !params.verifies()
-                && !rejected.isEmpty()
-                && rejected.size() == session.partitions().size();
+        return !params.verifies() && !rejected.isEmpty() && rejected.size() == session.size();
     }
 
     private boolean endsWait(FetchPartition p) {
@@ -329,7 +323,7 @@ final class FetchRound {
     private void respond(FetchReader.ReadResult found) {
         end();
         if (!params.keepsInterests() && interested) {
-            removeInterests(service, session.partitions());
+            InterestRemovals.removeAll(session, service.shards());
         }
         List<FetchPartition> named = new ArrayList<>();
         for (FetchPartition p : candidates) {
@@ -337,6 +331,7 @@ final class FetchRound {
                 p.addProgressBatch(service.allocator());
             }
             boolean read = p.records().sizeInBytes() > 0;
+            p.served(read);
             if (params.fullResponse() || read || p.hasChanges()) {
                 named.add(p);
             }
@@ -422,27 +417,6 @@ final class FetchRound {
             timer.cancel(false);
             timer = null;
         }
-    }
-
-    private record Registration(Uuid topicId, int storedAs, FetchInterest interest) {}
-
-    /** Unregisters the partitions from their shards when they move, or a session or a sessionless fetch ends. */
-    static void removeInterests(FetchService service, Iterable<FetchPartition> partitions) {
-        Map<Integer, List<Registration>> byShard = new LinkedHashMap<>();
-        for (FetchPartition p : partitions) {
-            if (p.interestShard() != FetchPartition.NO_SHARD) {
-                byShard.computeIfAbsent(p.interestShard(), id -> new ArrayList<>())
-                        .add(new Registration(p.interestTopic(), p.interestStoredAs(), p));
-                p.onUnregistering();
-            }
-        }
-        byShard.forEach((shard, removed) -> service.shards()
-                .readInSlices(
-                        shard,
-                        removed,
-                        slice -> (snapshots, removal) ->
-                                slice.forEach(old -> removal.remove(old.topicId(), old.storedAs(), old.interest())),
-                        () -> {}));
     }
 
     private void releaseRecords(FetchReader.ReadResult found) {

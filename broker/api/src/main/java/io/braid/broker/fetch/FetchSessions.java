@@ -4,6 +4,7 @@ import io.braid.protocol.Principal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import org.agrona.collections.Long2LongHashMap;
 
 /**
  * The fetch sessions of one connection. Owned by its event loop.
@@ -15,9 +16,11 @@ final class FetchSessions {
     private final Map<Integer, FetchSession> sessions = new HashMap<>();
     private final FetchLimits limits;
     private final Principal user;
-    private long chargedBytes; // the heap charged for all sessions of this connection
+    private final SessionRejections rejections;
+    private final Long2LongHashMap chargedBytes = new Long2LongHashMap(-1); // by session id
 
-    FetchSessions(FetchLimits limits, Principal user) {
+    FetchSessions(FetchLimits limits, SessionRejections rejections, Principal user) {
+        this.rejections = rejections;
         this.limits = limits;
         this.user = user;
     }
@@ -30,34 +33,47 @@ final class FetchSessions {
         return sessions.values();
     }
 
-    /**
-     * Returns an unused id for a new session, or {@link FetchSession#NO_SESSION} if there is no slot or no memory for it.
-     *
-     * @param heapBytes the estimate for its partitions, to be corrected by {@link #tryCharge}
-     */
-    int allocate(long heapBytes) {
+    /** Returns an unused id for a new session, or {@link FetchSession#NO_SESSION} if there is no slot or no memory for it. */
+    int allocate(int partitions) {
         if (!limits.sessionSlots().tryTake(user, 1)) {
-            return FetchSession.NO_SESSION;
-        }
-        if (!tryCharge(heapBytes)) {
-            limits.sessionSlots().release(user, 1);
+            rejections.report(limits.sessionSlots(), user, partitions);
             return FetchSession.NO_SESSION;
         }
         int id;
         do {
             id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         } while (sessions.containsKey(id));
+        chargedBytes.put(id, 0);
+        if (!tryReserve(id, partitions)) {
+            release(id);
+            return FetchSession.NO_SESSION;
+        }
         return id;
     }
 
-    /** Charges a session's growth, which may be negative, to the heap budget. Returns false if it does not fit. */
-    boolean tryCharge(long heapBytes) {
-        if (heapBytes < 0) {
-            limits.sessionHeap().release(user, -heapBytes);
-        } else if (!limits.sessionHeap().tryTake(user, heapBytes)) {
+    /**
+     * Charges the least that a session can need, before a round finds out which partitions it can pack. Until then, the
+     * budget for requests covers the listed partitions. Returns false if the session does not fit.
+     */
+    boolean tryReserve(int id, int partitions) {
+        return tryCharge(
+                id, partitions, Math.max(chargedBytes.get(id), (long) partitions * PackedTopic.PARTITION_BYTES));
+    }
+
+    /** Charges the memory that a session keeps after a round. Returns false if it does not fit. */
+    boolean trySettle(FetchSession session) {
+        return tryCharge(session.id(), session.size(), session.heapBytes());
+    }
+
+    private boolean tryCharge(int id, int partitions, long heapBytes) {
+        long more = heapBytes - chargedBytes.get(id);
+        if (more < 0) {
+            limits.sessionHeap().release(user, -more);
+        } else if (!limits.sessionHeap().tryTake(user, more)) {
+            rejections.report(limits.sessionHeap(), user, partitions);
             return false;
         }
-        chargedBytes += heapBytes;
+        chargedBytes.put(id, heapBytes);
         return true;
     }
 
@@ -65,16 +81,18 @@ final class FetchSessions {
         sessions.put(session.id(), session);
     }
 
-    /** @param heapBytes the heap that was charged for this session */
-    void remove(FetchSession session, long heapBytes) {
+    void remove(FetchSession session) {
         sessions.remove(session.id());
-        limits.sessionSlots().release(user, 1);
-        tryCharge(-heapBytes);
+        release(session.id());
     }
 
     void clear() {
-        limits.sessionSlots().release(user, sessions.size());
-        tryCharge(-chargedBytes);
+        sessions.keySet().forEach(this::release);
         sessions.clear();
+    }
+
+    private void release(int id) {
+        limits.sessionSlots().release(user, 1);
+        limits.sessionHeap().release(user, chargedBytes.remove((long) id));
     }
 }

@@ -29,7 +29,7 @@ class FetchSessionTest {
         FetchPartition a = session.addOrGet(key(0));
         a.onData(10);
 
-        session.forget(key(0));
+        session.forget(key(0), new InterestRemovals(session));
 
         assertThat(session.takeReady()).isEmpty();
     }
@@ -38,7 +38,7 @@ class FetchSessionTest {
     void forgottenAndRequestedPartitionIsReadOnceAtItsNewPosition() {
         session.addOrGet(key(0));
         FetchPartition b = session.addOrGet(key(1));
-        session.forget(key(0));
+        session.forget(key(0), new InterestRemovals(session));
 
         FetchPartition again = session.addOrGet(key(0));
 

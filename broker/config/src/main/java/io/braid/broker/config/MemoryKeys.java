@@ -39,8 +39,8 @@ public final class MemoryKeys {
             integer(1, 100),
             "35",
             "% of the heap",
-            "The memory limit for incremental fetch sessions, which use 256 bytes per partition. Above"
-                    + " the limit, clients fetch without a session.");
+            "The memory limit for incremental fetch sessions, which use 48 to 256 bytes per idle partition."
+                    + " Above the limit, clients fetch without a session.");
     public static final ConfigKey<Integer> METADATA_HEAP_PERCENT = key(
             MetadataBudget.SETTING,
             integer(1, 100),

@@ -1,6 +1,7 @@
 package io.braid.broker.gateway;
 
 import io.braid.broker.admin.ApiVersionsHandler;
+import io.braid.broker.fetch.SessionRejections;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.queue.session.ShareFetchHandler;
@@ -37,8 +38,9 @@ public final class Gateway implements RequestHandler, AutoCloseable {
      * @param holdMs the time that a request may be held before its client gets a retriable error
      * @param maxHeldBytes the maximum total size of held requests
      * @param sessionHeap the heap budget for fetch sessions, shared with this broker's own sessions
+     * @param rejections receives the fetch sessions that do not fit that budget
      */
-    public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap) {}
+    public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap, SessionRejections rejections) {}
 
     private final int brokerId;
     private final MetadataSource metadata;

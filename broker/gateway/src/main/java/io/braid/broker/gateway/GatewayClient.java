@@ -49,7 +49,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         this.links = links;
         this.pipeline = new RequestPipeline<>(this, gateway.settings().holdMs());
         this.backpressure = new QuotaBackpressure(connection);
-        this.fetches = new GatewayFetches(this, gateway.settings().sessionHeap(), connection.principal());
+        this.fetches = new GatewayFetches(this, gateway.settings(), connection.principal());
         this.shares =
                 new GatewayShares(this, gateway.shares(), gateway.settings().sessionHeap());
         connection.onClose(() -> {

@@ -1,5 +1,7 @@
 package io.braid.broker.gateway;
 
+import io.braid.broker.fetch.FetchHandler;
+import io.braid.broker.fetch.SessionRejections;
 import io.braid.broker.gateway.ForwardResult.Result;
 import io.braid.protocol.HeapMeter;
 import io.braid.protocol.Principal;
@@ -27,6 +29,7 @@ final class GatewayFetches {
 
     private final GatewayClient client;
     private final SharedBudget sessionHeap;
+    private final SessionRejections rejections;
     private final Principal user;
     private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
     private SplitSession session = new SplitSession(SplitSession.NONE, false); // the client's session, if it has one
@@ -34,8 +37,9 @@ final class GatewayFetches {
     private int lastId;
     private boolean closed;
 
-    GatewayFetches(GatewayClient client, SharedBudget sessionHeap, Principal user) {
-        this.sessionHeap = sessionHeap;
+    GatewayFetches(GatewayClient client, Gateway.Settings settings, Principal user) {
+        this.sessionHeap = settings.sessionHeap();
+        this.rejections = settings.rejections();
         this.user = user;
         this.client = client;
     }
@@ -50,15 +54,16 @@ final class GatewayFetches {
     /** Releases the session. Fetches in flight complete when their brokers respond. */
     void onClosed() {
         closed = true;
-        tryChargeSession(0);
+        tryChargeSession(0, 0);
     }
 
     /** Sets the heap bytes charged for the session. Returns false and changes nothing if the budget has no room. */
-    private boolean tryChargeSession(long heapBytes) {
+    private boolean tryChargeSession(long heapBytes, int partitions) {
         long more = (closed ? 0 : heapBytes) - chargedBytes;
         if (more < 0) {
             sessionHeap.release(user, -more);
         } else if (!sessionHeap.tryTake(user, more)) {
+            rejections.report(sessionHeap, user, partitions);
             return false;
         }
         chargedBytes += more;
@@ -72,7 +77,7 @@ final class GatewayFetches {
         if (epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH) {
             boolean keeps = epoch == INITIAL_EPOCH
                     && context.apiVersion() >= FIRST_VERSION_WITH_SESSIONS
-                    && tryChargeSession(HeapMeter.sessionBytes(request));
+                    && tryChargeSession(HeapMeter.sessionBytes(request), FetchHandler.partitionCount(request));
             lastId = !keeps ? lastId : lastId == Integer.MAX_VALUE ? 1 : lastId + 1;
             SplitSession started =
                     keeps ? new SplitSession(lastId, byId, session) : new SplitSession(SplitSession.NONE, byId);
@@ -92,7 +97,7 @@ final class GatewayFetches {
         } else {
             session.advanceEpoch();
             session.update(request);
-            if (tryChargeSession(session.heapBytes())) {
+            if (tryChargeSession(session.heapBytes(), session.size())) {
                 new Round(context, request, session, false).sendFetches();
             } else { // like an eviction in Kafka: the client continues with a full fetch
                 evictSession();
@@ -103,7 +108,7 @@ final class GatewayFetches {
 
     private void evictSession() {
         session = session.evicted();
-        tryChargeSession(0);
+        tryChargeSession(0, 0);
     }
 
     private FetchResponseData failed(Errors error) {

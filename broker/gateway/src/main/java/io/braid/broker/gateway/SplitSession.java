@@ -115,6 +115,10 @@ final class SplitSession {
         return byTopicId;
     }
 
+    int size() {
+        return rows.size();
+    }
+
     /** Returns the estimated heap usage of the session's partitions. */
     long heapBytes() {
         return heapBytes;

@@ -1,6 +1,7 @@
 package io.braid.broker.metrics;
 
 import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.image.TopicLimits;
@@ -66,6 +67,7 @@ public final class HealthChecks {
         Evaluation checks = new Evaluation();
         history.evaluate(clockMs.getAsLong(), sample, () -> {
             checks.consumers();
+            checks.fetchSessions();
             checks.queues();
             checks.requests();
             checks.disks();
@@ -124,6 +126,20 @@ public final class HealthChecks {
                         "a transaction has been open for " + count(openSeconds / 60)
                                 + " minutes, and read_committed consumers cannot read past it",
                         "find it with braid transactions list --state Ongoing, and abort it if its producer is stuck");
+            }
+        }
+
+        void fetchSessions() {
+            for (Meter rejected : meters.all(Metric.FETCH_SESSIONS_REJECTED)) {
+                if (history.increase(rejected.getId().toString(), MeterValues.value(rejected), RATE_WINDOW_MS) > 0) {
+                    String setting = rejected.getId().getTag("setting");
+                    boolean heap = MemoryKeys.FETCH_SESSION_HEAP_PERCENT.name().equals(setting);
+                    report(
+                            Alert.FETCH_SESSIONS_REJECTED,
+                            broker,
+                            "fetch sessions did not fit in the last 5 minutes, so their consumers are slow",
+                            "raise " + (heap ? "the heap or " : "") + setting);
+                }
             }
         }
 

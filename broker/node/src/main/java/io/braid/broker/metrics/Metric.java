@@ -423,6 +423,17 @@ enum Metric {
                     + " new leader).",
             "kind"),
     FETCH_SESSIONS("braid.fetch.sessions", Kind.GAUGE, "sessions", "The number of incremental fetch sessions."),
+    FETCH_SESSION_BYTES(
+            "braid.fetch.sessions.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The estimated heap usage of fetch and share sessions, limited by fetch.session.heap.percent."),
+    FETCH_SESSIONS_REJECTED(
+            "braid.fetch.sessions.rejected",
+            Kind.COUNTER,
+            "sessions",
+            "The number of fetch sessions that were rejected or evicted, by the setting that they exceeded.",
+            "setting"),
     FETCH_BYTES_HELD(
             "braid.fetch.held.bytes",
             Kind.GAUGE,

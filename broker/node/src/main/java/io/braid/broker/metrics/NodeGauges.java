@@ -22,6 +22,7 @@ public final class NodeGauges {
         RECORDS_HELD_BACK(Metric.RECORDS_HELD_BACK),
         READER_QUEUE(Metric.READER_QUEUE),
         FETCH_SESSIONS(Metric.FETCH_SESSIONS),
+        FETCH_SESSION_BYTES(Metric.FETCH_SESSION_BYTES),
         FETCH_BYTES_HELD(Metric.FETCH_BYTES_HELD),
         GATEWAY_BYTES_HELD(Metric.GATEWAY_BYTES_HELD),
         METADATA_VERSION(Metric.METADATA_VERSION),
@@ -79,6 +80,11 @@ public final class NodeGauges {
      */
     public void bind(Labeled depth, String name, LongSupplier source) {
         meters.gauge(depth.metric, source, name);
+    }
+
+    /** Adds the source for the number of fetch sessions that exceeded a setting. */
+    public void bindRejectedSessions(String setting, LongSupplier source) {
+        meters.counter(Metric.FETCH_SESSIONS_REJECTED, source::getAsLong, setting);
     }
 
     private synchronized long read(Level level) {

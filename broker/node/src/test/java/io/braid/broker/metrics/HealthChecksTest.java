@@ -112,6 +112,8 @@ class HealthChecksTest {
             case "BraidInternalErrors" ->
                 new RequestMetrics(meters).onError(ApiKeys.FETCH, Errors.UNKNOWN_SERVER_ERROR);
             case "BraidConnectionsRefused" -> new RequestMetrics(meters).connectionRejected("L");
+            case "BraidFetchSessionsRejected" ->
+                meters.counter(Metric.FETCH_SESSIONS_REJECTED, () -> 1, "fetch.session.heap.percent");
             case "BraidLogDirectoryReadOnly" -> new LogMetrics(meters).onWritable(Path.of("d"), false, 0);
             case "BraidDiskLow" -> use(Metric.DISK_FREE, 9, Metric.DISK_SIZE, "d");
             case "BraidDiskFillsUp" -> {

@@ -440,12 +440,12 @@ class ResponseLimitsTest {
     void fetchSessionThatOutgrowsItsMemoryIsEvicted() throws Exception {
         FrameClient tenant = connect("tenant");
         int id = openSession(tenant);
-        FetchResponseData grown = tenant.call(fetch(WIDE, 5000, 5000, id, 1), 11);
+        FetchResponseData grown = tenant.call(fetch(WIDE, 25_000, 25_000, id, 1), 11);
         assertThat(grown.errorCode()).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND.code());
 
-        FetchResponseData full = tenant.call(fetch(WIDE, 0, 10_000, 0, 0), 11);
+        FetchResponseData full = tenant.call(fetch(WIDE, 0, 50_000, 0, 0), 11);
         assertThat(full.sessionId()).isZero();
-        assertThat(full.responses().get(0).partitions()).hasSize(10_000);
+        assertThat(full.responses().get(0).partitions()).hasSize(50_000);
         assertThat(openSession(tenant)).as("the eviction released the memory").isPositive();
     }
 
@@ -455,7 +455,7 @@ class ResponseLimitsTest {
     private static int openSession(FrameClient client) {
         return await("a fetch session is created")
                 .until(
-                        () -> client.<FetchResponseData>call(fetch(WIDE, 0, 5000, 0, 0), 11)
+                        () -> client.<FetchResponseData>call(fetch(WIDE, 0, 25_000, 0, 0), 11)
                                 .sessionId(),
                         id -> id != 0);
     }

@@ -15,6 +15,7 @@ public enum Alert {
     PREFIX_NEARLY_FULL("BraidPrefixNearlyFull", false),
     INTERNAL_ERRORS("BraidInternalErrors", false),
     CONNECTIONS_REFUSED("BraidConnectionsRefused", false),
+    FETCH_SESSIONS_REJECTED("BraidFetchSessionsRejected", false),
     LOG_DIRECTORY_READ_ONLY("BraidLogDirectoryReadOnly", true),
     DISK_LOW("BraidDiskLow", false),
     DISK_FILLS_UP("BraidDiskFillsUp", false),

@@ -17,6 +17,7 @@ public final class FetchInterests {
     private static final FetchInterest[] NONE = {};
 
     private final Map<Uuid, OfTopic> byTopic = new HashMap<>();
+    private final Map<Uuid, TopicInterests> sharedByTopic = new HashMap<>();
 
     /** The interests in one topic. Many topics have only one partition in a shard, which needs no map. */
     private static final class OfTopic {
@@ -68,6 +69,10 @@ public final class FetchInterests {
 
     /** Adds an interest unless it is already registered. */
     public void add(Uuid topicId, int partition, FetchInterest interest) {
+        if (interest instanceof TopicInterest shared) {
+            sharedByTopic.computeIfAbsent(topicId, id -> new TopicInterests()).add(partition, shared);
+            return;
+        }
         OfTopic topic = byTopic.get(topicId);
         if (topic == null) {
             topic = new OfTopic(partition);
@@ -82,6 +87,13 @@ public final class FetchInterests {
     }
 
     public void remove(Uuid topicId, int partition, FetchInterest interest) {
+        if (interest instanceof TopicInterest shared) {
+            sharedByTopic.computeIfPresent(topicId, (id, all) -> {
+                all.remove(partition, shared);
+                return all.size() == 0 ? null : all;
+            });
+            return;
+        }
         OfTopic topic = byTopic.get(topicId);
         FetchInterest[] old = topic == null ? NONE : topic.get(partition);
         int index = indexOf(old, interest);
@@ -106,6 +118,10 @@ public final class FetchInterests {
 
     /** Notifies the fetchers of a partition that {@code bytes} more are readable. */
     public void data(Uuid topicId, int partition, int bytes) {
+        TopicInterests shared = sharedByTopic.get(topicId);
+        if (shared != null) {
+            shared.data(partition, bytes);
+        }
         OfTopic topic = byTopic.get(topicId);
         if (topic != null) {
             for (FetchInterest interest : topic.get(partition)) {
@@ -116,6 +132,10 @@ public final class FetchInterests {
 
     /** Wakes and removes the fetchers of a deleted topic. */
     public void topicDeleted(Uuid topicId) {
+        TopicInterests shared = sharedByTopic.remove(topicId);
+        if (shared != null) {
+            shared.changed();
+        }
         OfTopic topic = byTopic.remove(topicId);
         if (topic != null) {
             topic.notifyChange();
@@ -124,6 +144,10 @@ public final class FetchInterests {
 
     /** Wakes the fetchers of one partition. */
     public void changed(Uuid topicId, int partition) {
+        TopicInterests shared = sharedByTopic.get(topicId);
+        if (shared != null) {
+            shared.changed(partition);
+        }
         OfTopic topic = byTopic.get(topicId);
         if (topic != null) {
             OfTopic.notifyChange(topic.get(partition));
@@ -132,10 +156,11 @@ public final class FetchInterests {
 
     /** Wakes all fetchers. */
     public void changed() {
+        sharedByTopic.values().forEach(TopicInterests::changed);
         byTopic.values().forEach(OfTopic::notifyChange);
     }
 
     public boolean isEmpty() {
-        return byTopic.isEmpty();
+        return byTopic.isEmpty() && sharedByTopic.isEmpty();
     }
 }

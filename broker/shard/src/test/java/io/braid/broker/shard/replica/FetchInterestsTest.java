@@ -13,7 +13,7 @@ class FetchInterestsTest {
     private final FetchInterests interests = new FetchInterests();
     private final Recorder recorder = new Recorder();
 
-    private static final class Recorder implements FetchInterest {
+    private static class Recorder implements FetchInterest {
         final List<String> events = new ArrayList<>();
 
         @Override
@@ -24,6 +24,13 @@ class FetchInterestsTest {
         @Override
         public void onChange() {
             events.add("change");
+        }
+    }
+
+    private static final class TopicRecorder extends Recorder implements TopicInterest {
+        @Override
+        public void onPartition(int partition) {
+            events.add("partition " + partition);
         }
     }
 
@@ -57,6 +64,29 @@ class FetchInterestsTest {
         assertThat(recorder.events).isEmpty();
         assertThat(other.events).containsExactly("data 2");
         assertThat(interests.isEmpty()).isTrue();
+    }
+
+    @Test
+    void topicInterestsOfOnePartitionAreIndependent() {
+        TopicRecorder kept = new TopicRecorder();
+        TopicRecorder removed = new TopicRecorder();
+        for (int partition = 0; partition < 1000; partition++) {
+            interests.add(TOPIC, partition, removed);
+            interests.add(TOPIC, partition, kept);
+            interests.add(TOPIC, partition, kept);
+        }
+
+        for (int partition = 0; partition < 1000; partition++) {
+            interests.data(TOPIC, partition, 1);
+            interests.remove(TOPIC, partition, removed);
+            interests.changed(TOPIC, partition);
+
+            String named = "partition " + partition;
+            assertThat(removed.events).containsExactly(named, "data 1");
+            assertThat(kept.events).containsExactly(named, "data 1", named, "change");
+            removed.events.clear();
+            kept.events.clear();
+        }
     }
 
     @Test

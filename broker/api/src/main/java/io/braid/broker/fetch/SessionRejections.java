@@ -1,0 +1,45 @@
+package io.braid.broker.fetch;
+
+import io.braid.protocol.Principal;
+import io.braid.protocol.network.SharedBudget;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts and logs the fetch sessions that did not fit a budget, on a leader or a gateway. Their clients see no error,
+ * but become slow. Thread-safe.
+ */
+public final class SessionRejections {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionRejections.class);
+    private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Map<String, Long> bySetting = new ConcurrentHashMap<>();
+    private final AtomicLong nextWarningNs = new AtomicLong(System.nanoTime());
+
+    /** Reports a rejected or evicted session, unless the operator has turned sessions off. */
+    public void report(SharedBudget budget, Principal user, int partitions) {
+        if (budget.maxOf(user) == 0) {
+            return;
+        }
+        bySetting.merge(budget.setting(), 1L, Long::sum);
+        long nowNs = System.nanoTime();
+        long dueNs = nextWarningNs.get();
+        if (nowNs - dueNs >= 0 && nextWarningNs.compareAndSet(dueNs, nowNs + WARNING_INTERVAL_NS)) {
+            LOG.warn(
+                    "event=fetch_session_rejected user={} partitions={}: the session does not fit, so the client must"
+                            + " list all partitions in every fetch; raise {}",
+                    user,
+                    partitions,
+                    budget.setting());
+        }
+    }
+
+    /** Returns the number of sessions that did not fit a budget. */
+    public long count(SharedBudget budget) {
+        return bySetting.getOrDefault(budget.setting(), 0L);
+    }
+}
