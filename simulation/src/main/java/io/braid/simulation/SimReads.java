@@ -257,7 +257,7 @@ final class SimReads implements Shards.Snapshots, Shards.InterestRemoval {
                         entry.payload(),
                         0,
                         entry.payload().remaining());
-                if (topics.contains(entry.idMsb(), entry.idLsb())
+                if (topics.contains(entry.idMsb(), entry.idLsb(), entry.partition())
                         && entry.offset() >= topics.firstOffset(entry.idMsb(), entry.idLsb(), entry.partition())
                         && !sink.take(batch)) {
                     return Math.max(fromOffset, offset);

@@ -31,6 +31,7 @@ final class ViewConsumer {
     private final Function<SimBroker, SimulatedFetchSession> newSession;
     private final boolean committed;
     private final ViewOracle oracle;
+    private final ScanConsumer scans;
     /** By partition: the positions so far in ascending order. The last one is the fetch offset. */
     private final Map<Integer, List<Long>> positions = new TreeMap<>();
     /** The fetch session with each broker, by broker id. */
@@ -67,6 +68,7 @@ final class ViewConsumer {
         this.client = client;
         this.committed = committed;
         this.oracle = new ViewOracle(cluster, committed);
+        this.scans = new ScanConsumer(cluster, committed);
     }
 
     void pollLater() {
@@ -115,8 +117,10 @@ final class ViewConsumer {
 
         int partitionMaxBytes = limit(40);
         session.connection.<List<SimulatedFetchSession.Result>>call(
-                (broker, respond) ->
-                        session.on(broker).fetch(view.id(), offsets, committed, maxBytes, partitionMaxBytes, respond),
+                (broker, respond) -> {
+                    scans.scan(broker);
+                    session.on(broker).fetch(view.id(), offsets, committed, maxBytes, partitionMaxBytes, respond);
+                },
                 results -> {
                     results.forEach(result -> onResult(view, result));
                     onCompleted();
