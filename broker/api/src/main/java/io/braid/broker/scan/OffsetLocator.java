@@ -21,6 +21,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Builds the response to one LocateOffsets request, shard by shard. Used by one thread at a time; blocks. */
 final class OffsetLocator {
+    /** Scanning up to 1/n of the log needlessly is cheaper than an index lookup for each remaining partition. */
+    private static final int NEGLIGIBLE_PART = 100;
+
     private final LocateOffsetsRequest request;
     private final Map<Integer, Map<Integer, PartitionOffset>> offsetsByShard = new HashMap<>();
     private final List<ShardPosition> positions = new ArrayList<>();
@@ -29,6 +32,9 @@ final class OffsetLocator {
 
     /** The LSN of the first unread batch that was found in the current shard. */
     private long firstLsn;
+
+    /** Once {@link #firstLsn} is below this LSN, the position is the start of the log. */
+    private long nearStartLsn;
 
     OffsetLocator(LocateOffsetsRequest request, TopicImage topic) {
         this.request = request;
@@ -49,6 +55,8 @@ final class OffsetLocator {
         Map<Integer, PartitionOffset> offsets =
                 offsetsByShard.remove(committed.log().shardId());
         firstLsn = logOffsets.lsn(committed.endOffset());
+        long startLsn = Math.min(firstLsn, committed.log().entries().firstLsn());
+        nearStartLsn = startLsn + (firstLsn - startLsn) / NEGLIGIBLE_PART;
         partitions.forEach((partition, snapshot) -> {
             if (topic.storedAs(partition) == partition) {
                 visit(partition, snapshot, offsets.remove(partition));
@@ -60,7 +68,8 @@ final class OffsetLocator {
                 invalid.add(partition);
             }
         });
-        positions.add(committed.positionAt(logOffsets.of(firstLsn)));
+        positions.add(
+                committed.positionAt(logOffsets.of(firstLsn < nearStartLsn ? Math.min(firstLsn, startLsn) : firstLsn)));
     }
 
     /** @param given null if the request has no offset for the partition */
@@ -78,7 +87,7 @@ final class OffsetLocator {
                 ends.add(new PartitionOffset(partition, from, -1));
             }
         }
-        if (from < snapshot.highWatermark()) {
+        if (from < snapshot.highWatermark() && firstLsn >= nearStartLsn) {
             PartitionView records = (PartitionView) snapshot.view().orElseThrow();
             firstLsn = Math.min(firstLsn, records.lsnOf(from).orElse(firstLsn));
         }

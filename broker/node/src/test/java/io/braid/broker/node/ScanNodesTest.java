@@ -7,6 +7,7 @@ import io.braid.protocol.scan.PartitionOffset;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScanFetchResponse.Shard;
+import io.braid.protocol.scan.ScannedBatches.Kind;
 import io.braid.protocol.scan.ShardPosition;
 import java.io.File;
 import java.io.RandomAccessFile;
@@ -19,15 +20,19 @@ import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Scans that need a node of their own: with an archive, old or damaged data, a follower, or limits. */
+@Tag("long")
 @Timeout(180)
 class ScanNodesTest {
     private static final String TOPIC = "scanned";
@@ -81,6 +86,44 @@ class ScanNodesTest {
                 var offset = new PartitionOffset(last.partition(), last.offset() + beyond, end.epoch());
                 assertThat(scanner.locate(true, offset).invalid().size()).isEqualTo(beyond);
             }
+        }
+    }
+
+    @Test
+    void readsTheStateOfPartitionsThatAreNotCached() throws Exception {
+        try (TestNode node = start();
+                RawScanner scanner = create(node, Map.of());
+                Admin admin = node.admin();
+                var producer = node.producer("transactional.id", "aborting")) {
+            write(node, 200);
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(TOPIC, 1, null, new byte[1])).get();
+            scanner.catchUp();
+            var marker = scanner.send(RawScanner.FOREVER_MS);
+            producer.abortTransaction();
+            assertThat(scanner.accept(marker.join())).hasSize(1);
+            admin.deleteRecords(Map.of(new TopicPartition(TOPIC, 2), RecordsToDelete.beforeOffset(3)))
+                    .all()
+                    .get();
+        }
+        try (TestNode node = start();
+                RawScanner scanner = new RawScanner(node, TOPIC)) {
+            scanner.readCommitted = true;
+            scanner.partitions = RangeSet.range(1, 4);
+
+            List<RawScanner.Batch> found = scanner.catchUp();
+
+            assertThat(found)
+                    .filteredOn(batch -> batch.kind() != Kind.READABLE)
+                    .extracting(RawScanner.Batch::kind)
+                    .containsExactly(Kind.ABORTED);
+            assertThat(found)
+                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields("kind")
+                    .isEqualTo(scanner.fetchAll());
+            assertThat(scanner.locate(true).ends())
+                    .extracting(PartitionOffset::partition)
+                    .containsExactly(1, 2, 3);
         }
     }
 
@@ -195,7 +238,7 @@ class ScanNodesTest {
     }
 
     private TestNode start() throws Exception {
-        return TestNode.start(data, "shards.per.pool", "1");
+        return TestNode.start(data, "shards.per.pool", "1", "transaction.state.log.num.partitions", "1");
     }
 
     private static RawScanner create(TestNode node, Map<String, String> configs) throws Exception {
