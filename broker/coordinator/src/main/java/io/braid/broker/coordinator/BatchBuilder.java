@@ -15,6 +15,7 @@ final class BatchBuilder<R> {
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
     private static final int INITIAL_BUFFER_BYTES = 1024;
+    private static final int LOW_SPACE_BYTES = 256;
 
     private final RecordFormat<R> format;
     private final List<ByteBuffer> full = new ArrayList<>();
@@ -43,6 +44,11 @@ final class BatchBuilder<R> {
                     0);
         }
         RecordLayout<R> layout = format.layout();
+        if (open.buffer().remaining() < LOW_SPACE_BYTES) {
+            // Double the buffer. The builder would grow it by a tenth at a time, and so copy a full batch ten times.
+            int size = open.buffer().position();
+            open.bufferStream().ensureRemaining(Math.min(size, MAX_BATCH_BYTES + LOW_SPACE_BYTES - size));
+        }
         open.append(nowMs, layout.key(record), layout.value(record));
         if (open.estimatedSizeInBytes() >= MAX_BATCH_BYTES) {
             close();
