@@ -279,8 +279,15 @@ declare namespace Api {
     truncated?: boolean;
   }
 
+  interface ScanWarning {
+    code: string;
+    message: string;
+  }
+
   interface RecordPage {
     records: TopicRecord[];
+    next: Record<string, number>;
+    warnings?: ScanWarning[];
     cursor: string;
     scannedBytes: number;
     scannedRecords: number;

@@ -18,11 +18,12 @@ const FLUSH_MS = 150;
  * @param {object} callbacks
  * @param {(records: Api.TopicRecord[]) => void} callbacks.onRecords receives a few batches per second at most, oldest record first
  * @param {(page: Api.RecordPage) => void} callbacks.onStart receives the response with the latest records, before `onRecords` does
+ * @param {(warnings: Api.ScanWarning[]) => void} callbacks.onWarnings receives all current warnings
  * @param {(state: 'open' | 'waiting') => void} callbacks.onState
  * @param {(failure: Failure) => void} callbacks.onFailure receives an error that is not retriable
  * @returns {() => string | undefined} a function that stops the stream and returns its position
  */
-export function streamRecords(topic, query, { count, position }, { onStart, onRecords, onState, onFailure }) {
+export function streamRecords(topic, query, { count, position }, { onStart, onRecords, onWarnings, onState, onFailure }) {
   /** @param {Ui.Params} extra */
   const recordsUrl = (extra) => url(['topics', topic, 'records'], { ...query, ...extra });
   const controller = new AbortController();
@@ -77,8 +78,10 @@ export function streamRecords(topic, query, { count, position }, { onStart, onRe
     source.onopen = () => {
       backoffMs = INITIAL_BACKOFF_MS;
       setReachable(true);
+      onWarnings([]);
       onState('open');
     };
+    source.addEventListener('warnings', (event) => onWarnings(JSON.parse(event.data)));
     source.addEventListener('position', (event) => {
       position = event.lastEventId;
     });

@@ -4,10 +4,10 @@ import { close, link } from '../core/router.js';
 import { url } from '../core/api.js';
 import { bytes, count, plural, timestamp } from '../core/format.js';
 import { useLoad } from '../core/load.js';
-import { ranges } from '../core/ranges.js';
 import { RecordDialog } from '../parts/record-dialog.js';
 import { DownloadLink, RecordTable } from '../parts/record-table.js';
 import { ProduceCommand } from '../parts/client-command.js';
+import { ScanWarnings } from '../parts/scan-warnings.js';
 import { Empty, loaded } from '../parts/states.js';
 import { RecordFilter } from './record-filter.js';
 import { Tail } from './tail.js';
@@ -15,7 +15,6 @@ import { Tail } from './tail.js';
 /** @import { Loaded } from '../core/load.js' */
 
 const PAGE_SIZE = 50;
-const MAX_PARTITIONS = 256; // the API's limit for one read
 const MAX_PREVIEW_BYTES = 600;
 
 /** @param {Ui.Query} query */
@@ -25,12 +24,12 @@ const toApiParams = ({ partition, from, key, value, header }) => ({ partition, f
 const isFiltered = ({ key, value, header }) => Boolean(key || value || header);
 
 /** @param {Api.RecordPage} page */
-function searchSummary({ records, scannedRecords, scannedBytes, start, end }) {
+function searchSummary({ records, scannedRecords, scannedBytes, start, end, warnings }) {
   const last = records.at(-1);
   const excluded = [!start && 'earlier', !end && 'later'].filter(Boolean).join(' and ');
   return [
     `Found ${plural(records.length, 'record')} in ${count(scannedRecords)} searched (${bytes(scannedBytes)})${last ? `, up to ${timestamp(last.timestamp)}` : ''}. `,
-    excluded ? `This page does not cover ${excluded} records.` : 'The search is complete.',
+    excluded ? `This page does not cover ${excluded} records.` : `The search is ${warnings ? 'incomplete' : 'complete'}.`,
   ];
 }
 
@@ -41,7 +40,9 @@ const RecordPage = component((/** @type {{ topic: Api.Topic, query: Ui.Query, hr
   const list = useLoad(url([...parts, 'records'], params));
   return loaded(list, (page) => [
     isFiltered(query) && p({ class: 'hint', role: 'status' }, searchSummary(page)),
-    page.records.length === 0 && page.end && Empty({ title: isFiltered(query) ? 'No matching records after this position' : 'No records after this position' }),
+    ScanWarnings(page.warnings),
+    page.records.length === 0 && !page.end && !isFiltered(query) && p({ class: 'hint' }, 'This part of the log has no records to show. Continue with the next page.'),
+    page.records.length === 0 && page.end && !page.warnings && Empty({ title: isFiltered(query) ? 'No matching records after this position' : 'No records after this position' }),
     page.records.length > 0 && RecordTable({ records: page.records, hrefOf, isView: topic.view !== undefined }),
     p(
       { class: 'pager' },
@@ -53,26 +54,6 @@ const RecordPage = component((/** @type {{ topic: Api.Topic, query: Ui.Query, hr
   ]);
 });
 
-/**
- * Selects the partitions to read. If the user has selected none and the topic has too many for one read, selects the first non-empty ones.
- * @param {Api.Topic} topic
- * @param {string | undefined} selected
- * @returns {Loaded<{ partition?: string, more?: boolean, none?: boolean }>}
- */
-function usePartitions(topic, selected) {
-  const tooMany = topic.partitions > MAX_PARTITIONS && !selected;
-  /** @type {Loaded<Api.PartitionPage>} */
-  const { data, failure, reload } = useLoad(tooMany ? url(['topics', topic.name, 'partitions'], { withRecords: true, limit: MAX_PARTITIONS }) : undefined);
-  if (!tooMany) {
-    return { data: { partition: selected }, reload };
-  }
-  return {
-    data: data && { partition: ranges(data.partitions.map(({ partition }) => partition)), more: data.next !== undefined, none: data.partitions.length === 0 },
-    failure,
-    reload,
-  };
-}
-
 /** @param {Api.Topic} topic */
 const NoRecords = ({ name }) =>
   Empty({ title: 'There are no records yet', children: ProduceCommand({ description: 'Produce one with the button above, or from the command line:', topic: name }) });
@@ -82,22 +63,11 @@ export const Records = component((/** @type {{ topic: Api.Topic, query: Ui.Query
   const parts = ['topics', topic.name];
   /** @param {Api.Position} position */
   const hrefOf = ({ partition, offset }) => link(parts, { ...state, record: `${partition}:${offset}` });
-  const partitions = usePartitions(topic, query.partition);
   return [
     RecordFilter({ key: JSON.stringify(state), topic, query: state }),
-    loaded(partitions, ({ partition, more, none }) => {
-      const others = a({ href: link([...parts, 'partitions']) }, 'Select another partition');
-      if (none) {
-        return more ? Empty({ title: 'The first partitions are empty', children: others }) : NoRecords(topic);
-      }
-      const selection = { ...state, partition };
-      return [
-        more && p({ class: 'hint' }, `Showing the first ${MAX_PARTITIONS} non-empty partitions. `, others),
-        state.from
-          ? RecordPage({ topic, query: selection, hrefOf })
-          : Tail({ key: JSON.stringify(selection), topic, query: { ...toApiParams(selection), from: '' }, filtered: isFiltered(state), hrefOf, emptyState: NoRecords(topic) }),
-      ];
-    }),
+    state.from
+      ? RecordPage({ topic, query: state, hrefOf })
+      : Tail({ key: `tail ${JSON.stringify(state)}`, topic, query: { ...toApiParams(state), from: '' }, filtered: isFiltered(state), hrefOf, emptyState: NoRecords(topic) }),
     record && RecordDialog({ topic: topic.name, position: record, onClose: () => close(link(parts, state)) }),
   ];
 });

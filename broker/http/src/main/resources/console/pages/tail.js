@@ -4,13 +4,14 @@ import { relink } from '../core/router.js';
 import { count, plural } from '../core/format.js';
 import { streamRecords } from '../core/stream.js';
 import { DownloadLink, RecordTable } from '../parts/record-table.js';
+import { ScanWarnings } from '../parts/scan-warnings.js';
 import { ErrorMessage } from '../parts/states.js';
 
 /** @import { Failure } from '../core/api.js' */
 /** @typedef {{ topic: Api.Topic, query: Ui.Params, filtered: boolean, hrefOf: (record: Api.Position) => string, emptyState: Ui.Child }} TailProps */
 
 const INITIAL_RECORDS = 50;
-const INITIAL_FILTERED_RECORDS = 1000; // scanned per partition
+const INITIAL_FILTERED_RECORDS = 1000; // scanned per partition, or per shard of a wide topic
 const MAX_ROWS = 300;
 
 const STATES = { loading: 'Loading', open: 'Streaming', waiting: 'Reconnecting', paused: 'Paused' };
@@ -19,14 +20,19 @@ const STATES = { loading: 'Loading', open: 'Streaming', waiting: 'Reconnecting',
  * States which of the existing records a filter has searched.
  * @param {Api.RecordPage} page
  */
-function SearchExtent({ start, end, scannedRecords }) {
+function SearchExtent({ start, end, scannedRecords, next, warnings }) {
   const searched = plural(scannedRecords, 'record');
+  if (start && warnings) {
+    return p({ class: 'hint' }, `Searched ${searched}, and searching new ones.`);
+  }
   if (start) {
     return p({ class: 'hint' }, end ? `Searched all records (${count(scannedRecords)}), and searching new ones.` : `Searched the first ${searched}, and searching the rest.`);
   }
+  const isScan = Object.keys(next).length === 0;
+  const extent = isScan ? 'records of all partitions' : `${count(INITIAL_FILTERED_RECORDS)} of each partition`;
   return p(
     { class: 'notice' },
-    `Older records were not searched. The search covers the latest ${count(INITIAL_FILTERED_RECORDS)} of each partition${end ? ` (${searched})` : ''} and new ones. `,
+    `Older records were not searched. The search covers the latest ${extent}${end ? ` (${searched})` : ''} and new ones. `,
     a({ href: relink({ from: 'earliest' }) }, 'Search from the earliest record'),
   );
 }
@@ -37,6 +43,7 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
   const [initial, setInitial] = useState(/** @type {Api.RecordPage | undefined} */ (undefined));
   const [state, setState] = useState(/** @type {keyof typeof STATES} */ ('loading'));
   const [failure, setFailure] = useState(/** @type {Failure | undefined} */ (undefined));
+  const [warnings, setWarnings] = useState(/** @type {Api.ScanWarning[]} */ ([]));
   const [paused, setPaused] = useState(false);
   const position = useRef(/** @type {string | undefined} */ (undefined));
   const initialRecords = filtered ? INITIAL_FILTERED_RECORDS : INITIAL_RECORDS;
@@ -55,6 +62,7 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
         setRecords((old) => [...batch.slice(-MAX_ROWS).reverse(), ...old].slice(0, MAX_ROWS));
         setSeen((old) => old + batch.length);
       },
+      onWarnings: setWarnings,
       onState: setState,
       onFailure: setFailure,
     });
@@ -75,6 +83,8 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
       button({ type: 'button', 'data-key': 'f', 'aria-pressed': paused, onClick: () => setPaused(!paused) }, paused ? 'Resume' : 'Pause'),
     ),
     filtered && initial && SearchExtent(initial),
+    ScanWarnings(warnings),
+    !filtered && idle && !empty && initial?.start === false && p({ class: 'hint' }, 'There are no recent records. ', a({ href: relink({ from: 'earliest' }) }, 'Read from the earliest record')),
     empty && emptyState,
     idle && !empty && p({ class: 'hint' }, filtered ? 'None of these records match the filter. New matches will appear here.' : 'New records will appear here.'),
     records.length > 0 && RecordTable({ records, hrefOf, isView: topic.view !== undefined }),

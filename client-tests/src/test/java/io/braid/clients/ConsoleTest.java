@@ -475,6 +475,24 @@ class ConsoleTest {
     }
 
     @Test
+    void searchAndLiveViewCoverEveryPartitionOfAWideTopic() throws Exception {
+        send("POST", "topics", "{'name': 'fleet', 'partitions': 1000}");
+        List<String> records = IntStream.range(0, 300)
+                .mapToObj(i -> "{'partition': " + i + ", 'key': 'k" + i + "', 'value': 1}")
+                .toList();
+        send("POST", "topics/fleet/records", "{'records': " + records + "}");
+
+        browser.go("topics/fleet?from=earliest&key=k299");
+        browser.awaitText("Found 1 record in 300 searched");
+        browser.awaitText("The search is complete");
+
+        browser.click("Show live records");
+        browser.awaitText("Streaming");
+        send("POST", "topics/fleet/records", "{'partition': 999, 'key': 'k299', 'value': 2}");
+        awaitRows("999:0", "299:0");
+    }
+
+    @Test
     void openTransactionCanBeAborted() throws Exception {
         openTransaction("stuck/1", "blocked");
         browser.go("transactions?open=1");

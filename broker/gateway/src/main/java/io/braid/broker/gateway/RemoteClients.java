@@ -15,6 +15,7 @@ import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.scan.ScanApis;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -117,8 +118,10 @@ public final class RemoteClients implements RequestHandler {
 
     private void accept(InboundLink link, RequestContext context, ClientRequest request) {
         int bytes = context.sizeBytes();
-        // Fetches and share acknowledgements are not ordered relative to other requests.
-        boolean reads = request.key() == ApiKeys.FETCH.id || GatewayShares.serves(request.key());
+        // Fetches, scans and share acknowledgements are not ordered relative to other requests.
+        boolean reads = request.key() == ApiKeys.FETCH.id
+                || request.key() == ScanApis.SCAN_FETCH
+                || GatewayShares.serves(request.key());
         if ((!reads && link.mustReject(request)) || !inFlight.tryHold(bytes)) {
             context.reply(reads ? ClientResponse.without(Outcome.BUSY, "") : link.reject(request));
         } else {

@@ -88,6 +88,14 @@ class HttpAccessTest {
             assertThat(http.post("/v1/topics/secret/records", "{'value': 2}", "authorization", alice)
                             .status())
                     .isEqualTo(403);
+
+            http.post("/v1/topics", "{'name': 'wide', 'partitions': 300}", "authorization", admin);
+            String describe =
+                    "{'principal': 'User:alice', 'resourceType': 'topic', 'name': 'wide', 'operation': 'describe'}";
+            http.post("/v1/acls", describe, "authorization", admin);
+            assertThat(http.get("/v1/topics/wide/records", "authorization", alice)
+                            .text())
+                    .contains("TOPIC_AUTHORIZATION_FAILED", "cannot read topic wide");
         }
     }
 

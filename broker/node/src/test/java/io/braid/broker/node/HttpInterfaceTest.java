@@ -464,7 +464,8 @@ class HttpInterfaceTest {
                         first -> first.has("records"));
         assertThat(level.get("records").asInt()).isEqualTo(2);
 
-        assertThat(http.get("/v1/topics/wide.one/records").status()).isEqualTo(400);
+        assertThat(http.get("/v1/topics/wide.one/records").json().get("records"))
+                .hasSize(2);
         assertThat(http.get("/v1/topics/wide.one/records?partition=0-9").json().get("records"))
                 .hasSize(1);
         JsonNode full = http.get("/v1/topics/wide.one/partitions?withRecords").json();

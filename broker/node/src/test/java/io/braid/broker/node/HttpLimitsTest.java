@@ -230,10 +230,10 @@ class HttpLimitsTest {
     @Test
     @Limit(
             kind = INPUT,
-            of = "Partitions that an HTTP request reads or follows",
+            of = "Partitions that an HTTP request reads by offset",
             value = HttpLimits.MAX_READ_PARTITIONS,
             unit = "partitions",
-            error = "HTTP 400")
+            error = "HTTP 400; a scan omits further moved partitions, with a warning")
     @Limit(
             kind = INPUT,
             of = "Partitions whose offsets an HTTP request resets, or whose records it deletes",
@@ -264,7 +264,7 @@ class HttpLimitsTest {
                 400,
                 "to " + HttpLimits.MAX_SCANNED_TOPICS);
         post("/v1/topics", "{'name':'wide','partitions':" + (HttpLimits.MAX_RESET_PARTITIONS + 1) + "}");
-        assertRejected(get("/v1/topics/wide/records"), 400, "up to " + HttpLimits.MAX_READ_PARTITIONS);
+        assertRejected(get("/v1/topics/wide/records?from=0:0"), 400, "up to " + HttpLimits.MAX_READ_PARTITIONS);
         assertRejected(
                 post("/v1/groups/g/offsets", "{'topic':'wide','to':'latest'}"),
                 400,

@@ -57,7 +57,7 @@ abstract class EnclosingMessage extends VendorMessage {
                 .api(key)
                 .or(() -> OperatorApis.CATALOG.api(key))
                 .or(() -> FeedApis.CATALOG.api(key))
-                .or(() -> ScanApis.CATALOG.api(key).filter(api -> key == ScanApis.RESUME_POINTS))
+                .or(() -> ScanApis.CATALOG.api(key))
                 .filter(api -> api.supports(version));
     }
 

@@ -59,6 +59,23 @@ record Fetched(
                 response.errorCode() == Errors.NONE.code() ? response.lastStableOffset() : UNKNOWN);
     }
 
+    /** Wraps a buffer that holds one committed batch, or nothing. */
+    static Fetched ofBatch(int partition, ByteBuffer batch) {
+        return batch.remaining() > MAX_BYTES
+                ? new Fetched(
+                        partition,
+                        Errors.NONE,
+                        ByteBuffer.allocate(0),
+                        Optional.of(Large.of(batch)),
+                        List.of(),
+                        UNKNOWN)
+                : new Fetched(partition, Errors.NONE, batch, Optional.empty(), List.of(), UNKNOWN);
+    }
+
+    int sizeBytes() {
+        return large.map(Large::sizeBytes).orElse(batches.remaining());
+    }
+
     private static ByteBuffer copy(FetchedRecords records, int size) {
         ByteBuffer copy = ByteBuffer.allocate(size);
         try {

@@ -74,8 +74,13 @@ final class RecordDecoder {
     }
 
     private List<Fetched> startScan(List<Fetched> all) {
-        scanUntilNs = System.nanoTime() + SCAN_NS;
+        restartClock();
         return all;
+    }
+
+    /** Starts a new period for {@link #hasTime}, after the caller has yielded its thread. */
+    void restartClock() {
+        scanUntilNs = System.nanoTime() + SCAN_NS;
     }
 
     private static Set<SchemaId> missing(SchemaRegistry schemas, List<Fetched> all, Map<Integer, Long> from) {

@@ -5,25 +5,25 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.image.TopicImage;
-import java.util.Collection;
+import io.braid.protocol.scan.RangeSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * The parameters of a request to read records. Immutable.
  *
+ * @param selection the partitions to read; a scan of an entire topic also selects those that are added later
  * @param tag the topic id for the positions in the response
  * @param limit the maximum number of records
  * @param maxBytes the maximum number of bytes to read from the logs
  * @param maxValue the size in bytes at which keys, values and header values are truncated
  */
 record RecordQuery(
-        Set<Integer> partitions,
+        RangeSet selection,
         Start start,
         TopicTag tag,
         RecordFilter filter,
@@ -45,8 +45,11 @@ record RecordQuery(
             "lastEventId",
             RecordDecoder.PARAMETER);
 
-    /** The limit for partitions in one read. */
+    /** The limit for partitions that one read fetches by offset. A larger selection is scanned. */
     static final int MAX_PARTITIONS = HttpLimits.MAX_READ_PARTITIONS;
+
+    static final String SELECT_FEWER =
+            "select up to " + MAX_PARTITIONS + " partitions, for example with partition=0-" + (MAX_PARTITIONS - 1);
 
     private static final int MAX_LIMIT = HttpLimits.MAX_PAGE_ELEMENTS;
     private static final int DEFAULT_SCAN_BYTES = 16 << 20;
@@ -66,7 +69,9 @@ record RecordQuery(
         /** A number of records before the end of each partition. */
         LAST,
         /** At the positions that an earlier response returned. */
-        POSITIONS
+        POSITIONS,
+        /** At the cursor that an earlier scan returned. */
+        CURSOR
     }
 
     /**
@@ -74,10 +79,11 @@ record RecordQuery(
      *
      * @param number an offset, a timestamp or a record count, depending on the kind
      * @param positions the offsets for {@link StartKind#POSITIONS}
+     * @param cursor the position for {@link StartKind#CURSOR}
      */
-    record Start(StartKind kind, long number, Map<Integer, Long> positions) {
+    record Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor) {
         static Start at(StartKind place, long number) {
-            return new Start(place, number, Map.of());
+            return new Start(place, number, Map.of(), ScanCursor.START);
         }
     }
 
@@ -87,13 +93,15 @@ record RecordQuery(
      * @param last the id of the last event that a reconnecting client received
      */
     static RecordQuery of(Query query, TopicImage topic, TopicTag tag, Optional<String> last) {
-        Set<Integer> partitions = partitions(query, topic);
+        RangeSet partitions = selection(query, topic);
         String from = last.orElseGet(() -> query.text("from", "earliest"));
         Start start;
         if (tag.isStale(from)) {
             start = Start.at(StartKind.EARLIEST, 0);
+        } else if (ScanCursor.isCursor(from)) {
+            start = new Start(StartKind.CURSOR, 0, Map.of(), ScanCursor.parse(TopicTag.strip(from)));
         } else if (last.isPresent()) {
-            start = new Start(StartKind.POSITIONS, 0, Positions.parse(TopicTag.strip(from)));
+            start = new Start(StartKind.POSITIONS, 0, Positions.parse(TopicTag.strip(from)), ScanCursor.START);
         } else {
             start = start(TopicTag.strip(from), partitions, topic);
         }
@@ -109,18 +117,23 @@ record RecordQuery(
                 query.number("maxValue", DEFAULT_VALUE_BYTES, 0, MAX_VALUE_BYTES));
     }
 
-    private static Set<Integer> partitions(Query query, TopicImage topic) {
+    /** Returns whether the read scans shards instead of fetching partitions. */
+    boolean scans() {
+        return selection.size() > MAX_PARTITIONS || start.kind() == StartKind.CURSOR;
+    }
+
+    /** Lists the partitions of a read that does not scan. */
+    List<Integer> partitions() {
+        return selection.stream().boxed().toList();
+    }
+
+    private static RangeSet selection(Query query, TopicImage topic) {
         int count = topic.partitionCount();
         String text = query.text("partition", "");
-        Set<Integer> partitions = new TreeSet<>();
         if (text.isEmpty()) {
-            if (count > MAX_PARTITIONS) {
-                throw HttpError.invalid("topic " + topic.name() + " has " + count + " partitions; select up to "
-                        + MAX_PARTITIONS + " of them, for example with partition=0-" + (MAX_PARTITIONS - 1));
-            }
-            IntStream.range(0, count).forEach(partitions::add);
-            return partitions;
+            return RangeSet.range(0, count > MAX_PARTITIONS ? Integer.MAX_VALUE : count);
         }
+        RangeSet partitions = RangeSet.EMPTY;
         for (String part : text.split(",", -1)) {
             Matcher range = RANGE.matcher(part);
             if (!range.matches()) {
@@ -129,19 +142,16 @@ record RecordQuery(
             int first = Integer.parseInt(range.group(1));
             int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
             Cluster.checkPartition(last, topic);
-            if (last - first >= MAX_PARTITIONS) {
-                throw HttpError.invalid("partition=" + text + " selects more than " + MAX_PARTITIONS + " partitions");
-            }
-            IntStream.rangeClosed(first, last).forEach(partitions::add);
+            partitions = partitions.union(RangeSet.range(first, last + 1));
         }
-        if (partitions.isEmpty() || partitions.size() > MAX_PARTITIONS) {
-            throw HttpError.invalid("partition=" + text + " selects " + partitions.size() + " partitions; select 1 to "
-                    + MAX_PARTITIONS);
+        if (partitions.isEmpty()) {
+            throw HttpError.invalid(
+                    "partition=" + text + " selects 0 partitions; put the lower number of a range first");
         }
         return partitions;
     }
 
-    static Start start(String from, Collection<Integer> partitions, TopicImage topic) {
+    private static Start start(String from, RangeSet partitions, TopicImage topic) {
         if (from.equals("earliest")) {
             return Start.at(StartKind.EARLIEST, 0);
         }
@@ -165,7 +175,7 @@ record RecordQuery(
             return Start.at(StartKind.OFFSET, Long.parseLong(from));
         }
         if (Positions.isPositions(from)) {
-            return new Start(StartKind.POSITIONS, 0, Positions.parse(from));
+            return new Start(StartKind.POSITIONS, 0, Positions.parse(from), ScanCursor.START);
         }
         throw HttpError.invalid("invalid from=" + from
                 + "; use earliest, latest, an offset, time:2026-12-31T23:59:59Z, time:MILLISECONDS, last:1 to last:"

@@ -1,16 +1,15 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.StoredRecord.Bytes;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,25 +23,21 @@ import org.apache.kafka.common.record.internal.Record;
  * a time.
  */
 final class RecordReading {
-    private static final int FIRST_BYTES = 128 << 10;
-    private static final int LARGEST_BYTES = 2 << 20;
+    static final int FIRST_BYTES = 128 << 10;
+    static final int LARGEST_BYTES = 2 << 20;
     /** The heap limit for records that are buffered while other partitions are fetched. */
-    private static final int MAX_HELD_BYTES = 4 << 20;
+    static final int MAX_HELD_BYTES = 4 << 20;
 
-    private static final int MAX_PAGE_BYTES = HttpLimits.MAX_PAGE_BYTES;
-    private static final long MAX_NS = TimeUnit.SECONDS.toNanos(10);
+    static final long MAX_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final RecordSource source;
     private final RecordQuery query;
     private final RecordDecoder decoder;
-    private final boolean onlyLast;
-    private final ArrayDeque<StoredRecord> records = new ArrayDeque<>();
+    private final RecordPage page;
     private final long startNs = System.nanoTime();
     private RecordMerge merge;
-    private long pageBytes;
     private long scannedBytes;
     private long scannedRecords;
-    private long matchedRecords;
     private boolean fromStart;
     private boolean overQuota;
     private int nextBytes = FIRST_BYTES;
@@ -51,7 +46,7 @@ final class RecordReading {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
-        this.onlyLast = query.start().kind() == RecordQuery.StartKind.LAST;
+        this.page = new RecordPage(query);
     }
 
     static CompletableFuture<Response> read(RecordSource source, RecordQuery query, RecordDecoder decoder) {
@@ -63,20 +58,27 @@ final class RecordReading {
     }
 
     private CompletableFuture<RecordMerge> begin() {
-        return source.offsets(query.partitions(), RecordSource.EARLIEST).thenCompose(starts -> source.offsets(
-                        query.partitions(), RecordSource.LATEST)
-                .thenCompose(ends -> positions(source, query, starts, ends).thenApply(from -> {
-                    fromStart = from.equals(starts);
-                    return new RecordMerge(from, ends);
-                })));
+        return source.offsets(query.partitions(), RecordSource.EARLIEST)
+                .thenCompose(starts -> source.offsets(query.partitions(), RecordSource.LATEST)
+                        .thenCompose(ends -> positions(source, query.start(), starts, ends)
+                                .thenApply(from -> {
+                                    fromStart = from.equals(starts);
+                                    return new RecordMerge(from, ends);
+                                })));
     }
 
     /** Resolves the start offset of each partition, clamped to the available range. */
     static CompletableFuture<Map<Integer, Long>> positions(
-            RecordSource source, RecordQuery query, Map<Integer, Long> starts, Map<Integer, Long> ends) {
-        RecordQuery.Start start = query.start();
+            RecordSource source, RecordQuery.Start start, Collection<Integer> partitions) {
+        return source.offsets(partitions, RecordSource.EARLIEST)
+                .thenCompose(starts -> source.offsets(partitions, RecordSource.LATEST)
+                        .thenCompose(ends -> positions(source, start, starts, ends)));
+    }
+
+    private static CompletableFuture<Map<Integer, Long>> positions(
+            RecordSource source, RecordQuery.Start start, Map<Integer, Long> starts, Map<Integer, Long> ends) {
         if (start.kind() == RecordQuery.StartKind.TIME) {
-            return source.offsets(query.partitions(), start.number()).thenApply(found -> {
+            return source.offsets(ends.keySet(), start.number()).thenApply(found -> {
                 Map<Integer, Long> from = new TreeMap<>();
                 found.forEach((partition, offset) -> from.put(partition, offset < 0 ? ends.get(partition) : offset));
                 return from;
@@ -90,7 +92,7 @@ final class RecordReading {
             });
         }
         Map<Integer, Long> from = new TreeMap<>();
-        for (int partition : query.partitions()) {
+        for (int partition : ends.keySet()) {
             long end = ends.get(partition);
             long wanted =
                     switch (start.kind()) {
@@ -107,25 +109,25 @@ final class RecordReading {
 
     private CompletableFuture<Response> step() {
         Map<Integer, Long> wanted = merge.wanted();
-        while (wanted.isEmpty() && !isFull()) {
+        while (wanted.isEmpty() && !page.isFull()) {
             Optional<StoredRecord> next = merge.poll();
             if (next.isEmpty()) {
                 return CompletableFuture.completedFuture(toResponse());
             }
-            addToPage(next.get());
+            page.add(next.get());
             wanted = merge.wanted();
         }
         long left = query.maxBytes() - scannedBytes;
-        if (isFull()) {
+        if (page.isFull()) {
             return CompletableFuture.completedFuture(toResponse());
         }
         if (left <= 0 || overQuota || merge.heldBytes() > MAX_HELD_BYTES || System.nanoTime() - startNs > MAX_NS) {
-            while (!isFull()) {
+            while (!page.isFull()) {
                 Optional<StoredRecord> rest = merge.poll();
                 if (rest.isEmpty()) {
                     break;
                 }
-                addToPage(rest.get());
+                page.add(rest.get());
             }
             return CompletableFuture.completedFuture(toResponse());
         }
@@ -149,19 +151,6 @@ final class RecordReading {
         return null;
     }
 
-    private boolean isFull() {
-        return !onlyLast && (records.size() >= query.limit() || pageBytes > MAX_PAGE_BYTES);
-    }
-
-    private void addToPage(StoredRecord record) {
-        records.add(record);
-        matchedRecords++;
-        pageBytes += record.heldBytes();
-        while (onlyLast && (records.size() > query.limit() || pageBytes > MAX_PAGE_BYTES)) {
-            pageBytes -= records.remove().heldBytes();
-        }
-    }
-
     private void buffer(Collection<Fetched> all) {
         long before = scannedBytes;
         for (Fetched fetched : all) {
@@ -171,9 +160,7 @@ final class RecordReading {
                         "cannot read partition " + fetched.partition() + " of "
                                 + source.topic().name() + ": " + fetched.error().message());
             }
-            scannedBytes += fetched.large()
-                    .map(Fetched.Large::sizeBytes)
-                    .orElse(fetched.batches().remaining());
+            scannedBytes += fetched.sizeBytes();
             long from = merge.wanted().getOrDefault(fetched.partition(), Long.MAX_VALUE);
             merge.markScanned(
                     fetched.partition(),
@@ -221,26 +208,9 @@ final class RecordReading {
 
     private Response toResponse() {
         Map<Integer, Long> next = merge.positions();
-        Response response = Response.json(out -> {
-            out.writeStartObject();
-            out.writeArrayFieldStart("records");
-            for (StoredRecord record : records) {
-                RecordJson.write(out, record, query.format());
-            }
-            out.writeEndArray();
-            out.writeFieldName("next");
-            Positions.write(out, next);
-            out.writeStringField("cursor", query.tag().appendTo(Positions.text(next)));
-            out.writeNumberField("scannedBytes", scannedBytes);
-            out.writeNumberField("scannedRecords", scannedRecords);
-            out.writeNumberField("matchedRecords", matchedRecords);
-            out.writeBooleanField("start", fromStart);
-            out.writeBooleanField("end", merge.atEnd());
-            out.writeEndObject();
-        });
-        return next.size() == 1
-                ? response.with(
-                        "etag", query.tag().etag(next.values().iterator().next()))
-                : response;
+        return page.toResponse(
+                next,
+                Positions.text(next),
+                new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), Set.of()));
     }
 }

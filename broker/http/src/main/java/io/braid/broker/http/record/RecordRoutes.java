@@ -70,7 +70,11 @@ public final class RecordRoutes {
                 throw new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
             }
             RecordQuery query = RecordQuery.of(call.query(), topic, tag, Optional.empty());
-            return readings.submit(call.caller().principal(), () -> RecordReading.read(source, query, decoder));
+            return readings.submit(
+                    call.caller().principal(),
+                    () -> query.scans()
+                            ? ScanReading.read(scanSource(call, topic, query), query, decoder)
+                            : RecordReading.read(source, query, decoder));
         }
         Optional<String> last =
                 call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
@@ -79,16 +83,25 @@ public final class RecordRoutes {
         if (!mayRead(caller, topic)) {
             throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic " + topic.name());
         }
-        return RecordEventStream.open(
+        RecordQuery query = RecordQuery.of(call.query(), topic, tag, last);
+        CompletableFuture<EventFeed> opened = query.scans()
+                ? readings.submit(
+                        caller.principal(), () -> ScanFeed.open(scanSource(call, topic, query), query, decoder))
+                : PartitionFeed.open(source, query, decoder);
+        return opened.thenApply(feed -> RecordEventStream.open(
                 source,
                 call.memory(),
-                RecordQuery.of(call.query(), topic, tag, last),
-                decoder,
+                query,
+                feed,
                 () -> cluster.image()
                         .topic(topic.id())
                         .map(now -> all && now.partitionCount() != topic.partitionCount())
                         .orElse(true),
-                () -> mayRead(caller, topic));
+                () -> mayRead(caller, topic)));
+    }
+
+    private ScanSource scanSource(Call call, TopicImage topic, RecordQuery query) {
+        return new ScanSource(call.client(), cluster, topic, query.selection());
     }
 
     private boolean mayRead(Caller caller, TopicImage topic) {

@@ -6,13 +6,8 @@ import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
-import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -61,25 +56,14 @@ final class RecordScan {
      */
     static long forEach(
             ByteBuffer batches, List<AbortedTransaction> aborted, long from, Sink sink, LargeSink largeSink) {
-        PriorityQueue<AbortedTransaction> toCome =
-                new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-        toCome.addAll(aborted);
-        Set<Long> open = new HashSet<>(); // producers whose current transaction ends with an abort marker
+        AbortedBatches transactions = new AbortedBatches(aborted);
         long next = from;
         int at = batches.position();
         for (RecordBatch batch : MemoryRecords.readableRecords(batches.slice()).batches()) {
-            while (!toCome.isEmpty() && toCome.peek().firstOffset() <= batch.lastOffset()) {
-                open.add(toCome.poll().producerId());
-            }
-            if (batch.isControlBatch()) {
-                if (isAbort(batch)) {
-                    open.remove(batch.producerId());
-                }
-            } else if (batch.lastOffset() >= next
-                    && !(batch.isTransactional() && open.contains(batch.producerId()))
-                    && isTooLarge(batch, batches, at)) {
+            boolean visible = transactions.isVisible(batch);
+            if (visible && batch.lastOffset() >= next && isTooLarge(batch, batches, at)) {
                 largeSink.accept(Math.max(next, batch.baseOffset()), batch.maxTimestamp(), batch.sizeInBytes());
-            } else if (!batch.isTransactional() || !open.contains(batch.producerId())) {
+            } else if (visible) {
                 try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
                     while (records.hasNext()) {
                         Record record = records.next();
@@ -120,12 +104,6 @@ final class RecordScan {
             return true;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static boolean isAbort(RecordBatch batch) {
-        try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
-            return records.hasNext() && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
         }
     }
 }

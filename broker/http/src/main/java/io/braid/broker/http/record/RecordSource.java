@@ -35,7 +35,8 @@ public final class RecordSource {
     private static final int FETCH_VERSION = 13;
     private static final int NO_SESSION_EPOCH = -1;
     private static final int MIN_PARTITION_BYTES = 16 << 10;
-    private static final int MAX_QUOTA_WAIT_MS = 5_000;
+
+    static final int MAX_QUOTA_WAIT_MS = 5_000;
 
     private final Client client;
     private final TopicImage topic;
@@ -64,6 +65,13 @@ public final class RecordSource {
                 partitions,
                 partition -> partition.setTimestamp(timestamp),
                 response -> OptionalLong.of(response.offset()));
+    }
+
+    /** Clamps positions to the available range, in place, after retention or truncation has removed records. */
+    CompletableFuture<Void> clamp(Map<Integer, Long> positions) {
+        return offsets(positions.keySet(), EARLIEST).thenCompose(starts -> offsets(positions.keySet(), LATEST)
+                .thenAccept(ends -> positions.replaceAll((partition, offset) ->
+                        Math.min(Math.max(offset, starts.get(partition)), ends.get(partition)))));
     }
 
     /** Counts the records in each partition of a view. Omits partitions whose leader is too old to support this. */
@@ -130,15 +138,19 @@ public final class RecordSource {
                 return CompletableFuture.completedFuture(fetched);
             }
             if (waitedMs + pauseMs > MAX_QUOTA_WAIT_MS) {
-                throw HttpError.of(
-                                Errors.THROTTLING_QUOTA_EXCEEDED,
-                                "you have exceeded your consumer_byte_rate quota; retry later")
-                        .with("retry-after", "1");
+                throw overQuota();
             }
             return CompletableFuture.runAsync(
                             () -> {}, CompletableFuture.delayedExecutor(pauseMs, TimeUnit.MILLISECONDS))
                     .thenCompose(waited -> fetchWithinQuota(positions, maxBytes, waitedMs + pauseMs));
         });
+    }
+
+    static HttpError overQuota() {
+        return HttpError.of(
+                        Errors.THROTTLING_QUOTA_EXCEEDED,
+                        "you have exceeded your consumer_byte_rate quota; retry later")
+                .with("retry-after", "1");
     }
 
     /** Returns whether the response has neither records nor errors, although a partition has records to read. */

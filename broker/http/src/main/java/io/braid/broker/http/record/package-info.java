@@ -5,5 +5,8 @@
  * fetches records as a consumer does, {@link io.braid.broker.http.record.RecordMerge} merges the partitions by
  * timestamp, and {@link io.braid.broker.http.record.RecordJson} serializes the result. Only the source performs I/O;
  * {@link io.braid.broker.http.record.RecordDecoder} waits for schemas that other threads fetch.
+ *
+ * <p>A read of many partitions scans their shards instead: {@code ScanFetcher} fills the lanes of a {@code ScanProgress}
+ * from a {@code ScanSource}, for a page ({@code ScanReading}) or a stream ({@code ScanFeed}).
  */
 package io.braid.broker.http.record;

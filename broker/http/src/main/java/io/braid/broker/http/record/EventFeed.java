@@ -1,0 +1,25 @@
+package io.braid.broker.http.record;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+
+/** Produces the events of a {@link RecordEventStream}. Used by one thread at a time. */
+interface EventFeed {
+    /** The size of the records to request at a time. */
+    int FETCH_BYTES = 256 << 10;
+
+    /** Adds an event that reports only the current position. */
+    void addPosition(EventChunk chunk);
+
+    /**
+     * Waits a limited time for events. If it fails, the next call starts at the same position.
+     *
+     * @param charge receives the size of the chunk plus {@link #heldBytes}; throws if the memory budget is exhausted
+     */
+    CompletableFuture<EventChunk> next(LongConsumer charge);
+
+    /** Returns the heap size of the records that are buffered for later chunks. */
+    default long heldBytes() {
+        return 0;
+    }
+}

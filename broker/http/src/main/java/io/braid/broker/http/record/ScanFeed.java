@@ -1,0 +1,86 @@
+package io.braid.broker.http.record;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+
+/** Follows any number of partitions by scanning their shards. Used by one thread at a time. */
+final class ScanFeed implements EventFeed {
+    /** Short, because a shard that changes its leader waits for the request that is in flight to the new one. */
+    private static final int MAX_WAIT_MS = 2_000;
+
+    private final ScanSource source;
+    private final RecordQuery query;
+    private final RecordDecoder decoder;
+    private ScanProgress progress;
+    private ScanFetcher fetcher;
+    private Set<ScanWarning> reported = Set.of();
+
+    private ScanFeed(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor from) {
+        this.source = source;
+        this.query = query;
+        this.decoder = decoder;
+        restartAt(from);
+    }
+
+    /** Checks the leaders first, because a stream that has started can no longer return an error status. */
+    static CompletableFuture<EventFeed> open(ScanSource source, RecordQuery query, RecordDecoder decoder) {
+        return ScanStart.check(source, query)
+                .thenCompose(checked -> ScanStart.resolve(source, query))
+                .thenApply(from -> new ScanFeed(source, query, decoder, from));
+    }
+
+    private void restartAt(ScanCursor cursor) {
+        progress = new ScanProgress(source.topic(), source.shards(), source.selected(), cursor);
+        fetcher = new ScanFetcher(source, progress, decoder);
+    }
+
+    @Override
+    public void addPosition(EventChunk chunk) {
+        chunk.addPosition(progress.cursor().text(), Map.of());
+    }
+
+    @Override
+    public CompletableFuture<EventChunk> next(LongConsumer charge) {
+        ScanCursor before = progress.cursor();
+        int laneBytes = (int) (FETCH_BYTES / progress.lanes().count());
+        CompletableFuture<?> ready = progress.oldest().isPresent()
+                ? CompletableFuture.completedFuture(null)
+                : fetcher.fetch(lane -> true, laneBytes, MAX_WAIT_MS, charge);
+        return ready.thenApplyAsync(fetched -> encode(before, charge), source.executor())
+                .whenComplete((chunk, failure) -> {
+                    if (failure != null) {
+                        restartAt(before);
+                    }
+                });
+    }
+
+    private EventChunk encode(ScanCursor before, LongConsumer charge) {
+        EventChunk chunk = new EventChunk(query);
+        decoder.restartClock();
+        for (Optional<Lane> lane = progress.oldest();
+                lane.isPresent() && chunk.hasRoom() && decoder.hasTime();
+                lane = progress.oldest()) {
+            progress.read(lane.get(), query, decoder, record -> {
+                chunk.addRecord(progress.cursor().text(), record);
+                return chunk.hasRoom();
+            });
+        }
+        Set<ScanWarning> warnings = progress.warnings();
+        if (!warnings.equals(reported)) {
+            chunk.addWarnings(progress.cursor().text(), warnings);
+        } else if (chunk.size() == 0 && !progress.cursor().equals(before)) {
+            addPosition(chunk);
+        }
+        charge.accept(chunk.size() + heldBytes());
+        reported = warnings;
+        return chunk;
+    }
+
+    @Override
+    public long heldBytes() {
+        return progress.heldBytes();
+    }
+}

@@ -1,0 +1,108 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.http.Response;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads one page of records by scanning shards, within the limits of {@link RecordReading}. Used by one thread at a time. */
+final class ScanReading {
+    private final ScanSource source;
+    private final RecordQuery query;
+    private final RecordDecoder decoder;
+    private final ScanProgress progress;
+    private final ScanFetcher fetcher;
+    private final RecordPage page;
+    private final ScanCursor start;
+    private final long startNs = System.nanoTime();
+    private int throttledMs;
+
+    private ScanReading(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor from) {
+        this.source = source;
+        this.query = query;
+        this.decoder = decoder;
+        this.progress = new ScanProgress(source.topic(), source.shards(), source.selected(), from);
+        this.fetcher = new ScanFetcher(source, progress, decoder);
+        this.page = new RecordPage(query);
+        this.start = progress.cursor();
+    }
+
+    static CompletableFuture<Response> read(ScanSource source, RecordQuery query, RecordDecoder decoder) {
+        return ScanStart.resolve(source, query)
+                .thenCompose(from -> new ScanReading(source, query, decoder, from).step());
+    }
+
+    private CompletableFuture<Response> step() {
+        decoder.restartClock();
+        boolean mayFetch = mayFetch();
+        boolean mustFetch = mayFetch && mustFetch();
+        while (!page.isFull() && !mustFetch) {
+            Optional<Lane> lane = progress.oldest();
+            if (lane.isEmpty()) {
+                return mayFetch && progress.lanes().anyMatch(ScanReading::isWanted) ? fetch() : respond();
+            }
+            progress.read(lane.get(), query, decoder, record -> {
+                page.add(record);
+                return !page.isFull();
+            });
+            if (!decoder.hasTime()) {
+                return isLate() ? respond() : source.after(0).thenCompose(yielded -> step());
+            }
+            mustFetch = mayFetch && lane.get().isEmpty() && mustFetch();
+        }
+        return page.isFull() ? respond() : fetch();
+    }
+
+    /** A page exceeds {@code maxBytes} until it has made progress, because it may first reread the batches before a mark. */
+    private boolean mayFetch() {
+        return !isLate()
+                && throttledMs <= RecordSource.MAX_QUOTA_WAIT_MS
+                && (fetcher.receivedBytes() < query.maxBytes() || !hasProgress());
+    }
+
+    private boolean hasProgress() {
+        return progress.oldest().isPresent() || !progress.cursor().equals(start);
+    }
+
+    private boolean isLate() {
+        return System.nanoTime() - startNs > RecordReading.MAX_NS;
+    }
+
+    /** Returns whether the oldest batch may not have arrived yet, and there is room for it. */
+    private boolean mustFetch() {
+        return progress.heldBytes() <= RecordReading.MAX_HELD_BYTES
+                && progress.lanes()
+                        .anyMatch(lane -> isWanted(lane) && lane.obstacle().isEmpty());
+    }
+
+    /** A page waits for an election, but not for a transaction. */
+    private static boolean isWanted(Lane lane) {
+        return lane.isEmpty() && !lane.atEnd() && !lane.obstacle().equals(Optional.of(ScanWarning.OPEN_TRANSACTION));
+    }
+
+    private CompletableFuture<Response> fetch() {
+        int pauseMs = source.partitions().takeThrottleMs();
+        throttledMs += pauseMs;
+        if (throttledMs > RecordSource.MAX_QUOTA_WAIT_MS) {
+            return hasProgress() ? step() : CompletableFuture.failedFuture(RecordSource.overQuota());
+        }
+        long received = fetcher.receivedBytes();
+        long bytes =
+                Math.min(query.maxBytes(), Math.min(RecordReading.LARGEST_BYTES, RecordReading.FIRST_BYTES + received));
+        int laneBytes = (int) Math.max(1, bytes / progress.lanes().count());
+        return source.after(pauseMs)
+                .thenCompose(waited -> fetcher.fetch(ScanReading::isWanted, laneBytes, 0, RecordDecoder.UNCHARGED))
+                .thenCompose(fetched -> step());
+    }
+
+    private CompletableFuture<Response> respond() {
+        var coverage = new RecordPage.Coverage(
+                fetcher.receivedBytes(),
+                progress.scannedRecords(),
+                start.isStart(),
+                progress.lanes().allMatch(Lane::atEnd),
+                progress.warnings());
+        return CompletableFuture.completedFuture(
+                page.toResponse(Map.of(), progress.cursor().text(), coverage));
+    }
+}

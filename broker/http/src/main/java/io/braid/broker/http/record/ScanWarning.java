@@ -1,0 +1,32 @@
+package io.braid.broker.http.record;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.Set;
+
+/** A reason why a scan has not returned every record exactly once. The names are part of the API. */
+enum ScanWarning {
+    OPEN_TRANSACTION("An open transaction holds back the later records of its shard until it ends."),
+    UNAVAILABLE("Some partitions are unavailable. Their records follow when they have a leader again."),
+    PARTITIONS_OMITTED("More than " + RecordQuery.MAX_PARTITIONS
+            + " of the partitions have moved, so some are omitted. Select fewer partitions to read them."),
+    RECORDS_REPEATED("Earlier records may appear, because a partition has moved or the last record read was deleted."),
+    LOG_TRUNCATED("A log was truncated, so some records that were read earlier may no longer exist.");
+
+    private final String message;
+
+    ScanWarning(String message) {
+        this.message = message;
+    }
+
+    static void write(JsonGenerator out, Set<ScanWarning> warnings) throws IOException {
+        out.writeStartArray();
+        for (ScanWarning warning : warnings) {
+            out.writeStartObject();
+            out.writeStringField("code", warning.name());
+            out.writeStringField("message", warning.message);
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+    }
+}
