@@ -1,6 +1,7 @@
 package io.braid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.node.TestNode;
 import io.braid.broker.schema.MockRegistry;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -74,6 +76,59 @@ class ProduceAndConsumeTest {
                 },
                 arguments.toArray(String[]::new));
         return new Run(code, console.out(), console.err());
+    }
+
+    private static void write(String topic, int partition, long timeMs, String value) throws Exception {
+        try (var producer = node.producer()) {
+            producer.send(new ProducerRecord<>(topic, partition, timeMs, null, value.getBytes(StandardCharsets.UTF_8)))
+                    .get();
+        }
+    }
+
+    private static List<String> consume(String arguments) {
+        Run run = run("", "consume " + arguments);
+        assertThat(run.code()).as(run.err()).isZero();
+        return run.out().lines().sorted().toList();
+    }
+
+    @Test
+    void aMillionPartitionsAreReadWithAndWithoutAGroup() {
+        run("", "topics create million --partitions 1000000");
+        run(LINES.replaceAll("line (.*)", "$1:$0"), "produce million --key-separator :");
+        List<String> all = LINES.lines().sorted().toList();
+
+        assertThat(consume("million --from-beginning --exit-at-end")).isEqualTo(all);
+        List<String> printed = new ArrayList<>(consume("million --group fleet --from-beginning --max 300"));
+        printed.addAll(consume("million --group fleet --from-beginning --exit-at-end"));
+        assertThat(printed).containsExactlyInAnyOrderElementsOf(all);
+    }
+
+    @Test
+    void wideTopicHonorsTheStartAndTheEnd() throws Exception {
+        run("", "topics create ranged --partitions 10001");
+        long nowMs = System.currentTimeMillis();
+        write("ranged", 10_000, nowMs - 2, "a");
+        write("ranged", 10_000, nowMs, "b");
+        write("ranged", 10_000, nowMs - 1, "c");
+
+        assertThat(consume("ranged --exit-at-end")).isEmpty();
+        assertThat(consume("ranged --offset -1 --exit-at-end")).containsExactly("c");
+        assertThat(consume("ranged --until-time " + nowMs)).containsExactly("a");
+        assertThat(consume("ranged --group ranged --until-time " + nowMs)).containsExactly("a");
+        assertThat(consume("ranged --group ranged --exit-at-end")).containsExactly("b", "c");
+
+        TestConsole console = new TestConsole();
+        String follow = "consume ranged --max 3 --from-time " + nowMs + " --bootstrap " + node.bootstrap();
+        var exit = CompletableFuture.supplyAsync(() -> BraidCommand.run(
+                console.console(),
+                config -> {
+                    throw new AssertionError("unexpected attempt to start a node");
+                },
+                follow.split(" ")));
+        await().atMost(Duration.ofMinutes(1)).until(() -> console.out().equals("b\nc\n"));
+        write("ranged", 0, nowMs, "d");
+        assertThat(exit.get()).isZero();
+        assertThat(console.out()).isEqualTo("b\nc\nd\n");
     }
 
     @Test

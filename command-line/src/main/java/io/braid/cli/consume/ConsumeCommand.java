@@ -20,7 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import picocli.CommandLine.ArgGroup;
@@ -42,6 +41,9 @@ import picocli.CommandLine.Parameters;
 public final class ConsumeCommand implements Callable<Integer> {
 
     private static final int MAX_POLL_RECORDS = 10_000;
+    /** A group seeks back in the partitions that its last poll leaves unprinted, and a resume point has room for few of them. */
+    private static final int LIMITED_POLL_RECORDS = 1_000;
+
     private static final int MAX_SHARE_PREFETCH = 500;
     private static final int API_TIMEOUT_MS = 15_000;
     /** The fetch wait, kept short because requests for the next chunk of partitions queue behind the last fetch. */
@@ -158,7 +160,9 @@ public final class ConsumeCommand implements Callable<Integer> {
         ReadRange range = range();
         group.ifPresent(id -> checkGroup(id, range));
         RecordPrinter printer = output.printer(console, options, registry.decoder(options.settings(Map.of())));
-        ConsumerBuilder<byte[], byte[]> builder = consumer(range);
+        Map<String, String> settings = settings(range);
+        ConsumerBuilder<byte[], byte[]> builder = consumer(options.reachable());
+        options.warn(console, KafkaSettings.apply(settings, builder));
         boolean commits = builder.config().autoCommit();
         if (group.isPresent()) {
             builder.autoCommit(false); // an automatic commit would include records that were not printed
@@ -171,8 +175,18 @@ public final class ConsumeCommand implements Callable<Integer> {
                     PartitionList.of(source, prefix.map(this::topicsWith).orElse(topics), partitions);
             if (group.isPresent()) {
                 new GroupReader(source, printer, console, commits).read(selected, range, limit, bounded);
+                return ExitCode.DONE;
+            }
+            TopicReader reader = new TopicReader(source, printer, progress);
+            // With the property group.id, a scan would start at the group's offsets instead of the requested start.
+            Optional<String> scanAddress = settings.containsKey(ConsumerConfig.GROUP_ID_CONFIG)
+                    ? Optional.empty()
+                    : source.scanAddress(selected);
+            if (scanAddress.isPresent()) {
+                ConsumerBuilder<byte[], byte[]> scanning = consumer(scanAddress.get());
+                KafkaSettings.apply(settings, scanning);
+                new ScanReader(scanning, printer, reader).read(selected, range, limit, bounded);
             } else {
-                TopicReader reader = new TopicReader(source, printer, progress);
                 reader.assign(selected, range);
                 reader.read(limit, bounded);
             }
@@ -249,8 +263,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         if (!partitions.isEmpty()) {
             throw CliException.usage("--partition cannot be combined with --group, which assigns the partitions");
         }
-        if (range.fromMs().isPresent()
-                || !Set.of(StartOffset.EARLIEST, StartOffset.LATEST).contains(range.start())) {
+        if (range.needsStartLookup()) {
             throw CliException.usage("a group resumes at its committed offsets; to start at another offset or time,"
                     + " run braid groups reset first");
         }
@@ -271,14 +284,14 @@ public final class ConsumeCommand implements Callable<Integer> {
         return names;
     }
 
-    private ConsumerBuilder<byte[], byte[]> consumer(ReadRange range) {
+    private Map<String, String> settings(ReadRange range) {
         Map<String, String> settings = options.settings(Map.of(
                 ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
                 group.isPresent() ? "latest" : "none",
                 ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
                 group.isPresent(),
                 ConsumerConfig.MAX_POLL_RECORDS_CONFIG,
-                MAX_POLL_RECORDS,
+                group.isPresent() && max.isPresent() ? LIMITED_POLL_RECORDS : MAX_POLL_RECORDS,
                 ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
                 MAX_WAIT_MS,
                 ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
@@ -291,11 +304,13 @@ public final class ConsumeCommand implements Callable<Integer> {
                     ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
                     range.start().equals(StartOffset.EARLIEST) ? "earliest" : "latest");
         }
-        ConsumerBuilder<byte[], byte[]> builder = Consumer.builder(
-                        options.reachable(), Deserializer.bytes(), Deserializer.bytes())
+        return settings;
+    }
+
+    private ConsumerBuilder<byte[], byte[]> consumer(String bootstrap) {
+        return Consumer.builder(bootstrap, Deserializer.bytes(), Deserializer.bytes())
+                .scanThreshold(ConsumerSource.SCAN_THRESHOLD)
                 .client(options::setUp);
-        options.warn(console, KafkaSettings.apply(settings, builder));
-        return builder;
     }
 
     private static String isolationLevel(String text) {

@@ -7,19 +7,29 @@ import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.ConsumerConfig;
 import io.braid.client.consumer.ConsumerRecord;
+import io.braid.protocol.scan.ScanApis;
+import io.braid.protocol.watch.WatchApi;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NetworkException;
 
 /** Reads records with Braid's consumer. */
 final class ConsumerSource implements RecordSource {
+    /** Narrower topics are fetched by offset, which stops exactly at their end offsets. */
+    static final int SCAN_THRESHOLD = TopicReader.CHUNK_SIZE + 1;
+
+    /** The time for the client to switch from a gateway, which does not forward scans, to the brokers. */
+    private static final Duration DIRECT_ROUTE_WAIT = Duration.ofSeconds(2);
+
     private final ConsumerConfig config;
     private final Consumer<byte[], byte[]> consumer;
     private ClusterClient cluster; // opened on first use
@@ -50,8 +60,44 @@ final class ConsumerSource implements RecordSource {
         }
         List<CompletableFuture<OptionalInt>> counts =
                 topics.stream().map(cluster()::countPartitions).toList();
+        return counts.stream().map(ConsumerSource::await).toList();
+    }
+
+    /**
+     * Returns the address of a broker that supports scans, if the partitions exceed one chunk and scans would leave at
+     * most one chunk to fetch by offset.
+     */
+    Optional<String> scanAddress(PartitionList partitions) {
+        if (partitions.size() <= TopicReader.CHUNK_SIZE
+                || partitions.countInTopicsBelow(SCAN_THRESHOLD) > TopicReader.CHUNK_SIZE
+                || !config.rack().isEmpty()) {
+            return Optional.empty();
+        }
+        long deadlineNs = System.nanoTime()
+                + Math.min(
+                        DIRECT_ROUTE_WAIT.toNanos(),
+                        config.client().requestTimeout().toNanos() / 2);
+        // Only a request for a specific broker replaces the connection to a gateway when the route changes.
+        int broker = await(cluster()
+                .ask(
+                        "its id",
+                        link -> CompletableFuture.completedFuture(link.node().id())));
+        return await(cluster().askBroker(broker, "its APIs", link -> {
+            boolean scans = link.versions().speaks(ScanApis.SCAN_FETCH);
+            if (!scans
+                    && !link.versions().speaks(WatchApi.KEY)
+                    && link.versions().speaks(WatchApi.DIRECT_KEY)
+                    && System.nanoTime() - deadlineNs < 0) {
+                return CompletableFuture.failedFuture(new NetworkException("the client still uses the gateway"));
+            }
+            return CompletableFuture.completedFuture(
+                    scans ? Optional.of(link.node().address()) : Optional.empty());
+        }));
+    }
+
+    private static <T> T await(CompletableFuture<T> result) {
         try {
-            return counts.stream().map(CompletableFuture::join).toList();
+            return result.join();
         } catch (CompletionException e) {
             throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
         }

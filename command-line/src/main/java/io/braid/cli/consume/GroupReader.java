@@ -5,21 +5,15 @@ import io.braid.cli.console.Failure;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.client.consumer.ConsumerRecords;
-import io.braid.client.consumer.PartitionSet;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.CommitFailedException;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -38,8 +32,7 @@ final class GroupReader {
     private final Console console;
     private final boolean commits;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Set<TopicPartition> unfinished = new HashSet<>();
-    private Optional<Map<TopicPartition, Long>> ends = Optional.empty();
+    private Optional<GroupEnd> end = Optional.empty();
     private long left; // the number of records left to print
     private volatile boolean stopping;
 
@@ -59,18 +52,21 @@ final class GroupReader {
     void read(PartitionList partitions, ReadRange range, OptionalLong max, boolean exitAtEnd) {
         left = max.orElse(Long.MAX_VALUE);
         if (exitAtEnd) {
-            unfinished.addAll(partitions.get(IntStream.range(0, partitions.size())));
-            ends = Optional.of(range.ends(source, unfinished));
+            end = Optional.of(
+                    source.scanAddress(partitions).isPresent()
+                            ? new ScannedGroupEnd(source, partitions, range)
+                            : new OffsetGroupEnd(source, partitions.get(IntStream.range(0, partitions.size())), range));
         }
         Thread hook = new Thread(this::stop, "braid-consume-stop");
         Runtime.getRuntime().addShutdownHook(hook);
         try (consumer) {
             consumer.subscribe(partitions.topics());
-            while (left > 0 && !stopping && !(exitAtEnd && unfinished.isEmpty())) {
+            boolean atEnd = false;
+            while (left > 0 && !stopping && !atEnd) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
-                records.partitions().forEach(partition -> print(partition, records.records(partition)));
+                print(records);
                 printer.flush();
-                ends.ifPresent(known -> removeFinished(known, records.isEmpty()));
+                atEnd = end.isPresent() && end.get().isReached(records.isEmpty());
                 commit();
             }
         } finally {
@@ -79,34 +75,22 @@ final class GroupReader {
         }
     }
 
-    private void print(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
-        long end = ends.map(known -> known.getOrDefault(partition, 0L)).orElse(Long.MAX_VALUE);
+    private void print(ConsumerRecords<byte[], byte[]> records) {
+        Map<TopicPartition, Long> unprinted = new HashMap<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            if (left == 0 || record.offset() >= end) {
-                consumer.pause(List.of(partition));
-                consumer.seek(partition, record.offset()); // the commit must not include this record
-                return;
+            if (left == 0
+                    || unprinted.containsKey(record.topicPartition())
+                    || (end.isPresent() && end.get().excludes(record))) {
+                unprinted.putIfAbsent(record.topicPartition(), record.offset());
+            } else {
+                printer.print(record);
+                left--;
             }
-            printer.print(record);
-            left--;
         }
-    }
-
-    private void removeFinished(Map<TopicPartition, Long> known, boolean idle) {
-        PartitionSet assigned = consumer.assignment();
-        Predicate<TopicPartition> own = partition -> assigned.contains(partition.topic(), partition.partition());
-        unfinished.removeIf(partition -> own.test(partition) && consumer.position(partition) >= known.get(partition));
-        List<TopicPartition> others =
-                idle ? unfinished.stream().filter(own.negate()).toList() : List.of();
-        if (others.isEmpty()) {
-            return;
+        if (!unprinted.isEmpty()) {
+            consumer.pause(unprinted.keySet());
+            unprinted.forEach(consumer::seek); // the commit must not include these records
         }
-        // Other members may never commit an empty partition. Before the first assignment, it may still become ours.
-        Map<TopicPartition, Long> reached =
-                new HashMap<>(assigned.isEmpty() ? Map.of() : source.beginningOffsets(others));
-        Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(others);
-        committed.forEach((partition, offset) -> reached.merge(partition, offset.offset(), Math::max));
-        unfinished.removeIf(partition -> reached.getOrDefault(partition, -1L) >= known.get(partition));
     }
 
     private void commit() {

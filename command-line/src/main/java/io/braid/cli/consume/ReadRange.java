@@ -15,6 +15,15 @@ import org.apache.kafka.common.TopicPartition;
  */
 record ReadRange(StartOffset start, OptionalLong fromMs, OptionalLong untilMs) {
 
+    /** Returns whether the start is neither the beginning nor the end of the partitions. */
+    boolean needsStartLookup() {
+        return fromMs.isPresent() || !(start.equals(StartOffset.EARLIEST) || start.equals(StartOffset.LATEST));
+    }
+
+    boolean endsBefore(long timestampMs) {
+        return untilMs.isPresent() && timestampMs >= untilMs.getAsLong();
+    }
+
     /** Returns the offset at which the range currently ends in each partition. */
     Map<TopicPartition, Long> ends(RecordSource source, Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> ends = new HashMap<>(source.endOffsets(partitions));

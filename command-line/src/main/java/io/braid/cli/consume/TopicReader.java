@@ -20,8 +20,8 @@ import org.apache.kafka.common.errors.InterruptException;
  *
  * <p>Up to {@link #CHUNK_SIZE} partitions are consumed together. More are processed in chunks of that size: the
  * reader looks up the offsets of one chunk and reads it before it starts the next, so the first record appears long
- * before all end offsets are known. After that, it polls the end offsets to find partitions with new records. An idle
- * partition therefore costs only 20 bytes: its number, position and end offset.
+ * before all end offsets are known. {@link ScanReader} then follows wide topics. Where scans are
+ * unavailable, as on Apache Kafka or for many narrow topics, this reader polls the end offsets instead.
  */
 final class TopicReader {
 
@@ -35,8 +35,8 @@ final class TopicReader {
     private PartitionList partitions;
     private ReadRange range;
     private int scanned; // the partitions below this index have a position
-    private long[] next = {}; // the next offset to read, per partition
-    private long[] ends = {}; // the last known end offset, per partition
+    private OffsetArray next; // the next offset to read, per partition
+    private OffsetArray ends; // the last known end offset, per partition
     private boolean mayBeView;
     private long left; // the number of records left to print
 
@@ -59,8 +59,8 @@ final class TopicReader {
     void assign(PartitionList selected, ReadRange wanted) {
         partitions = selected;
         range = wanted;
-        next = new long[partitions.size()];
-        ends = new long[partitions.size()];
+        next = new OffsetArray(partitions.size());
+        ends = new OffsetArray(partitions.size());
         scanned = 0;
         mayBeView = true;
         while (scanned < partitions.size()
@@ -83,7 +83,7 @@ final class TopicReader {
                 : Map.of();
         for (int i = from; i < scanned; i++) {
             TopicPartition partition = chunk.get(i - from);
-            next[i] = atTime.getOrDefault(partition, start(i, beginnings.getOrDefault(partition, 0L)));
+            next.set(i, atTime.getOrDefault(partition, start(i, beginnings.getOrDefault(partition, 0L))));
         }
         if (start.kind() == StartOffset.Kind.FROM_END && mayBeView) {
             rewindInView(from, chunk);
@@ -95,19 +95,19 @@ final class TopicReader {
     private void rewindInView(int from, List<TopicPartition> chunk) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (int i = 0; i < chunk.size(); i++) {
-            offsets.put(chunk.get(i), ends[from + i]);
+            offsets.put(chunk.get(i), ends.get(from + i));
         }
         Map<TopicPartition, Long> rewound =
                 source.rewindInViews(offsets, range.start().value());
         mayBeView = partitions.hasSeveralTopics() || !rewound.isEmpty();
         for (int i = 0; i < chunk.size(); i++) {
-            next[from + i] = rewound.getOrDefault(chunk.get(i), next[from + i]);
+            next.set(from + i, rewound.getOrDefault(chunk.get(i), next.get(from + i)));
         }
     }
 
     private long start(int index, long beginning) {
         try {
-            return range.start().in(beginning, ends[index]);
+            return range.start().in(beginning, ends.get(index));
         } catch (IllegalArgumentException e) {
             TopicPartition partition = partitions.get(index);
             String topic = partitions.hasSeveralTopics() ? " of " + partition.topic() : "";
@@ -118,7 +118,7 @@ final class TopicReader {
     private void fetchEndOffsets(int from, List<TopicPartition> chunk) {
         Map<TopicPartition, Long> found = range.ends(source, chunk);
         for (int i = 0; i < chunk.size(); i++) {
-            ends[from + i] = found.get(chunk.get(i));
+            ends.set(from + i, found.get(chunk.get(i)));
         }
     }
 
@@ -154,6 +154,21 @@ final class TopicReader {
         }
     }
 
+    /** Stops fetching the last chunk. */
+    void unassign() {
+        source.assign(List.of());
+    }
+
+    /** Returns the number of records that the last read could still have printed. */
+    long left() {
+        return left;
+    }
+
+    /** Returns whether a record follows those that a read to the end has printed. */
+    boolean isUnread(ConsumerRecord<byte[], byte[]> record) {
+        return record.offset() >= ends.get(partitions.indexOf(record.topicPartition()));
+    }
+
     private static void pause(long forNs) {
         try {
             TimeUnit.NANOSECONDS.sleep(forNs);
@@ -169,7 +184,7 @@ final class TopicReader {
         while (left > 0 && index < to) {
             List<Integer> chunk = new ArrayList<>();
             for (; index < to && chunk.size() < CHUNK_SIZE; index++) {
-                if (next[index] < ends[index]) {
+                if (next.get(index) < ends.get(index)) {
                     chunk.add(index);
                 }
             }
@@ -177,7 +192,7 @@ final class TopicReader {
                 any = true;
                 progress.close();
                 read(chunk.stream().mapToInt(i -> i).toArray(), true, notBeyond);
-                chunk.forEach(i -> next[i] = source.position(partitions.get(i)));
+                chunk.forEach(i -> next.set(i, source.position(partitions.get(i))));
             }
         }
         return any;
@@ -194,11 +209,13 @@ final class TopicReader {
         List<TopicPartition> chunk = partitions.get(IntStream.of(indexes));
         source.assign(chunk);
         for (int i = 0; i < indexes.length; i++) {
-            source.seek(chunk.get(i), next[indexes[i]]);
+            source.seek(chunk.get(i), next.get(indexes[i]));
         }
         int atEnd = 0; // the partitions below this index have reached their end
         while (left > 0) {
-            while (untilEnds && atEnd < indexes.length && source.position(chunk.get(atEnd)) >= ends[indexes[atEnd]]) {
+            while (untilEnds
+                    && atEnd < indexes.length
+                    && source.position(chunk.get(atEnd)) >= ends.get(indexes[atEnd])) {
                 atEnd++;
             }
             if (untilEnds && atEnd == indexes.length) {
@@ -208,7 +225,7 @@ final class TopicReader {
                 if (left == 0) {
                     break;
                 }
-                if (!notBeyond || record.offset() < ends[partitions.indexOf(record.topicPartition())]) {
+                if (!notBeyond || record.offset() < ends.get(partitions.indexOf(record.topicPartition()))) {
                     printer.print(record);
                     left--;
                 }
