@@ -249,9 +249,8 @@ final class ScanFetches {
                 || (error == Errors.KAFKA_STORAGE_ERROR && cursor.failures >= MAX_STORAGE_ERRORS);
         if (unreadable || ScanErrors.isUnsupported(reason)) {
             scans.abandon(scan, cursor, nowNs);
-        } else {
-            backOff(cursor, nowNs);
         }
+backOff(cursor, nowNs);
         if (unreadable || ScanErrors.concernsApplication(reason)) {
             scans.report(scan.topic, reason);
         }
