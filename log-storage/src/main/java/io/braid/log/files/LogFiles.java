@@ -7,6 +7,7 @@ import io.braid.log.disk.SegmentStore;
 import io.braid.log.remote.ShardObjects;
 import io.braid.log.state.RunFiles;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -297,7 +298,11 @@ public final class LogFiles implements SegmentStore {
         for (Path path : DurableFiles.list(queue)) {
             Files.deleteIfExists(path);
         }
-        Files.deleteIfExists(queue);
+        try {
+            Files.deleteIfExists(queue);
+        } catch (DirectoryNotEmptyException e) {
+            removeQueue(queue); // The preallocator has created or renamed its file meanwhile.
+        }
     }
 
     /**

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import jnr.ffi.LibraryLoader;
@@ -65,12 +66,22 @@ public final class Preallocation {
     public static void allocateRange(Path file, long from, long to) throws IOException {
         long bytes = to - from;
         long usable = file.toFile().getUsableSpace(); // a FileStore would read the mount table first
+        if (usable == 0) {
+            checkExists(file);
+        }
         if (usable < bytes) {
             throw new LogFullException("no space left: " + usable + " bytes free, " + bytes + " needed");
         }
         if (!Native.allocate(file, from, bytes)) {
             // The cause is unknown. Writing either succeeds or reports the real error.
             writeZeros(file, from, to);
+        }
+    }
+
+    /** Distinguishes a file that was deleted meanwhile from a full or failed disk. */
+    private static void checkExists(Path file) throws NoSuchFileException {
+        if (Files.notExists(file)) {
+            throw new NoSuchFileException(file.toString());
         }
     }
 
@@ -98,6 +109,7 @@ public final class Preallocation {
             PosixAPI posix = PosixAPI.posix();
             int fd = posix.open(file.toString(), O_RDWR, 0);
             if (fd < 0) {
+                checkExists(file);
                 throw new IOException("cannot open " + file);
             }
             try {

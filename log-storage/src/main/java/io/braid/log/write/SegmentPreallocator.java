@@ -6,6 +6,7 @@ import io.braid.log.files.DirectoryState;
 import io.braid.log.files.Preallocation;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -83,8 +84,9 @@ public final class SegmentPreallocator {
             }
         } catch (IOException | RuntimeException e) {
             notBeforeMs = nowMs + FULL_DISK_BACKOFF_MS;
-            // A queue directory is removed once its last segment is sealed.
-            if (e instanceof LogFullException || !(isCanceled(scheduledRound) || Files.notExists(next.queue()))) {
+            // A queue directory is emptied and then removed once its last segment is sealed.
+            boolean removed = e instanceof NoSuchFileException || Files.notExists(next.queue());
+            if (e instanceof LogFullException || !(isCanceled(scheduledRound) || removed)) {
                 directory.onWorkFailed(e);
             }
         } finally {
