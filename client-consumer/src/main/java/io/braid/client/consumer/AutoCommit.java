@@ -33,7 +33,12 @@ final class AutoCommit {
     }
 
     void poll(long nowNs) {
-        if (!enabled || commits.scanned.isRunning() || (started && nowNs - nextNs < 0 && !commits.scanned.isUrgent())) {
+        if (commits.scanned.isRunning()) {
+            nextNs = nowNs
+                    + intervalNs; // A million offsets take seconds, so the interval starts when they are committed.
+            return;
+        }
+        if (!enabled || (started && nowNs - nextNs < 0 && !commits.scanned.isUrgent())) {
             return;
         }
         if (started) {

@@ -10,6 +10,9 @@ import org.agrona.collections.IntArrayList;
  * bytes of an open-addressing table. Guarded by the {@link Fetcher}'s lock.
  */
 final class ProgressTable {
+    /** The number of entries from which an automatic commit starts early. They take about 3% of the heap. */
+    static final long MANY_ENTRIES = Runtime.getRuntime().maxMemory() / 2048;
+
     /** The submitted offset of an entry for which any commit may lower the committed offset. */
     private static final long UNKNOWN = Long.MAX_VALUE;
 

@@ -76,6 +76,12 @@ final class Scan {
         return !cursors.isEmpty();
     }
 
+    /** Returns whether the scan is still reading batches that an earlier owner may have consumed. */
+    boolean needsOffsets() {
+        return !withOffsets.isEmpty()
+                && cursors.values().stream().anyMatch(cursor -> cursor.position != null && cursor.isBeforeFence());
+    }
+
     /** Returns the cursor of a partition's shard, or null if the scan has none. */
     ScanCursor cursorOf(int partition) {
         return cursors.isEmpty() ? null : cursors.get(topic.route.shardOf(partition));

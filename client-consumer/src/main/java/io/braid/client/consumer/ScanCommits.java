@@ -24,9 +24,6 @@ final class ScanCommits {
     /** The number of offsets in one commit, which bounds its memory and its time on the event loop. */
     static final int PAGE = 2048;
 
-    /** The number of uncommitted positions from which an automatic commit starts early. They take about 3% of the heap. */
-    private static final long MANY_ENTRIES = Runtime.getRuntime().maxMemory() / 2048;
-
     final ResumePoints points;
     final StartCommits starts;
 
@@ -61,12 +58,12 @@ final class ScanCommits {
 
     /** Returns whether enough positions have accumulated that a commit should free their memory. */
     boolean isUrgent() {
-        return newEntries() > MANY_ENTRIES;
+        return newEntries() > ProgressTable.MANY_ENTRIES;
     }
 
     /** Returns whether scans must wait for the commit in progress. */
     boolean isBehind() {
-        return isRunning() && newEntries() > MANY_ENTRIES * 3 / 2;
+        return isRunning() && newEntries() > ProgressTable.MANY_ENTRIES * 3 / 2;
     }
 
     private long newEntries() {
@@ -97,7 +94,7 @@ final class ScanCommits {
                         // Entries that no commit can remove, as with a manual assignment, must not make every commit
                         // urgent.
                         long entries = shared.get(fetcher -> fetcher.scans().progressEntries());
-                        entriesAfterCommit = entries > MANY_ENTRIES ? entries : 0;
+                        entriesAfterCommit = entries > ProgressTable.MANY_ENTRIES ? entries : 0;
                         running.decrementAndGet();
                     });
         }

@@ -250,7 +250,7 @@ final class ScanFetches {
         if (unreadable || ScanErrors.isUnsupported(reason)) {
             scans.abandon(scan, cursor, nowNs);
         }
-backOff(cursor, nowNs);
+        backOff(cursor, nowNs);
         if (unreadable || ScanErrors.concernsApplication(reason)) {
             scans.report(scan.topic, reason);
         }

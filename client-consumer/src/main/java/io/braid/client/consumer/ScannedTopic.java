@@ -146,6 +146,9 @@ final class ScannedTopic {
 
     /** Forgets the positions that the coordinator has, unless a queued commit will replace them there. */
     void forgetCommitted() {
+        if (progress.size() < ProgressTable.MANY_ENTRIES / 2 && scans.stream().anyMatch(Scan::needsOffsets)) {
+            return; // The scans would fetch them again.
+        }
         queued.forEach(changed -> Arrays.stream(changed.partitions)
                 .forEach(partition -> progress.confirm(partition, AssignedPartition.NO_OFFSET)));
         progress.removeCommitted();

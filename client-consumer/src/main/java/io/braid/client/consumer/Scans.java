@@ -220,21 +220,24 @@ final class Scans {
     }
 
     /** Returns whether a number of rows fits into the heap, and otherwise reports that. */
-private boolean fits(ScannedTopic topic, int rowCount) {
-int count = topic.partitions().size();
-if (rowCount >= MAX_ROWS) {
+    private boolean fits(ScannedTopic topic, int rowCount) {
+        int count = topic.partitions().size();
+        if (rowCount >= MAX_ROWS) {
             report(
                     topic,
                     new KafkaException("cannot scan topic " + topic.assigned.name + ", and its " + count
                             + " assigned partitions do not fit into the heap; increase the heap, add members, or allow scans,"
                             + " which require direct connections to current Braid nodes, the reset policy earliest or latest,"
-                            + " no rack, and a scanThreshold below the maximum")); }
-return rowCount < MAX_ROWS;
-}
+                            + " no rack, and a scanThreshold below the maximum"));
+        }
+        return rowCount < MAX_ROWS;
+    }
 
-/** Fetches all partitions of a topic by offset from now on, if they fit. */
-private void abandon(ScannedTopic topic, long nowNs) {
-if (!fits(topic, topic.partitions().size())) { return; }
+    /** Fetches all partitions of a topic by offset from now on, if they fit. */
+    private void abandon(ScannedTopic topic, long nowNs) {
+        if (!fits(topic, topic.partitions().size())) {
+            return;
+        }
         for (Scan scan : topic.scans) {
             if (scan.stage != Scan.Stage.ABANDONED) {
                 scan.stage = Scan.Stage.ABANDONED;
@@ -253,8 +256,10 @@ if (!fits(topic, topic.partitions().size())) { return; }
 
     /** Fetches a scan's partitions in one shard by offset from now on, if they fit. */
     void abandon(Scan scan, ScanCursor cursor, long nowNs) {
-        if (!fits(scan.topic, scan.topic.assigned.partitions.size() + scan.partitions.size() / scan.cursors.size())) { return; }
-cursor.abandoned = true;
+        if (!fits(scan.topic, scan.topic.assigned.partitions.size() + scan.partitions.size() / scan.cursors.size())) {
+            return;
+        }
+        cursor.abandoned = true;
         rows.detach(
                 scan,
                 scan.partitions.stream().filter(partition -> scan.topic.route.shardOf(partition) == cursor.shard),
