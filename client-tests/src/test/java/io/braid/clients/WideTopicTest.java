@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
@@ -198,6 +199,21 @@ class WideTopicTest extends ConsumerFixture {
             pollUntil(consumer, read, () -> read.size() >= 4);
             read.addAll(readToEnd(consumer));
             assertThat(read).containsExactlyInAnyOrder("1@0", "2@0", "3@2", "4@0");
+        }
+    }
+
+    @Test
+    void groupThatRetentionOvertookContinuesWithTheOldestRecord() throws Exception {
+        createAndFill(topic, WIDE, 0);
+        write(1, 1, 1);
+        admin.alterConsumerGroupOffsets(topic, Map.of(at(1), new OffsetAndMetadata(1)))
+                .all()
+                .get();
+        admin.deleteRecords(Map.of(at(1), RecordsToDelete.beforeOffset(2)))
+                .all()
+                .get();
+        try (var consumer = subscribed(member().offsetReset(OffsetReset.latest()))) {
+            assertThat(readToEnd(consumer)).containsExactly("1@2");
         }
     }
 

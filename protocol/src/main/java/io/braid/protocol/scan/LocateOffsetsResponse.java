@@ -25,7 +25,7 @@ public final class LocateOffsetsResponse extends VendorMessage {
      * @param error the first error of the topic or of any shard
      * @param positions one per requested shard; the end of the committed log if nothing is unread
      * @param ends with {@code othersAtEnd}, the ends above 0 of the partitions without an offset, in any order
-     * @param invalid the partitions whose offset is out of range or was truncated; they do not affect the positions
+     * @param invalid the partitions whose offset is beyond the end or was truncated; they do not affect the positions
      */
     public LocateOffsetsResponse(
             Errors error, List<ShardPosition> positions, List<PartitionOffset> ends, RangeSet invalid) {

@@ -76,11 +76,12 @@ final class OffsetLocator {
     private void visit(int partition, PartitionSnapshot snapshot, PartitionOffset given) throws IOException {
         long from = snapshot.logStartOffset();
         if (given != null) {
-            if (snapshot.check(given.offset()) != Errors.NONE || isTruncated(snapshot, given)) {
+            // Retention can overtake every partition of a stopped group, and they must not all leave the scan.
+            from = Math.max(from, given.offset());
+            if (snapshot.check(from) != Errors.NONE || isTruncated(snapshot, given)) {
                 invalid.add(partition);
                 return;
             }
-            from = given.offset();
         } else if (request.othersAtEnd()) {
             from = snapshot.endOffset(request.readCommitted());
             if (from > 0) {

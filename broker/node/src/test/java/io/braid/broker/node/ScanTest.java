@@ -237,7 +237,7 @@ class ScanTest {
                     false,
                     new PartitionOffset(0, 1, -1),
                     new PartitionOffset(1, 1, -1),
-                    new PartitionOffset(2, 0, -1),
+                    new PartitionOffset(2, 3, -1),
                     new PartitionOffset(3, 2, -1),
                     new PartitionOffset(4, 1, -1),
                     new PartitionOffset(5, 0, -1));
