@@ -170,6 +170,10 @@ class LiveMetricsTest {
         Arrays.stream(NodeGauges.Labeled.values())
                 .filter(depth -> isUsed(production, depth))
                 .forEach(depth -> gauges.bind(depth, "sample", () -> 7));
+        if (isCalled(
+                production.get(NodeGauges.class).getMethod("bindRejectedSessions", String.class, LongSupplier.class))) {
+            gauges.bindRejectedSessions("sample", () -> 7);
+        }
     }
 
     private static boolean isUsed(JavaClasses production, Enum<?> gauge) {

@@ -2,7 +2,6 @@ package io.braid.client.consumer.group;
 
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
-import io.braid.image.Promotion.Phase;
 import io.braid.protocol.scan.AssignmentRanges;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
