@@ -38,6 +38,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs seeded operations against a group whose members either scan or fetch each partition, and holds both kinds to the
  * same {@link ScanModel}. {@code -Dbraid.scan.seeds=FROM-TO} selects other seeds.
  */
+@Tag("long")
 class ScanModelTest {
     private static final int PARTITIONS = 24;
     private static final int STEPS = 400;

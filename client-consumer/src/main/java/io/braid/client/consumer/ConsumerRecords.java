@@ -3,6 +3,7 @@ package io.braid.client.consumer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V
     // Each run is non-empty and from one partition; a partition may have several.
     private final List<List<ConsumerRecord<K, V>>> runs;
     private final int count;
+    private volatile Map<TopicPartition, List<List<ConsumerRecord<K, V>>>> runsByPartition; // built on first use
 
     private ConsumerRecords(List<List<ConsumerRecord<K, V>>> runs) {
         this.runs = runs;
@@ -46,12 +48,12 @@ public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V
 
     /** Returns the records of one partition. */
     public List<ConsumerRecord<K, V>> records(TopicPartition partition) {
-        List<ConsumerRecord<K, V>> found = new ArrayList<>();
-        for (List<ConsumerRecord<K, V>> run : runs) {
-            if (run.get(0).topicPartition().equals(partition)) {
-                found.addAll(run);
-            }
+        if (runsByPartition == null) {
+            runsByPartition = runs.stream()
+                    .collect(Collectors.groupingBy(run -> run.get(0).topicPartition()));
         }
+        List<ConsumerRecord<K, V>> found = new ArrayList<>();
+        runsByPartition.getOrDefault(partition, List.of()).forEach(found::addAll);
         return found;
     }
 

@@ -19,6 +19,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Locates the start of a scan that has no resume point: it sends the group's committed offsets to the shards' leaders,
@@ -27,6 +29,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class ScanSurvey {
+    private static final Logger log = LoggerFactory.getLogger(ScanSurvey.class);
+    private static final long PROGRESS_NS = 5_000_000_000L;
+
     private final ConsumerParts parts;
     private final ScanLinks links;
     private final Scan scan;
@@ -37,6 +42,7 @@ final class ScanSurvey {
     private final Map<Integer, Integer> epochs = new HashMap<>();
     private final Map<Integer, ShardPosition> found = new HashMap<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private long loggedNs = System.nanoTime();
     private RangeSet left;
     private RangeSet lackingOffsets = RangeSet.EMPTY; // entire pages
     private Throwable failure; // of the last leader that failed
@@ -89,6 +95,14 @@ final class ScanSurvey {
     }
 
     private CompletableFuture<Void> nextPage() {
+        if (System.nanoTime() - loggedNs >= PROGRESS_NS) {
+            loggedNs = System.nanoTime();
+            log.info(
+                    "comparing offsets with the logs topic={} partitions={} left={}",
+                    scan.topic.assigned.name,
+                    scan.partitions.size(),
+                    left.size());
+        }
         RangeSet page = left.intersect(RangeSet.range(left.first(), left.first() + ScanApis.LOCATE_PARTITIONS));
         left = left.minus(page);
         RangeSet wanted = page.intersect(withOffsets);
