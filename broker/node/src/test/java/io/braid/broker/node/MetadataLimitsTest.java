@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -47,6 +48,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -152,9 +154,19 @@ class MetadataLimitsTest {
                     .hasStackTraceContaining("partitions with open transactions");
             awaitWrite(connection, "kept");
             producer.abortTransaction();
-
-            producer.beginTransaction();
-            var unused = producer.send(new ProducerRecord<>("wide", partitions - 1, null, new byte[1]));
+            // The coordinator responds before the markers have released the partitions.
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
+                producer.beginTransaction();
+                try {
+                    producer.send(new ProducerRecord<>("wide", partitions - 1, null, new byte[1]))
+                            .get();
+                    return true;
+                } catch (ExecutionException e) {
+                    assertThat(e).hasCauseInstanceOf(PolicyViolationException.class);
+                    producer.abortTransaction();
+                    return false;
+                }
+            });
             producer.commitTransaction();
         }
     }
