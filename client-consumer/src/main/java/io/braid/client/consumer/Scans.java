@@ -208,6 +208,7 @@ final class Scans {
         TopicRoute route = table.topic(topic.assigned.name).orElse(null);
         if (route instanceof PlacedTopic placed && threshold != Integer.MAX_VALUE) {
             topic.route = placed;
+            topic.placeholder.stage = AssignedPartition.Stage.READY;
             // Partitions that do not exist yet wait in a separate scan.
             for (Scan scan : topic.isolate(RangeSet.range(0, placed.partitionCount()))) {
                 if (scan.stage == Scan.Stage.RUNNING) {
@@ -215,6 +216,7 @@ final class Scans {
                 }
             }
         } else if (route != null) {
+            topic.placeholder.stage = AssignedPartition.Stage.FAILED; // No request will repeat an error.
             abandon(topic, nowNs);
         }
     }

@@ -292,6 +292,7 @@ class ScanPropertyTest {
         fetcher.add(PartitionSet.range("t", Uuid.ZERO_UUID, 0, 1_000_000_000), false, 0);
 
         assertThat(fetcher.failure()).hasMessageContaining("its 1000000000 assigned partitions do not fit");
+        assertThat(fetcher.failure()).as("the next poll fails too").isNotNull();
     }
 
     @Property(seed = "1", tries = 20)
