@@ -72,8 +72,11 @@ public final class MetadataVersion {
     /** From this level on, a topic can start at any shard of a large pool. */
     public static final short WHOLE_POOL_PLACEMENT = 14;
 
+    /** From this level on, a consumer group can divide the topics of a pattern by the hash of their names. */
+    public static final short PATTERN_SLOTS = 15;
+
     /** The latest level that this release supports. */
-    public static final short LATEST = PARTITION_MOVES;
+    public static final short LATEST = PATTERN_SLOTS;
 
     private MetadataVersion() {}
 
