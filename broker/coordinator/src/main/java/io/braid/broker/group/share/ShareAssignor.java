@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
@@ -23,7 +24,9 @@ import org.apache.kafka.common.Uuid;
 /**
  * Assigns every partition to at least one subscriber, and every subscriber at least one partition. Topics with the same
  * subscribers form one sequence of partitions, which is cut into equal slices. Members share a slice only if they outnumber the
- * partitions. The sequence is sorted by leader, because some clients poll only one broker at a time. Pure.
+ * partitions. The sequence is sorted by leader, because some clients poll only one broker at a time.
+ *
+ * <p>Every subscriber gets all partitions of a view. They are shards, and any one of them may hold all the records. Pure.
  */
 final class ShareAssignor {
     static final String NAME = "simple";
@@ -40,9 +43,11 @@ final class ShareAssignor {
 
     private final AssignmentInput input;
     private final ToIntBiFunction<Uuid, Integer> leaders;
+    private final Predicate<Uuid> isView;
     private final long partitions;
 
-    ShareAssignor(AssignmentInput input, ToIntBiFunction<Uuid, Integer> leaders) {
+    ShareAssignor(AssignmentInput input, ToIntBiFunction<Uuid, Integer> leaders, Predicate<Uuid> isView) {
+        this.isView = isView;
         this.input = input;
         this.leaders = leaders;
         this.partitions = input.partitionCounts().values().stream()
@@ -60,7 +65,17 @@ final class ShareAssignor {
         Map<String, Map<Uuid, PartitionRanges>> assigned = new TreeMap<>();
         input.members().forEach(member -> assigned.put(member.memberId(), new HashMap<>()));
         for (TopicClass topics : TopicClass.of(input)) {
-            distribute(topics, (member, slice) -> slice.forEach(assigned.get(member.memberId())::put));
+            Map<Boolean, List<Uuid>> byIsView = topics.topics().stream().collect(Collectors.partitioningBy(isView));
+            for (Uuid view : byIsView.get(true)) {
+                PartitionRanges all =
+                        PartitionRanges.of(0, input.partitionCounts().get(view));
+                for (int index : topics.members()) {
+                    assigned.get(input.members().get(index).memberId()).put(view, all);
+                }
+            }
+            distribute(
+                    new TopicClass(topics.members(), byIsView.get(false)),
+                    (member, slice) -> slice.forEach(assigned.get(member.memberId())::put));
         }
         Map<String, PartitionSet> targets = new TreeMap<>();
         assigned.forEach((memberId, byTopic) -> targets.put(memberId, PartitionSet.of(byTopic)));

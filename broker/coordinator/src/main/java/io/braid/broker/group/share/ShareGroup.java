@@ -97,8 +97,10 @@ final class ShareGroup extends AssignedGroup {
     @Override
     protected AssignmentRun newRun(ClusterImage image) {
         AssignmentInput input = AssignmentRun.inputOf(this, image);
-        ShareAssignor assignor =
-                new ShareAssignor(input, (topic, partition) -> preferredLeader(image, topic, partition));
+        ShareAssignor assignor = new ShareAssignor(
+                input,
+                (topic, partition) -> preferredLeader(image, topic, partition),
+                topic -> image.topic(topic).filter(TopicImage::isView).isPresent());
         return new AssignmentRun(this, AssignmentRun.costOf(input) + assignor.sortedPartitions(), assignor::assign);
     }
 

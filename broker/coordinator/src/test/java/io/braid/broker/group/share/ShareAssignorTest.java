@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShareAssignorTest {
     private static final Uuid A = new Uuid(1, 1);
     private static final Uuid B = new Uuid(1, 2);
+    private static final Uuid VIEW = new Uuid(1, 3);
 
     private static Map<String, PartitionSet> assign(
             int members, Map<Uuid, Integer> counts, Map<String, PartitionSet> current) {
@@ -24,7 +25,9 @@ class ShareAssignorTest {
                 .mapToObj(i ->
                         new Candidate("m" + i, "", counts.keySet(), current.getOrDefault("m" + i, PartitionSet.EMPTY)))
                 .toList();
-        return new ShareAssignor(new AssignmentInput(candidates, counts), (topic, partition) -> partition % 3).assign();
+        return new ShareAssignor(
+                        new AssignmentInput(candidates, counts), (topic, partition) -> partition % 3, VIEW::equals)
+                .assign();
     }
 
     @ParameterizedTest
@@ -48,5 +51,12 @@ class ShareAssignorTest {
     void additionalMemberOfSharedPartitionsMovesNobody() {
         Map<String, PartitionSet> before = assign(10, Map.of(A, 4), Map.of());
         assertThat(assign(11, Map.of(A, 4), before)).containsAllEntriesOf(before);
+    }
+
+    @Test
+    void everyMemberGetsAllPartitionsOfAView() {
+        assertThat(assign(4, Map.of(VIEW, 8), Map.of()).values())
+                .containsOnly(PartitionSet.of(Map.of(VIEW, PartitionRanges.of(0, 8))));
+        assertThat(assign(4, Map.of(VIEW, 8, A, 4), Map.of()).values()).allMatch(slice -> slice.size() == 9);
     }
 }
