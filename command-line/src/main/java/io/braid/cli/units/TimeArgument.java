@@ -1,12 +1,9 @@
 package io.braid.cli.units;
 
+import io.braid.broker.config.Times;
 import java.time.Clock;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -28,20 +25,11 @@ public final class TimeArgument implements ITypeConverter<Long> {
             if (text.matches("-?[0-9][0-9a-z.]*[a-z]")) {
                 return Math.max(0, clock.millis() - Units.milliseconds(text.replaceFirst("^-", "")));
             }
-            return Math.max(0, instant(text.replace(' ', 'T'), clock.getZone()).toEpochMilli());
-        } catch (DateTimeException | ArithmeticException | TypeConversionException e) {
+            return Math.max(0, Times.epochMs(text, Optional.of(clock.getZone())));
+        } catch (IllegalArgumentException | TypeConversionException e) {
             throw new TypeConversionException(
                     text + " is not a time; use 2026-01-31T10:00:00Z, a local time or date such"
                             + " as 2026-01-31T10:00, an age such as 15m or 7d, or milliseconds since 1970");
         }
-    }
-
-    private static Instant instant(String text, ZoneId zone) {
-        if (!text.contains("T")) {
-            return LocalDate.parse(text).atStartOfDay(zone).toInstant();
-        }
-        return text.matches(".*T.*[Z+-].*")
-                ? OffsetDateTime.parse(text).toInstant()
-                : LocalDateTime.parse(text).atZone(zone).toInstant();
     }
 }

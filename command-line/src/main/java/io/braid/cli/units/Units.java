@@ -1,44 +1,19 @@
 package io.braid.cli.units;
 
+import io.braid.broker.config.Quantities;
 import io.braid.cli.console.CliException;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.ToLongFunction;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses durations and sizes with units. Stateless. */
 public final class Units {
-
-    private static final Map<String, Long> MILLISECONDS = Map.of(
-            "ms", 1L, "s", 1000L, "m", 60_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L, "w", 604_800_000L);
-    private static final Map<String, Long> BYTES = Map.of(
-            "b",
-            1L,
-            "kb",
-            1000L,
-            "mb",
-            1_000_000L,
-            "gb",
-            1_000_000_000L,
-            "tb",
-            1_000_000_000_000L,
-            "kib",
-            1L << 10,
-            "mib",
-            1L << 20,
-            "gib",
-            1L << 30,
-            "tib",
-            1L << 40);
-
-    private static final Pattern AMOUNT = Pattern.compile("(\\d+(?:\\.\\d+)?) ?([A-Za-z]+)");
 
     private Units() {}
 
@@ -48,34 +23,23 @@ public final class Units {
      * @throws TypeConversionException with a message that starts with "must be"
      */
     public static long milliseconds(String text) {
-        return sum(text, MILLISECONDS, "a duration such as 500ms, 30s, 15m, 12h, 7d or 2w");
+        return convert(text, Quantities::milliseconds);
     }
 
     /**
-     * Parses a size such as {@code 5MB} (powers of 1,000) or {@code 1GiB} (powers of 1,024), or a rate such as
-     * {@code 5MB/s}. Rejects {@code 5M}, because other tools disagree on its meaning.
+     * Parses a size or a rate; see {@link Quantities#bytes}.
      *
      * @throws TypeConversionException with a message that starts with "must be"
      */
     public static long bytes(String text) {
-        return sum(text.toLowerCase(Locale.ROOT).replaceFirst("/s$", ""), BYTES, "a size such as 512KiB, 5MB or 1GiB");
+        return convert(text, Quantities::bytes);
     }
 
-    private static long sum(String text, Map<String, Long> units, String expected) {
-        Matcher amount = AMOUNT.matcher(text);
-        BigDecimal sum = BigDecimal.ZERO;
-        int at = 0;
-        do {
-            if (!amount.region(at, text.length()).lookingAt() || !units.containsKey(amount.group(2))) {
-                throw new TypeConversionException("must be " + expected);
-            }
-            sum = sum.add(new BigDecimal(amount.group(1)).multiply(BigDecimal.valueOf(units.get(amount.group(2)))));
-            at = amount.end();
-        } while (at < text.length());
+    private static long convert(String text, ToLongFunction<String> parser) {
         try {
-            return sum.setScale(0, RoundingMode.CEILING).longValueExact();
-        } catch (ArithmeticException e) {
-            throw new TypeConversionException("must be smaller");
+            return parser.applyAsLong(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
         }
     }
 
