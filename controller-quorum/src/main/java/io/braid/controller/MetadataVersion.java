@@ -75,6 +75,12 @@ public final class MetadataVersion {
     /** From this level on, a consumer group can divide the topics of a pattern by the hash of their names. */
     public static final short PATTERN_SLOTS = 15;
 
+    /** From this level on, queues accept more forms of due times. */
+    public static final short QUEUE_TIME_FORMS = 15;
+
+    /** From this level on, a queue can turn ordering off while keys still wait. */
+    public static final short QUEUE_ORDERING_OFF = 15;
+
     /** The latest level that this release supports. */
     public static final short LATEST = PATTERN_SLOTS;
 

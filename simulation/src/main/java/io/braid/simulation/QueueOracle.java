@@ -120,9 +120,9 @@ final class QueueOracle {
                     queue.tailMap(offset).values().forEach(later -> later.required = true);
                 }
                 record.returns = record.redrives;
+                checkDue(fetch, record);
                 if (record.redrives == 0) {
                     checkUnfinished(fetch, record);
-                    checkDue(fetch, record);
                     passPredecessors(fetch, record);
                 }
             }
@@ -167,9 +167,12 @@ final class QueueOracle {
     }
 
     private void checkDue(Call fetch, QueuedRecord record) {
+        boolean waived =
+                record.redrives > 0 && record.dueMs() == Long.MAX_VALUE; // a redrive delivers a malformed delay
+
         long dueMs = Math.max(
-                settings.delays() ? record.dueMs() : 0,
-                follows(fetch, record.released)
+                settings.delays() && !waived ? record.dueMs() : 0,
+                record.redrives == 0 && follows(fetch, record.released)
                         ? record.released.clockMs() + settings.backoff().initialMs()
                         : 0);
         long earlyMs = dueMs - leaderClocksMs.get(fetch.shardId());

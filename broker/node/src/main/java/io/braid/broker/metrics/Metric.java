@@ -217,7 +217,7 @@ enum Metric {
             "braid.queue.records",
             Kind.COUNTER,
             "records",
-            "The records of share groups by event: delivered, accepted, released, rejected, renewed, lock_expired, out_of_attempts, dead_lettered, redriven or invalid_delay.",
+            "The records of share groups by event: delivered, accepted, released, rejected, renewed, lock_expired, out_of_attempts, dead_lettered, redriven, invalid_delay, content_omitted, circular, lost or dead_letter_expired.",
             "event"),
     QUEUE_PARTITIONS(
             "braid.queue.partitions",

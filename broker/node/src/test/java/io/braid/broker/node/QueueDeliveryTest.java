@@ -133,6 +133,28 @@ class QueueDeliveryTest {
     }
 
     @Test
+    void wellCompressedRecordsKeepTheirContentAsDeadLetters() throws Exception {
+        create("dlq.mail", Map.of("errors.deadletterqueue.group.enable", "true"));
+        queue(
+                "mail",
+                false,
+                "errors.deadletterqueue.topic.name",
+                "dlq.mail",
+                "errors.deadletterqueue.copy.record.enable",
+                "true");
+        try (var producer = node.producer("compression.type", "zstd", "batch.size", "1000000", "linger.ms", "1000")) {
+            IntStream.range(0, 100).forEach(i -> send(producer, padded(record("mail", "k", i), 40_000)));
+        }
+
+        work("mail", 100, value -> AcknowledgeType.REJECT);
+
+        assertThat(read("dlq.mail", 100))
+                .extracting(QueueDeliveryTest::value)
+                .hasSize(100)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void aRecordThatTheDeadLetterTopicCannotHoldIsReportedWithoutItsValue() throws Exception {
         create("dlq.small", Map.of("errors.deadletterqueue.group.enable", "true", "max.message.bytes", "2000"));
         queue(

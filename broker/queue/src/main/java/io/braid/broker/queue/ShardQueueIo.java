@@ -2,16 +2,17 @@ package io.braid.broker.queue;
 
 import io.braid.broker.queue.core.DeadLetterBatch;
 import io.braid.broker.queue.core.DeadLetterBatch.Destination;
+import io.braid.broker.queue.core.DelaySyntax;
 import io.braid.broker.queue.core.QueueIo;
 import io.braid.broker.queue.core.Scan;
 import io.braid.broker.queue.core.ScanResult;
 import io.braid.broker.queue.read.DeadLetterRecords;
-import io.braid.broker.queue.read.DeadLetterRecords.Form;
 import io.braid.broker.queue.read.LogScanner;
+import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueId;
 import io.braid.image.TopicImage;
-import java.util.EnumSet;
-import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -69,6 +70,13 @@ final class ShardQueueIo implements QueueIo {
         });
     }
 
+    @Override
+    public CompletableFuture<NavigableMap<Long, Long>> findDueTimes(List<AcquiredRange> ranges, DelaySyntax syntax) {
+        return reads.read(
+                QueueReads.Request.of(id, ranges.get(0).firstOffset(), false),
+                (log, mayBlock) -> LogScanner.dueTimes(log, ranges, syntax));
+    }
+
     private Optional<TopicImage> topic(Uuid topicId) {
         return node.image().get().topic(topicId);
     }
@@ -86,26 +94,35 @@ final class ShardQueueIo implements QueueIo {
 
     @Override
     public CompletableFuture<Errors> send(DeadLetterBatch batch) {
-        return sends.run(() -> send(batch, EnumSet.allOf(Form.class).iterator()));
+        return sends.run(() -> send(batch, false));
     }
 
-    /** Tries smaller forms while the topic rejects the size. They all have the same sequence numbers. */
-    private CompletableFuture<Errors> send(DeadLetterBatch batch, Iterator<Form> forms) {
+    /** Compresses the batch only if the topic rejects its size. Reports every size limit as MESSAGE_TOO_LARGE. */
+    private CompletableFuture<Errors> send(DeadLetterBatch batch, boolean compressed) {
         Optional<TopicImage> topic = topic(batch.destination().topicId());
         if (topic.isEmpty()) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_ID);
         }
-        Form form = forms.next();
+
         return reads.read(
                         QueueReads.Request.of(id, batch.letters().get(0).range().firstOffset(), false),
-                        (log, mayBlock) -> new DeadLetterRecords(log, batch, form)
-                                .build(id.group(), node.clockMs().getAsLong()))
-                .thenCompose(records -> node.deadLetterTopics()
-                        .append(topic.get(), batch.destination().partition(), records))
-                .thenCompose(error ->
-                        (error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE) && forms.hasNext()
-                                ? send(batch, forms)
-                                : CompletableFuture.completedFuture(error));
+                        (log, mayBlock) -> new DeadLetterRecords(
+                                        log, batch, topic.get().name())
+                                .build(id.group(), node.clockMs().getAsLong(), compressed))
+                .thenCompose(records -> records.isEmpty()
+                        ? CompletableFuture.completedFuture(Errors.MESSAGE_TOO_LARGE)
+                        : node.deadLetterTopics()
+                                .append(topic.get(), batch.destination().partition(), records.get())
+                                .thenCompose(error -> {
+                                    // A batch above the topic's limit for decompressed bytes is an invalid record.
+                                    boolean tooLarge = error == Errors.MESSAGE_TOO_LARGE
+                                            || error == Errors.RECORD_LIST_TOO_LARGE
+                                            || (compressed && error == Errors.INVALID_RECORD);
+                                    return tooLarge && !compressed
+                                            ? send(batch, true)
+                                            : CompletableFuture.completedFuture(
+                                                    tooLarge ? Errors.MESSAGE_TOO_LARGE : error);
+                                }));
     }
 
     @Override

@@ -16,7 +16,11 @@ public interface QueueEvents {
         OUT_OF_ATTEMPTS,
         DEAD_LETTERED,
         REDRIVEN,
-        INVALID_DELAY
+        INVALID_DELAY,
+        CONTENT_OMITTED,
+        CIRCULAR,
+        LOST,
+        DEAD_LETTER_EXPIRED
     }
 
     void count(Kind kind, long records);

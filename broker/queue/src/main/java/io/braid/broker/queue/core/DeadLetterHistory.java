@@ -6,6 +6,7 @@ import io.braid.broker.queue.store.Row;
 import io.braid.broker.queue.store.Stored;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ final class DeadLetterHistory extends Stored {
     private static final int PAGE_RANGES = 32;
     private static final int PAGE_BYTES = 64 + PAGE_RANGES * WIDTH * Long.BYTES;
 
-    private static final class Page extends Stored {
+    static final class Page extends Stored {
         final long id;
         /** Replaced, never changed, because rows share it. */
         long[] ranges;
@@ -106,6 +107,18 @@ final class DeadLetterHistory extends Stored {
 
     boolean isRedriving() {
         return redriveBelow > 0;
+    }
+
+    /** Returns the oldest pages that are being redriven. They no longer grow. */
+    List<Page> redriving(int maxPages) {
+        return pages.stream()
+                .limit(maxPages)
+                .filter(page -> page.id < redriveBelow)
+                .toList();
+    }
+
+    boolean isOldest(Page page) {
+        return pages.peek() == page;
     }
 
     /** Removes the oldest page, and returns its records. */

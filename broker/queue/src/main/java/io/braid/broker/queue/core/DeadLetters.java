@@ -1,6 +1,7 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.coordinator.DeadlineHeap;
+import io.braid.broker.queue.core.DeadLetterBatch.Content;
 import io.braid.broker.queue.core.DeadLetterBatch.Destination;
 import io.braid.broker.queue.store.Changes;
 import io.braid.broker.queue.store.Row;
@@ -38,6 +39,15 @@ final class DeadLetters extends Stored {
     private final DeadLetterHistory history;
     /** The destination of the intent, or else of the next batch; null if a new one is needed. */
     private Destination destination;
+
+    /** Halves when the topic rejects the size of a batch, because the stored size of compressed records does not predict it. */
+    private int batchRecords = MAX_BATCH_RECORDS;
+
+    /** Whether an earlier attempt, possibly of another leader, may have stored the intent. */
+    private boolean mayBeStored = true;
+
+    /** Whether the next attempt omits the content of the intent's only record. */
+    private boolean tooLarge;
 
     private boolean busy;
     private long backoffMs;
@@ -93,19 +103,20 @@ final class DeadLetters extends Stored {
                     this::createIntent,
                     this::retry);
         } else {
-            archive(pending); // the setting was removed, but a redrive can still offer these records
+            archive(pending); // without a topic, a redrive can still offer these records
         }
     }
 
     private void createIntent(Destination found) {
         destination = found;
+        mayBeStored = false;
         int records = 0;
         long bytes = 0;
         while (!pending.isEmpty()) {
             RecordRange range = pending.element();
             long letterBytes =
                     (long) range.recordBytes + HEADER_BYTES + queue.id().group().length();
-            long room = Math.min(MAX_BATCH_RECORDS - records, (MAX_BATCH_BYTES - bytes) / letterBytes);
+            long room = Math.min(batchRecords - records, (MAX_BATCH_BYTES - bytes) / letterBytes);
             if (room <= 0 && hasIntent()) {
                 break;
             }
@@ -133,15 +144,71 @@ final class DeadLetters extends Stored {
                         .map(range -> new DeadLetterBatch.Letters(
                                 new AcquiredRange(range.first, range.last, range.deliveries), range.cause))
                         .toList(),
-                queue.settings().deadLetters().copiesRecords());
+                content(),
+                queue.delaySyntax());
         QueueIo io = queue.io();
-        queue.await(queue.committed().thenCompose(done -> io.send(batch)), this::onSent, this::retry);
+        queue.await(queue.committed().thenCompose(done -> io.send(batch)), this::onSent, this::onFailed);
+    }
+
+    private Content content() {
+        if (!queue.settings().deadLetters().copiesRecords()) {
+            return Content.NONE;
+        }
+        return tooLarge ? Content.TOO_LARGE : Content.COPIED;
+    }
+
+    private void onFailed(Throwable reason) {
+        if (!(reason instanceof CircularLettersException circular)) {
+            retry(reason);
+            return;
+        }
+        busy = false;
+        List<RecordRange> stopped = new ArrayList<>();
+        for (int i = 0; i < intent.size(); i++) {
+            RecordRange range = intent.get(i);
+            if (range.count() > 1) {
+                intent.add(i + 1, ranges.split(range, range.first + 1));
+            }
+            if (circular.includes(range.first)) {
+                stopped.add(range);
+            }
+        }
+        intent.removeAll(stopped);
+        withdrawIntent();
+        queue.count(QueueEvents.Kind.CIRCULAR, stopped.size());
+        queue.report(
+                "Offset " + stopped.get(0).first
+                        + " failed, but is already a dead letter, and another one would circulate between groups. Keep dead-letter topics out of the workers' subscriptions and views.");
+        archive(stopped);
+    }
+
+    /** Returns the intent's records to the pending ones. Another batch can reuse only sequence numbers that are certainly unused. */
+    private void withdrawIntent() {
+        for (int i = intent.size() - 1; i >= 0; i--) {
+            RecordRange range = intent.get(i);
+            range.state = RecordRange.State.DEAD;
+            changes.put(range);
+            pending.addFirst(range);
+        }
+        intent.clear();
+        changes.remove(this);
+        if (mayBeStored) {
+            destination = null;
+        }
     }
 
     private void onSent(Errors error) {
         busy = false;
+        int records = intent.stream().mapToInt(RecordRange::count).sum();
         if (error == Errors.NONE || error == Errors.DUPLICATE_SEQUENCE_NUMBER) {
-            int records = intent.stream().mapToInt(RecordRange::count).sum();
+            batchRecords = Math.min(MAX_BATCH_RECORDS, batchRecords + 1 + batchRecords / 8);
+            if (content() == Content.TOO_LARGE) {
+                queue.count(QueueEvents.Kind.CONTENT_OMITTED, 1);
+                queue.report(
+                        "The dead letter of offset " + intent.get(0).first
+                                + " has no key or value, because the record is too large. Raise max.message.bytes of the dead-letter topic or the broker's heap, and redrive the record.");
+            }
+            tooLarge = false;
             queue.count(QueueEvents.Kind.DEAD_LETTERED, records);
             destination = new Destination(
                     destination.topicId(),
@@ -152,14 +219,17 @@ final class DeadLetters extends Stored {
             archive(intent);
             return;
         }
+        if (error == Errors.MESSAGE_TOO_LARGE && records > 1) {
+            batchRecords = records / 2;
+            withdrawIntent();
+            return;
+        }
+        if (error == Errors.MESSAGE_TOO_LARGE && content() == Content.COPIED) {
+            tooLarge = true;
+            return;
+        }
         if (isHopeless(error)) {
-            for (RecordRange range : intent) {
-                range.state = RecordRange.State.DEAD;
-                changes.put(range);
-                pending.addFirst(range);
-            }
-            intent.clear();
-            changes.remove(this);
+            withdrawIntent();
             destination = null;
         }
         retry(error.exception());
@@ -195,6 +265,8 @@ final class DeadLetters extends Stored {
     }
 
     private void retry(Throwable reason) {
+        mayBeStored = true;
+        tooLarge = false;
         busy = false;
         backoffMs = Math.min(MAX_RETRY_MS, Math.max(MIN_RETRY_MS, 2 * backoffMs));
         retryAtMs = queue.nowMs() + backoffMs;

@@ -14,9 +14,15 @@ import java.util.stream.LongStream;
 final class DelayedSpan extends Stored {
     private static final int FIXED_FIELDS = 6;
 
+    /** A flag in the field of the ordering. */
+    private static final int EXTENDED_SYNTAX = 4;
+
     final long first;
     /** The ordering when the span was created, because records with a lane do not belong to it. */
     final QueueOrdering ordering;
+
+    /** The syntax when the span was created, because records with a malformed header do not belong to it either. */
+    final DelaySyntax syntax;
 
     long last;
     long records;
@@ -26,14 +32,19 @@ final class DelayedSpan extends Stored {
     /** The ascending offsets whose delay exceeded the retention. A rescan cannot tell, because that setting may change. */
     long[] excluded = {};
 
-    DelayedSpan(long first, QueueOrdering ordering, long markDueMs) {
+    DelayedSpan(long first, QueueOrdering ordering, DelaySyntax syntax, long markDueMs) {
+        this.syntax = syntax;
         this.first = first;
         this.ordering = ordering;
         this.markDueMs = markDueMs;
     }
 
     static DelayedSpan of(Row row) {
-        DelayedSpan span = new DelayedSpan(row.key(), QueueOrdering.values()[(int) row.field(0)], row.field(1));
+        DelayedSpan span = new DelayedSpan(
+                row.key(),
+                QueueOrdering.values()[(int) row.field(0) & ~EXTENDED_SYNTAX],
+                (row.field(0) & EXTENDED_SYNTAX) == 0 ? DelaySyntax.STRICT : DelaySyntax.EXTENDED,
+                row.field(1));
         span.markOffset = row.field(2);
         span.last = row.field(3);
         span.records = row.field(4);
@@ -60,9 +71,9 @@ final class DelayedSpan extends Stored {
 
     @Override
     protected long[] fields() {
+        int mode = ordering.ordinal() | (syntax == DelaySyntax.EXTENDED ? EXTENDED_SYNTAX : 0);
         return LongStream.concat(
-                        LongStream.of(ordering.ordinal(), markDueMs, markOffset, last, records, nextDueMs),
-                        Arrays.stream(excluded))
+                        LongStream.of(mode, markDueMs, markOffset, last, records, nextDueMs), Arrays.stream(excluded))
                 .toArray();
     }
 }

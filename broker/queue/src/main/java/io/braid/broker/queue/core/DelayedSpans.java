@@ -59,6 +59,7 @@ final class DelayedSpans {
         long dueMs = found.dueMs(item);
         if (open != null
                 && (offset - open.first >= MAX_SPAN_OFFSETS
+                        || open.syntax != found.scan().mode().delays()
                         || openLogBytes > MAX_SPAN_LOG_BYTES
                         || open.excluded.length == MAX_EXCLUDED)) {
             closeSpan();
@@ -72,7 +73,8 @@ final class DelayedSpans {
             return false;
         }
         if (open == null) {
-            open = new DelayedSpan(offset, found.scan().mode().ordering(), nowMs + SOON_MS);
+            open = new DelayedSpan(
+                    offset, found.scan().mode().ordering(), found.scan().mode().delays(), nowMs + SOON_MS);
             openLogBytes = 0;
         }
         if (dueMs < open.nextDueMs) {

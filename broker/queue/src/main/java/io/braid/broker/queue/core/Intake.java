@@ -3,6 +3,8 @@ package io.braid.broker.queue.core;
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.store.Row;
+import io.braid.controller.MetadataVersion;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -29,7 +31,8 @@ final class Intake {
         NEW_RECORDS,
         DELAYED_RECORDS,
         LANE,
-        TENANT
+        TENANT,
+        REDRIVEN
     }
 
     private static final Need[] NEEDS = Need.values();
@@ -40,6 +43,9 @@ final class Intake {
     // The settings under which the trails were created; they follow the group's settings once that is safe.
     private QueueOrdering ordering = QueueOrdering.NONE;
     private boolean delays;
+
+    /** The ordering that created the lanes. They outlast it if the group turns ordering off. */
+    private QueueOrdering laneOrdering = QueueOrdering.NONE;
     /** The scanned items from the cursor on, starting at {@link #nextItem}, or null. */
     private ScanResult ahead;
 
@@ -62,10 +68,13 @@ final class Intake {
         cursor = row.field(0);
         ordering = QueueOrdering.values()[(int) row.field(1)];
         delays = row.field(2) != 0;
+        laneOrdering = row.width() > 3 ? QueueOrdering.values()[(int) row.field(3)] : ordering;
     }
 
     Row toRow() {
-        return new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0);
+        return laneOrdering == ordering
+                ? new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0)
+                : new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0, laneOrdering.ordinal());
     }
 
     void startAt(long offset) {
@@ -113,7 +122,11 @@ final class Intake {
         return ahead == null ? 0 : ahead.heapBytes();
     }
 
-    private Scan.Mode mode(QueueOrdering withOrdering, boolean withDelays) {
+    private Scan.Mode mode(QueueOrdering withOrdering) {
+        return mode(withOrdering, delays ? queue.delaySyntax() : DelaySyntax.NONE);
+    }
+
+    private Scan.Mode mode(QueueOrdering withOrdering, DelaySyntax withDelays) {
         return new Scan.Mode(
                 withOrdering,
                 withDelays,
@@ -127,6 +140,7 @@ final class Intake {
         unfinished.promoteDue();
         for (int i = 0;
                 i < MAX_REDRIVEN_PAGES
+                        && !queue.settings().delays()
                         && unfinished.history.isRedriving()
                         && lacksRecords(wanted)
                         && queue.memory().mayAddRanges();
@@ -136,7 +150,7 @@ final class Intake {
         obstacle = followSettings()
                 ? ""
                 : "The queue reads no new records until it has finished those that it read before share.ordering or share.delay.enable changed. Restore the setting to continue now.";
-        if (ahead != null && !ahead.scan().mode().equals(mode(ordering, delays))) {
+        if (ahead != null && !ahead.scan().mode().equals(mode(ordering))) {
             dropAhead();
         }
         while (ahead != null && obstacle.isEmpty()) {
@@ -169,10 +183,15 @@ final class Intake {
             return true;
         }
         Unfinished unfinished = queue.unfinished();
+        boolean keepsLanes =
+                wanted == QueueOrdering.NONE && queue.image().metadataVersion() >= MetadataVersion.QUEUE_ORDERING_OFF;
         if (scanning
                 || !unfinished.tenants.trailing().isEmpty()
-                || (wanted != ordering && !unfinished.allowsNewOrdering())) {
+                || (wanted != ordering && !keepsLanes && !unfinished.allowsNewOrdering())) {
             return false;
+        }
+        if (unfinished.lanes.all().isEmpty()) {
+            laneOrdering = wanted;
         }
         ordering = wanted;
         delays = queue.settings().delays();
@@ -198,6 +217,11 @@ final class Intake {
         Unfinished unfinished = queue.unfinished();
         return switch (need) {
             case NEW_RECORDS -> unread && ahead == null && obstacle.isEmpty();
+            case REDRIVEN ->
+                queue.settings().delays()
+                        && unfinished.history.isRedriving()
+                        && lacksRecords(MAX_READY_RECORDS)
+                        && queue.memory().mayAddRanges();
             case LANE -> unfinished.lanes.hasStarving();
             case TENANT -> unfinished.tenants.hasStarving() && queue.memory().mayAddRanges();
             case DELAYED_RECORDS -> {
@@ -237,8 +261,9 @@ final class Intake {
         switch (need) {
             case NEW_RECORDS -> scanForward();
             case DELAYED_RECORDS -> rescan(queue.unfinished().spans.startRescan());
-            case LANE -> rescan(queue.unfinished().lanes.nextStarving());
-            case TENANT -> rescan(queue.unfinished().tenants.nextStarving());
+            case LANE -> rescan(queue.unfinished().lanes.nextStarving(), laneOrdering);
+            case TENANT -> rescan(queue.unfinished().tenants.nextStarving(), ordering);
+            case REDRIVEN -> readRedriven();
         }
     }
 
@@ -254,26 +279,51 @@ final class Intake {
         unread = false;
         int items =
                 queue.memory().mayReadAhead() || queue.memory().mayGrow() ? scanItems : QueueMemory.GUARANTEED_RANGES;
+        await(queue.io().scan(new Scan(Scan.Kind.FORWARD, cursor, Long.MAX_VALUE, items, mode(ordering))), found -> {
+            ahead = found;
+            nextItem = 0;
+            unread |= found.hasMore();
+            scanItems = found.hasMore() ? Math.min(MAX_SCAN_ITEMS, 2 * scanItems) : scanItems;
+            queue.unfinished().history.onLogStart(found.logStartOffset());
+            if (!found.problem().isEmpty()) {
+                queue.report(found.problem());
+            }
+        });
+    }
+
+    private void rescan(Trail trail, QueueOrdering withOrdering) {
         await(
-                queue.io().scan(new Scan(Scan.Kind.FORWARD, cursor, Long.MAX_VALUE, items, mode(ordering, delays))),
+                queue.io().scan(new Scan(Scan.Kind.AGAIN, trail.position, cursor, MAX_SCAN_ITEMS, mode(withOrdering))),
                 found -> {
-                    ahead = found;
-                    nextItem = 0;
-                    unread |= found.hasMore();
-                    scanItems = found.hasMore() ? Math.min(MAX_SCAN_ITEMS, 2 * scanItems) : scanItems;
-                    queue.unfinished().history.onLogStart(found.logStartOffset());
-                    if (!found.problem().isEmpty()) {
-                        queue.report(found.problem());
+                    // Lanes come first, because the tenants' records extend them beyond the rescanned offsets.
+                    if (withOrdering == laneOrdering) {
+                        queue.unfinished().lanes.onRescan(found, queue.memory().mayGrow());
+                    }
+                    if (withOrdering == ordering) {
+                        queue.unfinished().refillTenants(found);
                     }
                 });
     }
 
-    private void rescan(Trail trail) {
+    /** The history has no due times, so a redrive reads them again. */
+    private void readRedriven() {
+        DeadLetterHistory history = queue.unfinished().history;
+        List<DeadLetterHistory.Page> pages = history.redriving(MAX_REDRIVEN_PAGES);
         await(
                 queue.io()
-                        .scan(new Scan(
-                                Scan.Kind.AGAIN, trail.position, cursor, MAX_SCAN_ITEMS, mode(ordering, delays))),
-                found -> queue.unfinished().onRescan(found));
+                        .findDueTimes(
+                                RecordRange.offsetsOf(pages.stream().flatMap(DeadLetterHistory.Page::ranges)),
+                                queue.delaySyntax()),
+                dueTimes -> {
+                    for (DeadLetterHistory.Page page : pages) {
+                        if (history.isOldest(page) && queue.memory().mayAddRanges()) {
+                            history.takeOldest().forEach(range -> queue.unfinished()
+                                    .addRedriven(
+                                            range,
+                                            dueTimes.floorEntry(range.first).getValue()));
+                        }
+                    }
+                });
     }
 
     private void rescan(DelayedSpan span) {
@@ -284,7 +334,7 @@ final class Intake {
                                 span.first,
                                 span.last + 1,
                                 Integer.MAX_VALUE,
-                                mode(span.ordering, true))),
+                                mode(span.ordering, span.syntax))),
                 found -> {
                     Unfinished unfinished = queue.unfinished();
                     int maxRecords = queue.memory().mayGrow() ? Integer.MAX_VALUE : QueueMemory.GUARANTEED_RANGES;

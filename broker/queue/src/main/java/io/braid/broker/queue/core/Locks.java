@@ -104,13 +104,14 @@ final class Locks {
      */
     private int isolationLimit(RecordRange range) {
         int attempts = queue.settings().deliveryCountLimit();
+        if (range.deliveries >= Math.max(1, attempts - 1)) {
+            return 1;
+        }
         int halvings = range.deliveries - Math.max(2, (attempts + 1) / 2) + 1;
         if (halvings <= 0) {
             return Integer.MAX_VALUE;
         }
-        return range.deliveries >= attempts - 1
-                ? 1
-                : Math.max(1, Math.max(range.cohort, range.count()) >> Math.min(halvings, Integer.SIZE - 1));
+        return Math.max(1, Math.max(range.cohort, range.count()) >> Math.min(halvings, Integer.SIZE - 1));
     }
 
     private static List<AcquiredRange> merge(List<RecordRange> taken) {

@@ -1,6 +1,9 @@
 package io.braid.broker.queue.core;
 
+import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueId;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
@@ -22,11 +25,14 @@ public interface QueueIo {
 
     CompletableFuture<ScanResult> scan(Scan scan);
 
+    /** Maps the first offset of each of the ascending ranges to its latest due time, {@link ScanResult#NONE} or {@link ScanResult#MALFORMED}. */
+    CompletableFuture<NavigableMap<Long, Long>> findDueTimes(List<AcquiredRange> ranges, DelaySyntax syntax);
+
     /** Checks a dead-letter topic. Returns {@code previous} if it belongs to that topic, and otherwise a destination with a new producer id. */
     CompletableFuture<DeadLetterBatch.Destination> findDestination(
             String topic, Optional<DeadLetterBatch.Destination> previous);
 
-    /** Makes one attempt to write dead letters. */
+    /** Makes one attempt to write dead letters. Fails with a {@link CircularLettersException} instead of closing a cycle. */
     CompletableFuture<Errors> send(DeadLetterBatch batch);
 
     /** Logs a problem. */

@@ -2,7 +2,10 @@ package io.braid.broker.queue.core;
 
 import io.braid.broker.queue.store.Row;
 import io.braid.broker.queue.store.Stored;
+import io.braid.broker.share.AcquiredRange;
 import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Consecutive unfinished records with the same state. A range with a lane has one record. Owned by the shard thread. */
 @SuppressWarnings("EnumOrdinal") // the ordinals are part of the format
@@ -62,6 +65,13 @@ final class RecordRange extends Stored {
         return range;
     }
 
+    /** Returns the offsets of ranges in ascending order, for a read on another thread. */
+    static List<AcquiredRange> offsetsOf(Stream<RecordRange> ranges) {
+        return ranges.sorted(BY_OFFSET)
+                .map(range -> new AcquiredRange(range.first, range.last, range.deliveries))
+                .toList();
+    }
+
     /** Applies the due time that a scan found. */
     RecordRange due(long scannedDueMs) {
         dueMs = Math.max(0, scannedDueMs);
@@ -110,7 +120,7 @@ final class RecordRange extends Stored {
             tenant,
             stored.ordinal(),
             deliveries,
-            state == State.WAITING ? dueMs : 0,
+            state == State.WAITING || state == State.BLOCKED ? dueMs : 0,
             cause.ordinal()
         };
     }

@@ -24,5 +24,5 @@ public record Scan(Kind kind, long fromOffset, long endOffset, int maxItems, Mod
      *
      * @param deadLetterTopic a topic whose records a view omits, so that dead letters do not return to their queue
      */
-    public record Mode(QueueOrdering ordering, boolean delays, boolean readCommitted, String deadLetterTopic) {}
+    public record Mode(QueueOrdering ordering, DelaySyntax delays, boolean readCommitted, String deadLetterTopic) {}
 }

@@ -12,6 +12,7 @@ import io.braid.broker.share.QueueDelivery.Availability;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -380,6 +381,12 @@ final class ShareQueue {
     boolean writesDeadLetters() {
         return settings.deadLetters().enabled()
                 && !settings.deadLetters().topic().equals(topicName);
+    }
+
+    DelaySyntax delaySyntax() {
+        return image().metadataVersion() >= MetadataVersion.QUEUE_TIME_FORMS
+                ? DelaySyntax.EXTENDED
+                : DelaySyntax.STRICT;
     }
 
     boolean isFinishedThrough(long offset) {

@@ -73,9 +73,7 @@ final class Unfinished {
         }
     }
 
-    /** Lanes come first, because the tenants' records extend their trails beyond what the rescan has covered for them. */
-    void onRescan(ScanResult found) {
-        lanes.onRescan(found, queue.memory().mayGrow());
+    void refillTenants(ScanResult found) {
         tenants.onRescan(found, (item, first, last) -> {
             boolean fits = queue.memory().mayAddRanges();
             if (fits) {
@@ -95,6 +93,16 @@ final class Unfinished {
     void add(RecordRange range) {
         ranges.add(range);
         place(range);
+    }
+
+    /** Adds redriven records. A redrive is the only way to deliver a record whose due time is unreadable. */
+    void addRedriven(RecordRange range, long dueMs) {
+        range.dueMs = Math.max(0, dueMs);
+        if (dueMs == ScanResult.MALFORMED) {
+            queue.report("The redrive delivers offset " + range.first
+                    + " immediately, because its delay header is unreadable.");
+        }
+        add(range);
     }
 
     private void place(RecordRange range) {
@@ -120,14 +128,10 @@ final class Unfinished {
         while (nextDueMs() <= queue.nowMs()) {
             RecordRange range = waiting.remove();
             tenants.onWaiting(range, -1);
-            boolean invalid = range.cause == DeadLetterBatch.Cause.INVALID_DELAY;
-            if (invalid) {
+            if (range.cause == DeadLetterBatch.Cause.INVALID_DELAY) {
                 queue.count(QueueEvents.Kind.INVALID_DELAY, 1);
-            }
-            if (invalid && queue.writesDeadLetters()) {
                 fail(range, range.cause);
             } else {
-                range.cause = DeadLetterBatch.Cause.NONE;
                 tenants.addReady(range);
             }
         }
@@ -145,7 +149,8 @@ final class Unfinished {
     /** Gives up on a range. Its lane continues immediately, so that an unavailable dead-letter topic blocks no record. */
     void fail(RecordRange range, DeadLetterBatch.Cause cause) {
         queue.requireWrite();
-        if (!queue.writesDeadLetters()) {
+        // No worker has seen a record with an invalid delay, so it always stays available to a redrive.
+        if (!queue.writesDeadLetters() && cause != DeadLetterBatch.Cause.INVALID_DELAY) {
             finish(range);
             return;
         }

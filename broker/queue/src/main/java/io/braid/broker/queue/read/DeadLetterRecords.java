@@ -2,14 +2,19 @@ package io.braid.broker.queue.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.braid.broker.queue.core.CircularLettersException;
 import io.braid.broker.queue.core.DeadLetterBatch;
+import io.braid.broker.queue.core.DeadLetterBatch.Content;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
@@ -23,14 +28,13 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * been deleted, because a resend must use the same sequence numbers. Used by one thread.
  */
 public final class DeadLetterRecords {
-    /** The forms of a batch, from the first choice to the smallest. */
-    public enum Form {
-        PLAIN,
-        COMPRESSED,
-        WITHOUT_COPIES
-    }
 
     private static final String PREFIX = "__dlq.errors.";
+
+    /** The header that lists the dead-letter topics which a record has entered, separated by commas. */
+    private static final String PATH = PREFIX + "path";
+
+    private static final int MAX_PATH_BYTES = 4096;
     private static final long MAX_COPIED_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 128);
     /** The heap size of a header without its key and value. */
@@ -45,32 +49,44 @@ public final class DeadLetterRecords {
         int deliveryCount;
         String message;
         String note;
+        String path;
         byte[] key;
         byte[] value;
     }
 
     private final QueueLog log;
     private final DeadLetterBatch batch;
-    private final Form form;
+    private final String destination;
+    private final Set<Long> circular = new HashSet<>();
     private final Map<Long, Letter> letters = new LinkedHashMap<>();
-    private long bytesLeft;
 
-    public DeadLetterRecords(QueueLog log, DeadLetterBatch batch, Form form) {
+    /** Negative once the copies exceed their memory. */
+    private long bytesLeft = MAX_COPIED_BYTES;
+
+    public DeadLetterRecords(QueueLog log, DeadLetterBatch batch, String destination) {
         this.log = log;
         this.batch = batch;
-        this.form = form;
-        bytesLeft = form == Form.WITHOUT_COPIES ? 0 : MAX_COPIED_BYTES;
+        this.destination = destination;
     }
 
-    public ByteBuffer build(String group, long nowMs) throws IOException {
+    /**
+     * Returns the batch, or nothing if its copies need too much memory.
+     *
+     * @throws CircularLettersException if some records must not get another dead letter
+     */
+    public Optional<ByteBuffer> build(String group, long nowMs, boolean compressed) throws IOException {
         batch.letters().forEach(this::prepare);
-        if (batch.copiesRecords() || log.topic.isView()) {
-            log.forEachRecord(select(any -> true), this::copy);
+        log.forEachRecord(select(any -> true), this::read);
+        if (!circular.isEmpty()) {
+            throw new CircularLettersException(circular);
+        }
+        if (bytesLeft < 0) {
+            return Optional.empty();
         }
         log.forEachRecord(
                 select(some -> some.cause() == DeadLetterBatch.Cause.INVALID_DELAY), (offset, source, record) -> {
                     record.skipField();
-                    DelayHeader header = DelayHeader.read(record);
+                    DelayHeader header = DelayHeader.read(record, batch.delays());
                     if (header != null) {
                         letters.get(offset).message = header.problem(record.timestamp());
                     }
@@ -78,15 +94,14 @@ public final class DeadLetterRecords {
         SimpleRecord[] records = letters.values().stream()
                 .map(letter -> toRecord(letter, group, nowMs))
                 .toArray(SimpleRecord[]::new);
-        Compression compression =
-                form == Form.PLAIN ? Compression.NONE : Compression.gzip().build();
-        return MemoryRecords.withIdempotentRecords(
+        Compression compression = compressed ? Compression.gzip().build() : Compression.NONE;
+        return Optional.of(MemoryRecords.withIdempotentRecords(
                         compression,
                         batch.destination().producerId(),
                         (short) 0,
                         batch.destination().sequence(),
                         records)
-                .buffer();
+                .buffer());
     }
 
     private Selection select(Predicate<DeadLetterBatch.Letters> filter) {
@@ -108,40 +123,72 @@ public final class DeadLetterRecords {
                 case INVALID_DELAY -> "The record has an invalid delay header.";
                 case REJECTED, NONE -> "A consumer rejected the record.";
             };
-            letter.note = batch.copiesRecords() ? " It was deleted before it could be copied." : "";
+            letter.path = destination;
+            letter.note = batch.content() != Content.NONE ? " It was deleted before it could be copied." : "";
             letters.put(offset, letter);
         }
     }
 
-    private void copy(long offset, SourceBatch source, RecordStream record) throws IOException {
+    private void read(long offset, SourceBatch source, RecordStream record) throws IOException {
         Letter letter = letters.get(offset);
         letter.topic = source.topic();
         letter.partition = source.partition();
         letter.offset = record.offset();
-        letter.note = !batch.copiesRecords() || tryCopy(record, letter) ? "" : " It is too large to copy.";
-    }
-
-    private boolean tryCopy(RecordStream record, Letter letter) throws IOException {
-        if (record.sizeInBytes() > bytesLeft) {
-            return false;
-        }
-        byte[] key = readField(record);
-        byte[] value = readField(record);
-        int headers = record.readVarint();
-        long bytes = record.sizeInBytes() + (long) HEADER_BYTES * headers;
-        if (bytes > bytesLeft) {
-            return false;
-        }
-        bytesLeft -= bytes;
-        letter.key = key;
-        letter.value = value;
-        for (int i = 0; i < headers; i++) {
-            Header header = new RecordHeader(new String(readField(record), UTF_8), readField(record));
-            if (!header.key().startsWith(PREFIX)) {
-                letter.headers.add(header);
+        letter.note = batch.content() == Content.TOO_LARGE ? " It is too large to copy." : "";
+        String path = batch.content() == Content.COPIED ? copy(record, letter) : readPath(record);
+        List<String> entered = List.of(path.split(",", -1));
+        // A letter that a user has copied to another topic starts a new path.
+        if (entered.get(entered.size() - 1).equals(source.topic())) {
+            letter.path = path + "," + destination;
+            // Groups that share such a view would otherwise write one letter for each order of the groups.
+            boolean staysInView = log.topic.isView() && destination.startsWith(log.topic.viewOf());
+            if (staysInView || entered.contains(destination) || letter.path.length() > MAX_PATH_BYTES) {
+                circular.add(offset);
             }
         }
-        return true;
+    }
+
+    /** Returns a record's path, or "". */
+    private static String readPath(RecordStream record) throws IOException {
+        record.skipField();
+        record.skipField();
+        String path = "";
+        for (int left = record.readVarint(); left > 0; left--) {
+            if (new String(DelayHeader.readStart(record, PATH.length() + 1), UTF_8).equals(PATH)) {
+                path = readPathValue(record);
+            } else {
+                record.skipField();
+            }
+        }
+        return path;
+    }
+
+    private static String readPathValue(RecordStream record) throws IOException {
+        return new String(DelayHeader.readStart(record, MAX_PATH_BYTES), UTF_8);
+    }
+
+    /** Copies a record while memory remains. Returns its path, or "". */
+    private String copy(RecordStream record, Letter letter) throws IOException {
+        bytesLeft -= record.sizeInBytes();
+        if (bytesLeft < 0) {
+            return "";
+        }
+        letter.key = readField(record);
+        letter.value = readField(record);
+        int headers = record.readVarint();
+        bytesLeft -= (long) HEADER_BYTES * headers;
+        String path = "";
+        for (int i = 0; i < headers && bytesLeft >= 0; i++) {
+            String name = new String(readField(record), UTF_8);
+            if (name.equals(PATH)) {
+                path = readPathValue(record);
+            } else if (name.startsWith(PREFIX)) {
+                record.skipField();
+            } else {
+                letter.headers.add(new RecordHeader(name, readField(record)));
+            }
+        }
+        return path;
     }
 
     private static byte[] readField(RecordStream record) throws IOException {
@@ -161,7 +208,8 @@ public final class DeadLetterRecords {
                 header("offset", letter.offset),
                 header("group", group),
                 header("delivery.count", letter.deliveryCount),
-                header("message", letter.message + letter.note));
+                header("message", letter.message + letter.note),
+                header("path", letter.path));
         return new SimpleRecord(
                 nowMs,
                 letter.key,

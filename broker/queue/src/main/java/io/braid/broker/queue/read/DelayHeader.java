@@ -2,14 +2,20 @@ package io.braid.broker.queue.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.braid.broker.config.Quantities;
+import io.braid.broker.config.Times;
+import io.braid.broker.queue.core.DelaySyntax;
 import io.braid.broker.queue.core.ScanResult;
 import io.braid.protocol.message.ShareExtensions;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The header that delays a record. If a record has several, the last one applies. The due time depends only on the record, so every scan
@@ -17,7 +23,7 @@ import java.util.Arrays;
  *
  * @param value the start of the value; empty for null
  */
-record DelayHeader(String name, String value) {
+record DelayHeader(String name, String value, DelaySyntax syntax) {
     private static final int MAX_VALUE_BYTES = 64;
     private static final byte[] AT = ShareExtensions.DELIVER_AT.getBytes(UTF_8);
     private static final byte[] AFTER = ShareExtensions.DELIVER_AFTER.getBytes(UTF_8);
@@ -26,8 +32,15 @@ record DelayHeader(String name, String value) {
     /** The end of the year 9999. A larger number has the wrong unit. */
     private static final long MAX_DUE_MS = 253_402_300_799_999L;
 
+    /** September 2001. A smaller number has the wrong unit. */
+    private static final long MIN_EPOCH_MS = 1_000_000_000_000L;
+
+    /** A small number with a fraction, such as 1.5, probably means seconds. */
+    private static final Pattern MILLISECONDS =
+            Pattern.compile("\\d+(\\.0+)?|\\d{4,}\\.\\d+|\\d(\\.\\d+)?[eE]\\+?\\d{1,2}");
+
     /** Reads the rest of a record from its value on. Returns null if it has no delay header. */
-    static DelayHeader read(RecordStream record) throws IOException {
+    static DelayHeader read(RecordStream record, DelaySyntax syntax) throws IOException {
         record.skipField();
         DelayHeader found = null;
         for (int left = record.readVarint(); left > 0; left--) {
@@ -36,7 +49,8 @@ record DelayHeader(String name, String value) {
             if (at || Arrays.equals(key, AFTER)) {
                 found = new DelayHeader(
                         at ? ShareExtensions.DELIVER_AT : ShareExtensions.DELIVER_AFTER,
-                        new String(readStart(record, MAX_VALUE_BYTES), UTF_8));
+                        new String(readStart(record, MAX_VALUE_BYTES), UTF_8),
+                        syntax);
             } else {
                 record.skipField();
             }
@@ -55,41 +69,71 @@ record DelayHeader(String name, String value) {
 
     /** Returns the due time in epoch milliseconds, or {@link ScanResult#MALFORMED}. */
     long dueMs(long timestampMs) {
-        String text = value.strip();
-        boolean relative = name.equals(ShareExtensions.DELIVER_AFTER);
-        if (text.isEmpty() || value.length() >= MAX_VALUE_BYTES || (relative && timestampMs < 0)) {
+        try {
+            return parse(timestampMs);
+        } catch (IllegalArgumentException e) {
             return ScanResult.MALFORMED;
         }
+    }
+
+    private boolean isRelative() {
+        return name.equals(ShareExtensions.DELIVER_AFTER);
+    }
+
+    private long parse(long timestampMs) {
+        String text = value.strip();
+        require(
+                !text.isEmpty() && value.length() < MAX_VALUE_BYTES,
+                "must be a string of 1 to " + (MAX_VALUE_BYTES - 1) + " characters");
+        require(!isRelative() || timestampMs >= 0, "needs a record with a timestamp");
+        long ms = syntax == DelaySyntax.EXTENDED ? parseExtended(text) : parseStrict(text);
+        long baseMs = isRelative() ? timestampMs : 0;
+        require(ms >= 0 && ms <= MAX_DUE_MS - baseMs, "must be due between the years 1970 and 9999");
+        return Math.max(MIN_DUE_MS, baseMs + ms);
+    }
+
+    private long parseExtended(String text) {
+        if (!isRelative()) {
+            return Times.epochMs(text, Optional.empty());
+        }
+        return MILLISECONDS.matcher(text).matches()
+                ? (long) Math.ceil(Double.parseDouble(text))
+                : Quantities.milliseconds(text);
+    }
+
+    private long parseStrict(String text) {
         try {
-            long ms;
-            if (relative) {
-                ms = Character.isDigit(text.charAt(0))
+            if (isRelative()) {
+                return Character.isDigit(text.charAt(0))
                         ? Long.parseLong(text)
                         : Duration.parse(text).toMillis();
-            } else {
-                ms = text.indexOf(':') < 0
-                        ? Long.parseLong(text)
-                        : OffsetDateTime.parse(text).toInstant().toEpochMilli();
             }
-            long dueMs = Math.addExact(ms, relative ? timestampMs : 0);
-            return ms < 0 || dueMs > MAX_DUE_MS ? ScanResult.MALFORMED : Math.max(MIN_DUE_MS, dueMs);
+            if (text.indexOf(':') >= 0) {
+                return OffsetDateTime.parse(text).toInstant().toEpochMilli();
+            }
+            long ms = Long.parseLong(text);
+            require(ms == 0 || ms >= MIN_EPOCH_MS, "must have 13 digits for epoch milliseconds");
+            return ms;
         } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
-            return ScanResult.MALFORMED;
+            throw new IllegalArgumentException(
+                    "must be milliseconds or ISO 8601 until you run braid features upgrade", e);
+        }
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
         }
     }
 
     /** Explains why the header was not applied. */
     String problem(long timestampMs) {
         String cause;
-        if (dueMs(timestampMs) != ScanResult.MALFORMED) {
-            cause =
-                    "exceeds the topic's retention.ms, so the record would expire first. Raise retention.ms or shorten the delay.";
-        } else if (name.equals(ShareExtensions.DELIVER_AT)) {
-            cause = "is not a time. Use epoch milliseconds or ISO 8601, such as 2030-01-31T08:00:00Z, as text.";
-        } else if (timestampMs < 0) {
-            cause = "needs a record with a timestamp.";
-        } else {
-            cause = "is not a delay. Use milliseconds or ISO 8601, such as PT5M, as text.";
+        try {
+            cause = "is due at " + Instant.ofEpochMilli(parse(timestampMs))
+                    + ", which exceeds the topic's retention.ms. Raise retention.ms and redrive the record, or shorten the delay.";
+        } catch (IllegalArgumentException e) {
+            cause = "is not a " + (isRelative() ? "delay" : "time") + ": it " + e.getMessage() + ".";
         }
         return "The header " + name + "='" + value.replaceAll("\\p{Cc}", "?") + "' " + cause;
     }

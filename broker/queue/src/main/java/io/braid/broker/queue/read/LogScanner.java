@@ -1,11 +1,16 @@
 package io.braid.broker.queue.read;
 
 import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.queue.core.DelaySyntax;
 import io.braid.broker.queue.core.Scan;
 import io.braid.broker.queue.core.ScanResult;
+import io.braid.broker.share.AcquiredRange;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -49,7 +54,26 @@ public final class LogScanner {
 
     /** Returns whether a scan needs more than the headers of batches. */
     public static boolean readsRecords(Scan.Mode mode) {
-        return mode.delays() || mode.ordering() == QueueOrdering.KEY;
+        return mode.delays() != DelaySyntax.NONE || mode.ordering() == QueueOrdering.KEY;
+    }
+
+    /** See {@code QueueIo.findDueTimes}.  */
+    public static NavigableMap<Long, Long> dueTimes(QueueLog log, List<AcquiredRange> ranges, DelaySyntax syntax)
+            throws IOException {
+        NavigableMap<Long, Long> dueTimes = new TreeMap<>();
+        ranges.forEach(range -> dueTimes.put(range.firstOffset(), ScanResult.NONE));
+        log.forEachRecord(new Selection(ranges), (offset, batch, record) -> {
+            record.skipField();
+            DelayHeader header = DelayHeader.read(record, syntax);
+            if (header != null) {
+                long dueMs = header.dueMs(record.timestamp());
+                dueTimes.merge(
+                        dueTimes.floorKey(offset),
+                        dueMs == ScanResult.MALFORMED ? dueMs : dueMs + CLOCK_LEAD_MS,
+                        (known, next) -> known == ScanResult.NONE ? next : Math.max(known, next));
+            }
+        });
+        return dueTimes;
     }
 
     public ScanResult run() throws IOException {
@@ -110,7 +134,7 @@ public final class LogScanner {
                     continue;
                 }
                 long lane = readLane(record, partitionLane);
-                long dueMs = mode.delays() ? readDueMs(batch, record) : ScanResult.NONE;
+                long dueMs = mode.delays() != DelaySyntax.NONE ? readDueMs(batch, record) : ScanResult.NONE;
                 boolean plain = lane == ScanResult.NONE && dueMs == ScanResult.NONE;
                 if (scan.kind() == Scan.Kind.DELAYED && dueMs == ScanResult.NONE) {
                     continue;
@@ -137,7 +161,7 @@ public final class LogScanner {
     }
 
     private long readDueMs(SourceBatch batch, RecordStream record) throws IOException {
-        DelayHeader header = DelayHeader.read(record);
+        DelayHeader header = DelayHeader.read(record, mode.delays());
         if (header == null) {
             return ScanResult.NONE;
         }

@@ -169,6 +169,7 @@ class QueueCoreTest {
         assertThat(a.fetch(1)).isEmpty();
         assertThat(queue.deadLetters).containsExactly(0L);
         assertThat(List.of(queue.redrive(), queue.redrive())).containsExactly(1L, 0L);
+        queue.completeIo();
         assertThat(a.tryFetch(1).ranges()).containsExactly(new AcquiredRange(0, 0, 1));
     }
 

@@ -14,6 +14,7 @@ import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.QueueRecordFormat;
 import io.braid.broker.share.Acknowledgement;
+import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
@@ -31,8 +32,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -130,6 +133,7 @@ final class QueueFixture implements QueueIo {
     QueueOrdering ordering = QueueOrdering.NONE;
     QueueSettings.Backoff backoff = QueueSettings.Backoff.NONE;
     boolean deadLetterTopic;
+    int maxLetters = Integer.MAX_VALUE;
     /** The response to a batch of dead letters. The batch is stored even if this is a timeout. */
     Errors sendResult = Errors.NONE;
 
@@ -334,6 +338,16 @@ final class QueueFixture implements QueueIo {
     }
 
     @Override
+    public CompletableFuture<NavigableMap<Long, Long>> findDueTimes(List<AcquiredRange> ranges, DelaySyntax syntax) {
+        NavigableMap<Long, Long> dueTimes = new TreeMap<>();
+        for (AcquiredRange range : ranges) {
+            long dueMs = log.get((int) range.firstOffset()).dueMs();
+            dueTimes.put(range.firstOffset(), dueMs == ScanResult.MALFORMED ? dueMs : Math.abs(dueMs));
+        }
+        return later(() -> dueTimes);
+    }
+
+    @Override
     public CompletableFuture<Destination> findDestination(String topic, Optional<Destination> previous) {
         return later(() -> previous.orElseGet(() -> new Destination(DEAD.id(), 0, producerIds++, 0)));
     }
@@ -343,6 +357,9 @@ final class QueueFixture implements QueueIo {
         List<Long> offsets = offsets(Acquisition.of(
                 batch.letters().stream().map(DeadLetterBatch.Letters::range).toList(), null));
         return later(() -> {
+            if (offsets.size() > maxLetters) {
+                return Errors.MESSAGE_TOO_LARGE;
+            }
             if (sendResult == Errors.NONE || sendResult == Errors.REQUEST_TIMED_OUT) {
                 if (sent.putIfAbsent(batch.destination(), offsets) == null) {
                     deadLetters.addAll(offsets);

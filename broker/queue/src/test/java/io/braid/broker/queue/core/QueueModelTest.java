@@ -54,6 +54,7 @@ class QueueModelTest {
         queue.ordering = (seed & 8) != 0 ? QueueOrdering.KEY : QueueOrdering.NONE;
         queue.attempts = 10_000;
         queue.deadLetterTopic = true;
+        queue.maxLetters = seed % 3 == 0 ? 7 : Integer.MAX_VALUE;
         queue.backoff = new QueueSettings.Backoff(random.nextInt(2) * 100L, 5000, 2, 0.2);
         int keys = (seed & 16) != 0 ? 5 : 20_000;
         List<Worker> workers = List.of(queue.new Worker("a"), queue.new Worker("b"), queue.new Worker("c"));
@@ -157,7 +158,7 @@ class QueueModelTest {
             check(offset > previous, "does not ascend", offset);
             check(!finished.contains(offset), "was finished", offset);
             check(held.put(offset, worker) == null, "is locked", offset);
-            check(job.dueMs() <= queue.nowMs, "is early", offset);
+            check(Math.abs(job.dueMs()) <= queue.nowMs, "is early", offset);
             if (queue.ordering == QueueOrdering.KEY && job.key() != 0) {
                 check(busyKeys.add(job.key()), "has a key that is in flight", offset);
                 check(

@@ -1,0 +1,11 @@
+package io.braid.broker.queue.core;
+
+/** The forms of delay headers that a scan accepts. A {@link DelayedSpan} stores its syntax, so a new form needs a new constant. */
+public enum DelaySyntax {
+    /** Ignores the headers. */
+    NONE,
+    /** Accepts milliseconds and ISO 8601, which every release reads. */
+    STRICT,
+    /** Also accepts units, epoch seconds and common date formats. */
+    EXTENDED
+}

@@ -1,0 +1,118 @@
+package io.braid.broker.queue.core;
+
+import static io.braid.broker.share.Acknowledgement.Type.ACCEPT;
+import static io.braid.broker.share.Acknowledgement.Type.REJECT;
+import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.queue.core.QueueFixture.Job;
+import io.braid.broker.queue.store.Row;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.MetadataRecord;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A job runs when it is due, or the queue reports its fate. */
+class JobFateTest {
+    private static final long MONTH_MS = 30 * 86_400_000L;
+
+    private final QueueFixture queue = new QueueFixture(false, 1 << 28);
+    private final QueueFixture.Worker worker = queue.new Worker("a");
+
+    @Test
+    void withTwoAttemptsAPoisonJobFailsAlone() {
+        queue.attempts = 2;
+        queue.deadLetterTopic = true;
+        queue.produce(20);
+        for (List<Long> some = worker.fetch(500); !some.isEmpty(); some = worker.fetch(500)) {
+            worker.acknowledge(some.contains(7L) ? RELEASE : ACCEPT, some);
+        }
+
+        assertThat(queue.deadLetters).containsExactly(7L);
+    }
+
+    @Test
+    void deadLettersAreSplitUntilTheyFit() {
+        queue.deadLetterTopic = true;
+        queue.maxLetters = 3;
+        queue.produce(300);
+        List<Long> all = worker.fetch(500);
+        worker.acknowledge(REJECT, all);
+        queue.completeIo();
+
+        assertThat(queue.deadLetters).isEqualTo(all);
+        assertThat(queue.status().problem()).isEmpty();
+    }
+
+    @Test
+    void aRedrivenJobKeepsItsDueTimeWhileItsKeyIsBusy() {
+        queue.ordering = QueueOrdering.KEY;
+        queue.produce(2, i -> new Job(1, 0, i == 0 ? -(queue.nowMs + MONTH_MS) : 0));
+        assertThat(worker.fetch(1)).containsExactly(1L);
+        assertThat(queue.redrive()).isOne();
+        queue.completeIo();
+        queue.snapshot(queue.stateLog.size());
+        queue.failOver();
+
+        assertThat(worker.drain()).containsExactly(1L);
+        queue.advance(MONTH_MS);
+        assertThat(worker.drain()).containsExactly(0L);
+    }
+
+    @Test
+    void withoutADeadLetterTopicAnUnreadableTimeWaitsForARedrive() {
+        queue.produce(1, i -> new Job(0, 0, ScanResult.MALFORMED));
+        assertThat(worker.drain()).isEmpty();
+        queue.failOver();
+
+        assertThat(queue.redrive()).isOne();
+        assertThat(worker.drain()).containsExactly(0L);
+        assertThat(queue.status().problem()).contains("unreadable");
+    }
+
+    @Test
+    void turningOrderingOffDoesNotWaitForADelayedKey() {
+        upgrade();
+        queue.ordering = QueueOrdering.KEY;
+        queue.produce(3, i -> new Job(1, 0, i == 0 ? queue.nowMs + MONTH_MS : 0));
+        assertThat(worker.drain()).isEmpty();
+        queue.ordering = QueueOrdering.NONE;
+        queue.produce(2, i -> new Job(1, 0, 0));
+
+        assertThat(worker.drain()).containsExactly(3L, 4L);
+        assertThat(stored(Row.Table.POSITION)).endsWith("POSITION 0 [5, 0, 1, 1]");
+        queue.failOver();
+        queue.advance(MONTH_MS);
+        assertThat(worker.drain()).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void aSpanKeepsTheSyntaxWithWhichItWasCreated() {
+        queue.produce(1, i -> new Job(0, 0, 5_000_000));
+        worker.drain();
+        upgrade();
+        queue.produce(1, i -> new Job(0, 0, 5_000_000));
+        worker.drain();
+        queue.snapshot(queue.stateLog.size());
+        queue.failOver();
+        queue.snapshot(queue.stateLog.size());
+
+        assertThat(stored(Row.Table.DELAYED_SPAN))
+                .containsExactly(
+                        "DELAYED_SPAN 0 [0, 1001000, 9223372036854775807, 0, 1, 5000000]",
+                        "DELAYED_SPAN 1 [4, 1001000, 9223372036854775807, 1, 1, 5000000]");
+    }
+
+    private void upgrade() {
+        queue.image = queue.image.apply(2, List.of(new MetadataRecord.MetadataVersionRaised(MetadataVersion.LATEST)));
+    }
+
+    private List<String> stored(Row.Table table) {
+        return queue.stateLog.stream()
+                .flatMap(record -> record.rows().stream())
+                .filter(row -> row.table() == table)
+                .map(Row::toString)
+                .toList();
+    }
+}
