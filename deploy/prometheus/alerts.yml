@@ -85,6 +85,15 @@ groups:
           summary: 'Share group {{ $labels.group }} cannot write {{ $value }} records to its dead-letter topic.'
           runbook: docs/guides/troubleshoot.md#braiddeadlettersblocked
 
+      - alert: BraidQueueProblem
+        expr: sum by (group) (braid_queue_problems unless braid_queue_dead_letters_pending > 0) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Share group {{ $labels.group }} has lost, may lose or cannot deliver records.'
+          runbook: docs/guides/troubleshoot.md#braidqueueproblem
+
       - alert: BraidTransactionOpenTooLong
         expr: braid_transactions_oldest_seconds{job="braid"} > 300
         for: 0s

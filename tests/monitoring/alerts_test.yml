@@ -131,6 +131,18 @@ tests:
           - exp_labels: {severity: warning, group: slow}
             exp_annotations: {summary: Share group slow cannot write 3 records to its dead-letter topic., runbook: docs/guides/troubleshoot.md#braiddeadlettersblocked}
 
+  - name: a queue's problem fires an alert
+    interval: 1m
+    input_series:
+      - {series: 'braid_queue_problems{job="braid", instance="a", group="late"}', values: '1+0x5'}
+      - {series: 'braid_queue_problems{job="braid", instance="a", group="fine"}', values: '0+0x5'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: BraidQueueProblem
+        exp_alerts:
+          - exp_labels: {severity: warning, group: late}
+            exp_annotations: {summary: 'Share group late has lost, may lose or cannot deliver records.', runbook: docs/guides/troubleshoot.md#braidqueueproblem}
+
   - name: a lagging link and stopped partitions fire alerts, but a paused link does not
     interval: 1m
     input_series:

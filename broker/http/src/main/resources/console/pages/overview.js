@@ -26,6 +26,7 @@ function IssueLink({ alert = '', subject }) {
       BraidGroupLagGrows: ['Show the group', link(['groups', subject.replace(/^group /, '')])],
       BraidQueueBacklogGrows: ['Show the queue', link(['queues', subject.replace(/^group /, '')])],
       BraidDeadLettersBlocked: ['Show the queue', link(['queues', subject.replace(/^group /, '')])],
+      BraidQueueProblem: ['Show the queue', link(['queues', subject.replace(/^group /, '')])],
       BraidPrefixNearlyFull: ['Show quotas', link(['access', 'quotas'])],
       BraidShardsOffline: ['Show shards', link(['shards'])],
       BraidShardsUnderReplicated: ['Show shards', link(['shards'])],

@@ -173,7 +173,7 @@ const Redrive = ({ group, deadLetters }, reload) =>
   Confirmation({
     action: 'Redrive',
     subject: group,
-    effect: `The workers of this group will receive ${plural(deadLetters, 'dead-lettered record')} again. The dead-letter topic does not change.`,
+    effect: `The workers of this group will receive ${plural(deadLetters, 'dead-lettered record')} again, unless retention has deleted the originals. The dead-letter topic does not change.`,
     onClose: () => close(relink({ redrive: '' })),
     run: async () => {
       /** @type {{ records: number }} */

@@ -5,6 +5,7 @@ import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.move.CarriedState;
 import io.braid.broker.queue.QueueService;
+import io.braid.broker.queue.read.Retention;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.share.Acknowledgement;
@@ -60,7 +61,7 @@ final class SimQueues {
                 CoordinatorMemory.of(
                         SimTransactions.CONFIG, cluster.chance.percent(25) ? SMALL_HEAP_BYTES : LARGE_HEAP_BYTES),
                 (image, group) -> settings,
-                topic -> -1,
+                topic -> new Retention(-1, -1, true),
                 new SimDeadLetterTopics(
                         cluster,
                         broker,

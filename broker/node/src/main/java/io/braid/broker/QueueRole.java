@@ -17,6 +17,7 @@ import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.queue.QueueService;
 import io.braid.broker.queue.admin.ClusterQueues;
 import io.braid.broker.queue.deadletter.DeadLetterProducer;
+import io.braid.broker.queue.read.Retention;
 import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.broker.queue.session.ShareLimits;
 import io.braid.broker.queue.session.ShareServices;
@@ -76,7 +77,7 @@ final class QueueRole implements AutoCloseable {
                 SteadyClock.SYSTEM::nowMs,
                 node.memory(),
                 settings::of,
-                this::retentionMs,
+                this::retention,
                 deadLetters,
                 node.metrics().queues(),
                 node.metrics().queues()));
@@ -111,9 +112,11 @@ final class QueueRole implements AutoCloseable {
                 node.readers());
     }
 
-    private long retentionMs(TopicImage topic) {
+    private Retention retention(TopicImage topic) {
         TopicSettings settings = settingsOf(topic);
-        return settings.delete() ? settings.retentionMs() : -1;
+        return settings.delete()
+                ? new Retention(settings.retentionMs(), settings.retentionBytes(), settings.compact())
+                : new Retention(-1, -1, settings.compact());
     }
 
     private TopicSettings settingsOf(TopicImage topic) {

@@ -53,6 +53,10 @@ final class QueuesRedriveCommand extends ReportCommand {
             print(Fields.of("group", group, "records", records, "outcome", dryRun.outcome("redriven")));
         } else {
             text(dryRun.verb("redrive", "redrove") + " " + group + " records=" + records);
+            if (records == 0) {
+                problem(
+                        "a redrive needs the original records; if retention has deleted them, subscribe the workers to the dead-letter topic");
+            }
         }
     }
 }

@@ -157,7 +157,18 @@ public final class HealthChecks {
                 }
             });
             Map<String, Double> problems = byGroup(Metric.QUEUE_PROBLEMS);
-            byGroup(Metric.QUEUE_PENDING_DEAD_LETTERS).forEach((group, pending) -> {
+            Map<String, Double> pendingLetters = byGroup(Metric.QUEUE_PENDING_DEAD_LETTERS);
+            problems.forEach((group, queues) -> {
+                if (queues > 0 && pendingLetters.getOrDefault(group, 0.0) == 0) {
+                    report(
+                            Alert.QUEUE_PROBLEM,
+                            "group " + group,
+                            "queues on " + broker + " that have lost, may lose or cannot deliver records: "
+                                    + count(queues),
+                            "find the reason and the fix with braid queues describe");
+                }
+            });
+            pendingLetters.forEach((group, pending) -> {
                 if (pending > 0 && problems.getOrDefault(group, 0.0) > 0) {
                     report(
                             Alert.DEAD_LETTERS_BLOCKED,

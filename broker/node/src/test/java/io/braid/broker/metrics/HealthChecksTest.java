@@ -102,6 +102,7 @@ class HealthChecksTest {
                 meters.gauge(Metric.QUEUE_PENDING_DEAD_LETTERS, () -> 3, "workers");
                 meters.gauge(Metric.QUEUE_PROBLEMS, () -> 1, "workers");
             }
+            case "BraidQueueProblem" -> meters.gauge(Metric.QUEUE_PROBLEMS, () -> 1, "workers");
             case "BraidObjectStoreFails" -> meters.counter(Metric.ARCHIVE_REQUEST_ERRORS, () -> 1, "put");
             case "BraidUploadLags" ->
                 use(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, 1001, Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS);

@@ -18,6 +18,7 @@ import io.braid.broker.queue.core.QueueMoves;
 import io.braid.broker.queue.core.QueueRequest;
 import io.braid.broker.queue.core.QueueSummary;
 import io.braid.broker.queue.core.Suspensions;
+import io.braid.broker.queue.read.Retention;
 import io.braid.broker.queue.read.StatusReader;
 import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.queue.store.QueueRecord;
@@ -51,7 +52,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -69,7 +69,6 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
      * @param logs returns the log of the state topic for one of its shards
      * @param readers threads that may block on disk I/O
      * @param timer closed together with the service
-     * @param retentionMs returns the time for which a topic keeps records, or -1 if there is no limit
      */
     public record Node(
             int nodeId,
@@ -82,13 +81,18 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
             LongSupplier clockMs,
             CoordinatorMemory memory,
             BiFunction<ClusterImage, String, QueueSettings> settings,
-            ToLongFunction<TopicImage> retentionMs,
+            Function<TopicImage, Retention> retention,
             DeadLetterTopics deadLetterTopics,
             QueueEvents events,
-            CoordinatorEvents loads) {}
+            CoordinatorEvents loads) {
+        Retention retentionOf(Uuid topicId) {
+            return image.get().topic(topicId).map(retention).orElse(Retention.UNLIMITED);
+        }
+    }
 
     private final Node node;
     private final QueueReads reads;
+    private final RetentionChecks retentionChecks;
     private final CoordinatorPartitions<QueueCore, QueueRecord, QueueRequest<?>> partitions;
     private final Suspensions suspensions = new Suspensions();
     private final AtomicLong heapBytes = new AtomicLong();
@@ -102,6 +106,8 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
         partitions = new CoordinatorPartitions<>(
                 QueueStateTopic.NAME, node.timer(), node.nodeId(), node.image(), this::createPartition);
         node.timer().every(FOLLOW_METADATA_MS, nowMs -> followMetadata());
+        retentionChecks = new RetentionChecks(node, reads, this::administer);
+        node.timer().every(RetentionChecks.INTERVAL_MS, nowMs -> retentionChecks.poll(this::ledShards));
     }
 
     private CoordinatorPartition<QueueCore, QueueRecord, QueueRequest<?>> createPartition(
@@ -248,7 +254,9 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
 
     @Override
     public CompletableFuture<Long> redrive(int shardId, String group, Set<Uuid> topics) {
-        return change(shardId, group, topics, core -> core.redrive(group, topics));
+        return retentionChecks
+                .beforeRedrive(shardId, group, topics)
+                .thenCompose(checked -> change(shardId, group, topics, core -> core.redrive(group, topics)));
     }
 
     private <T> CompletableFuture<T> change(
@@ -326,6 +334,13 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
                         () -> reply.fail(
                                 leads(shardId) ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_COORDINATOR));
         return reply.future();
+    }
+
+    private List<Integer> ledShards() {
+        TopicImage topic = stateTopic;
+        return topic == null
+                ? List.of()
+                : topic.shardIds().stream().filter(this::leads).toList();
     }
 
     private boolean leads(int shardId) {

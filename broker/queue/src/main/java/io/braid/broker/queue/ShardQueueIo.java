@@ -61,9 +61,8 @@ final class ShardQueueIo implements QueueIo {
                 !LogScanner.readsRecords(scan.mode()),
                 scan.kind() == Scan.Kind.FORWARD ? watch : null);
         return reads.read(request, (log, mayBlock) -> {
-            ScanResult found = new LogScanner(log, scan, topicId -> topic(topicId)
-                            .map(node.retentionMs()::applyAsLong)
-                            .orElse(-1L))
+            ScanResult found = new LogScanner(
+                            log, scan, topicId -> node.retentionOf(topicId).ms())
                     .run();
             watch.onScanned(found.size() > 0);
             return found;

@@ -11,6 +11,7 @@ public enum Alert {
     GROUP_LAG_GROWS("BraidGroupLagGrows", false),
     QUEUE_BACKLOG_GROWS("BraidQueueBacklogGrows", false),
     DEAD_LETTERS_BLOCKED("BraidDeadLettersBlocked", false),
+    QUEUE_PROBLEM("BraidQueueProblem", false),
     TRANSACTION_OPEN("BraidTransactionOpenTooLong", false),
     PREFIX_NEARLY_FULL("BraidPrefixNearlyFull", false),
     INTERNAL_ERRORS("BraidInternalErrors", false),

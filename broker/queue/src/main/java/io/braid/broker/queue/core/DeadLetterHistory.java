@@ -39,6 +39,24 @@ final class DeadLetterHistory extends Stored {
                             ranges[at + 4]));
         }
 
+        /** Removes the deleted records at the start of each range, and returns their number. */
+        long trim(DeletedOffsets deleted) {
+            if (IntStream.range(0, ranges.length / WIDTH)
+                    .allMatch(i -> deleted.skip(ranges[i * WIDTH]) == ranges[i * WIDTH])) {
+                return 0;
+            }
+            long before = records();
+            ranges = ranges().filter(range -> !deleted.covers(range))
+                    .map(range -> range.cutAt(deleted.skip(range.first)))
+                    .flatMapToLong(range -> Arrays.stream(fieldsOf(range)))
+                    .toArray();
+            return before - records();
+        }
+
+        static long[] fieldsOf(RecordRange range) {
+            return new long[] {range.first, range.count(), range.recordBytes, range.lane, range.tenant};
+        }
+
         long records() {
             long records = 0;
             for (int at = 0; at < ranges.length; at += WIDTH) {
@@ -89,7 +107,7 @@ final class DeadLetterHistory extends Stored {
             page = new Page(page == null ? 0 : page.id + 1, new long[0]);
             pages.add(page);
         }
-        long[] added = {range.first, range.count(), range.recordBytes, range.lane, range.tenant};
+        long[] added = Page.fieldsOf(range);
         page.ranges = Arrays.copyOf(page.ranges, page.ranges.length + WIDTH);
         System.arraycopy(added, 0, page.ranges, page.ranges.length - WIDTH, WIDTH);
         changes.put(page);
@@ -141,11 +159,36 @@ final class DeadLetterHistory extends Stored {
         return pages.size() < before;
     }
 
-    /** Forgets the pages whose records the log no longer has. */
-    void onLogStart(long logStartOffset) {
-        while (!pages.isEmpty() && pages.element().ranges().allMatch(range -> range.last < logStartOffset)) {
-            takeOldest();
+    /** Forgets the records that the log no longer has, and returns their number. */
+    long onDeleted(DeletedOffsets deleted) {
+        long forgotten = 0;
+        long below = 0;
+        for (Page page : pages) {
+            long records = page.trim(deleted);
+            forgotten += records;
+            if (page.ranges.length == 0) {
+                changes.remove(page);
+                continue;
+            }
+            if (records > 0) {
+                changes.put(page);
+            }
+            below = page.id < redriveBelow ? page.id + 1 : below;
         }
+        pages.removeIf(page -> page.ranges.length == 0);
+        if (below != redriveBelow) {
+            redriveBelow = below;
+            if (isRedriving()) {
+                changes.put(this);
+            } else {
+                changes.remove(this);
+            }
+        }
+        return forgotten;
+    }
+
+    Stream<RecordRange> ranges() {
+        return pages.stream().flatMap(Page::ranges);
     }
 
     /** Counts the records that are, or are not, being redriven. */

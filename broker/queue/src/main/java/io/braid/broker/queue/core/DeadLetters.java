@@ -264,6 +264,26 @@ final class DeadLetters extends Stored {
         }
     }
 
+    /** Forgets the dead letters whose records are deleted. That is routine, unless a redrive needs them or no topic has the letters. */
+    void onDeleted(DeletedOffsets deleted, boolean redrive) {
+        boolean needed = redrive || history.isRedriving();
+        long records = history.onDeleted(deleted);
+        if (!queue.writesDeadLetters()) {
+            queue.onLost(records);
+        } else if (records > 0) {
+            queue.requireWrite();
+            queue.count(QueueEvents.Kind.DEAD_LETTER_EXPIRED, records);
+            String message = "A redrive omits " + records
+                    + " of the dead letters, because their original records are deleted. To process copies of them, subscribe the workers to "
+                    + queue.settings().deadLetters().topic() + ".";
+            if (needed) {
+                queue.report(message);
+            } else {
+                queue.warn(message);
+            }
+        }
+    }
+
     private void retry(Throwable reason) {
         mayBeStored = true;
         tooLarge = false;

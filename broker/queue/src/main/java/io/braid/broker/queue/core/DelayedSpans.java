@@ -110,8 +110,9 @@ final class DelayedSpans {
      *
      * @param readsAhead whether there is memory for records that are not due soon
      * @param maxRecords at least 1
+     * @return the number of records that the log no longer has
      */
-    void onRescan(
+    long onRescan(
             DelayedSpan span,
             ScanResult found,
             long nowMs,
@@ -153,6 +154,7 @@ final class DelayedSpans {
             }
         }
         spans.remove(span);
+        long lost = span.records - dues.length;
         span.records = (long) dues.length - count;
         if (span.records == 0) {
             excluded -= span.excluded.length;
@@ -162,6 +164,7 @@ final class DelayedSpans {
             spans.add(span);
             changes.put(span);
         }
+        return lost;
     }
 
     private static boolean takes(int index, long dueInMs, boolean readsAhead) {

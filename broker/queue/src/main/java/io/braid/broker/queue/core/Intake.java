@@ -53,6 +53,10 @@ final class Intake {
     /** Whether a forward scan may find anything. */
     private boolean unread = true;
 
+    /** Whether a reset has just set the cursor, possibly below the log start. */
+    private boolean requested;
+
+    private long passed;
     private boolean scanning;
     private int scanItems = FIRST_SCAN_ITEMS;
     private int turn;
@@ -78,6 +82,7 @@ final class Intake {
     }
 
     void startAt(long offset) {
+        requested = true;
         cursor = offset;
     }
 
@@ -109,6 +114,29 @@ final class Intake {
 
     void onNewRecords() {
         unread = true;
+    }
+
+    boolean hasUnread() {
+        return unread || ahead != null;
+    }
+
+    /** Returns the number of records that the cursor has passed since the queue was loaded. */
+    long passed() {
+        return passed;
+    }
+
+    /** Moves the cursor of a partition past deleted records. Most offsets of a view are not its records. */
+    void onLogStart(long logStartOffset) {
+        if (scanning || queue.isView()) {
+            return;
+        }
+        if (cursor < logStartOffset) {
+            queue.onLost(requested ? 0 : logStartOffset - cursor);
+            queue.requireWrite();
+            cursor = logStartOffset;
+            dropAhead();
+        }
+        requested = false;
     }
 
     /** Frees the scanned items that the cursor has not passed. */
@@ -163,6 +191,7 @@ final class Intake {
                 break;
             } else if (queue.memory().mayAdmit()) {
                 unfinished.admit(ahead, nextItem);
+                passed += ahead.count(nextItem);
                 cursor = ahead.lastOffset(nextItem++) + 1;
             } else {
                 obstacle = QueueMemory.EXHAUSTED;
@@ -280,11 +309,12 @@ final class Intake {
         int items =
                 queue.memory().mayReadAhead() || queue.memory().mayGrow() ? scanItems : QueueMemory.GUARANTEED_RANGES;
         await(queue.io().scan(new Scan(Scan.Kind.FORWARD, cursor, Long.MAX_VALUE, items, mode(ordering))), found -> {
+            onLogStart(found.logStartOffset());
             ahead = found;
             nextItem = 0;
             unread |= found.hasMore();
             scanItems = found.hasMore() ? Math.min(MAX_SCAN_ITEMS, 2 * scanItems) : scanItems;
-            queue.unfinished().history.onLogStart(found.logStartOffset());
+
             if (!found.problem().isEmpty()) {
                 queue.report(found.problem());
             }
@@ -338,8 +368,8 @@ final class Intake {
                 found -> {
                     Unfinished unfinished = queue.unfinished();
                     int maxRecords = queue.memory().mayGrow() ? Integer.MAX_VALUE : QueueMemory.GUARANTEED_RANGES;
-                    unfinished.spans.onRescan(
-                            span, found, queue.nowMs(), queue.memory().mayReadAhead(), maxRecords, unfinished::add);
+                    queue.onLost(unfinished.spans.onRescan(
+                            span, found, queue.nowMs(), queue.memory().mayReadAhead(), maxRecords, unfinished::add));
                 });
     }
 

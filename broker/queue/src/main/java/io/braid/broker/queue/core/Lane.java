@@ -51,6 +51,12 @@ final class Lane extends Trail {
         position = found.offset(item) + 1;
     }
 
+    void clearCache() {
+        cache = EMPTY;
+        cacheStart = 0;
+        cacheEnd = 0;
+    }
+
     /** Removes the first cached record from the trail. */
     RecordRange takeCached() {
         long offset = cache[cacheStart];
@@ -58,9 +64,7 @@ final class Lane extends Trail {
                 new RecordRange(offset, offset, (int) cache[cacheStart + 1], hash, tenant).due(cache[cacheStart + 2]);
         cacheStart += WIDTH;
         if (cacheStart == cacheEnd) {
-            cache = EMPTY;
-            cacheStart = 0;
-            cacheEnd = 0;
+            clearCache();
         }
         from = offset + 1;
         records = Math.max(0, records - 1);

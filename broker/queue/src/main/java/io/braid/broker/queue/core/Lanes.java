@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Keeps the records of each key in order. A key has a {@link Lane} only while it has unfinished records, and the lanes share
@@ -30,10 +31,12 @@ final class Lanes {
     private final Ranges ranges;
     private final Changes changes;
     private final Consumer<RecordRange> onHead;
+    private final LongConsumer onLost;
     private long cacheBytes;
 
     /** @param onHead receives each record that becomes the head of its lane */
-    Lanes(Ranges ranges, Changes changes, Consumer<RecordRange> onHead) {
+    Lanes(Ranges ranges, Changes changes, Consumer<RecordRange> onHead, LongConsumer onLost) {
+        this.onLost = onLost;
         this.ranges = ranges;
         this.changes = changes;
         this.onHead = onHead;
@@ -93,6 +96,17 @@ final class Lanes {
         return true;
     }
 
+    /** Makes the lane of a deleted head read its trail again, because the next records may be deleted too. */
+    void dropCache(RecordRange head) {
+        Lane lane = head.headOf;
+        if (lane != null && lane.cached() > 0) {
+            cacheBytes -= lane.cacheBytes();
+            lane.clearCache();
+            lane.position = lane.from;
+            incomplete.add(lane);
+        }
+    }
+
     /** Moves a lane past its finished head. */
     void onFinished(RecordRange head) {
         Lane lane = head.headOf;
@@ -113,12 +127,14 @@ final class Lanes {
             lane.head = lane.takeCached();
             lane.head.headOf = lane;
             cacheBytes += lane.cacheBytes();
+            onLost.accept(lane.takeMissing());
             lane.store(changes);
             ranges.add(lane.head);
             onHead.accept(lane.head);
         } else if (lane.needsRescan()) {
             starving.add(lane);
         } else {
+            onLost.accept(lane.records);
             byHash.remove(lane.hash);
             changes.remove(lane);
         }

@@ -180,8 +180,9 @@ final class Locks {
         return highestUnheld < 0 || queue.isFinishedThrough(highestUnheld);
     }
 
-    /** Applies ascending acknowledgements to those of their records that the member holds. */
-    void apply(String member, List<Acknowledgement> acknowledgements) {
+    /** Applies ascending acknowledgements to those of their records that the member holds. Returns the number of gaps among them. */
+    long apply(String member, List<Acknowledgement> acknowledgements) {
+        long gaps = 0;
         ArrayDeque<RecordRange> held = new ArrayDeque<>(byMember.getOrDefault(member, List.of()));
         List<RecordRange> kept = new ArrayList<>();
         for (Acknowledgement one : acknowledgements) {
@@ -202,9 +203,11 @@ final class Locks {
                 }
             }
             count(one.type(), applied);
+            gaps += one.type() == Acknowledgement.Type.GAP ? applied : 0;
         }
         kept.addAll(held);
         byMember.compute(member, (any, old) -> kept.isEmpty() ? null : kept);
+        return gaps;
     }
 
     private void apply(RecordRange range, Acknowledgement.Type type) {

@@ -134,7 +134,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
 
     /** Unlocks acquired records that no longer exist or that were not sent. */
     public void correct(QueueId id, String member, List<Acknowledgement> corrections) {
-        ifPresent(id, queue -> queue.correct(member, corrections));
+        ifPresent(id, queue -> queue.onLost(queue.correct(member, corrections)));
     }
 
     public void leave(String member, QueueWaiter waiter, boolean release) {
@@ -205,6 +205,38 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
                 queue.onMetadataChanged();
             }
         }
+    }
+
+    /** Returns the stored ids of the queues that need a {@link RetentionCheck}. */
+    public List<QueueId> mayLoseRecords() {
+        return queues.all().stream()
+                .filter(ShareQueue::mayLoseRecords)
+                .map(ShareQueue::id)
+                .toList();
+    }
+
+    /** Returns the stored ids of the queues that a redrive would affect. */
+    public List<QueueId> withDeadLetters(String group, Set<Uuid> topics) {
+        return queues.of(group, topics).stream()
+                .filter(ShareQueue::hasDeadLetters)
+                .map(ShareQueue::id)
+                .toList();
+    }
+
+    public List<RetentionCheck> retentionChecks(List<QueueId> storedIds, long round, boolean redrive) {
+        return storedIds.stream()
+                .map(queues::find)
+                .filter(queue -> queue != null && queue.isStarted() && moves.isActive(queue.id()))
+                .map(queue -> queue.retentionCheck(round, redrive))
+                .toList();
+    }
+
+    public void onChecked(RetentionCheck check, RetentionCheck.Result result, boolean redrive) {
+        ifPresent(check.id(), queue -> {
+            if (queue.equals(check.queue())) {
+                queue.onChecked(check, result, redrive);
+            }
+        });
     }
 
     private void ifPresent(QueueId id, Consumer<ShareQueue> operation) {

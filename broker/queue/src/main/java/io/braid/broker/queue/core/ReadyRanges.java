@@ -1,8 +1,11 @@
 package io.braid.broker.queue.core;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.Predicate;
 
 /** A tenant's ready ranges, lowest offset first. Ranges from the cursor arrive in order and bypass the heap. Owned by the shard thread. */
 final class ReadyRanges {
@@ -26,6 +29,22 @@ final class ReadyRanges {
 
     RecordRange remove() {
         return lowest().remove();
+    }
+
+    /** Returns the number of removed records. */
+    long removeIf(Predicate<RecordRange> filter) {
+        List<RecordRange> kept = new ArrayList<>();
+        long records = 0;
+        while (!isEmpty()) {
+            RecordRange range = remove();
+            if (filter.test(range)) {
+                records += range.count();
+            } else {
+                kept.add(range);
+            }
+        }
+        ascending.addAll(kept);
+        return records;
     }
 
     /** The highest range is always in {@link #ascending}, so that queue empties last. */

@@ -59,9 +59,10 @@ final class ShareQueue {
     private final String topicName;
     private final long idleBytes;
 
-    // Both are null while they are not needed.
+    // These are null while they are not needed.
     private Unfinished unfinished;
     private QueueIo io;
+    private Losses losses;
 
     private QueueSettings settings;
     /** The cursor in the log, or -1 if the queue is not stored. */
@@ -165,9 +166,9 @@ final class ShareQueue {
         return Errors.NONE;
     }
 
-    /** Applies acknowledgements to the records that the member still holds. */
-    void correct(String member, List<Acknowledgement> acknowledgements) {
-        unfinished().locks.apply(member, acknowledgements);
+    /** Applies acknowledgements to the records that the member still holds. Returns the number of gaps among them. */
+    long correct(String member, List<Acknowledgement> acknowledgements) {
+        return unfinished().locks.apply(member, acknowledgements);
     }
 
     void leave(String member, QueueWaiter waiter, boolean release) {
@@ -192,11 +193,59 @@ final class ShareQueue {
         return records;
     }
 
+    boolean mayLoseRecords() {
+        return unfinished != null || losses != null || intake.hasUnread();
+    }
+
+    boolean hasDeadLetters() {
+        return unfinished != null && unfinished.history.heapBytes() > 0;
+    }
+
+    RetentionCheck retentionCheck(long round, boolean redrive) {
+        return (losses == null ? new Losses(this) : losses)
+                .check(
+                        core.moves().clientId(id),
+                        intake,
+                        unfinished == null ? new Unfinished(this) : unfinished,
+                        round,
+                        redrive);
+    }
+
+    void onChecked(RetentionCheck check, RetentionCheck.Result result, boolean redrive) {
+        DeletedOffsets deleted = result.deleted();
+        if (result.lostUnread() > 0) {
+            intake.dropAhead();
+        }
+        intake.onLogStart(deleted.logStartOffset());
+        unfinished().deadLetters.onDeleted(deleted, redrive);
+        if (unfinished.onDeleted(deleted)) {
+            activeUntilMs = nowMs() + ACTIVE_MS; // rescans count the deleted records of trails and spans
+        }
+        losses().onChecked(check, result);
+        losses = losses.isEmpty() ? null : losses;
+    }
+
+    /** Reports records that were deleted before they were finished. */
+    void onLost(long records) {
+        if (records > 0) {
+            losses().add(records);
+            requireWrite();
+        }
+    }
+
+    private Losses losses() {
+        if (losses == null) {
+            losses = new Losses(this);
+        }
+        return losses;
+    }
+
     QueueSummary summary() {
         Unfinished records = unfinished == null ? new Unfinished(this) : unfinished;
         String problem = Stream.of(
                         intake.failure(),
                         intake.obstacle(),
+                        losses == null ? "" : losses.problem(),
                         records.tenants.problem(),
                         records.deadLetters.problem(),
                         nowMs() < reportedUntilMs ? reported : "")
@@ -365,10 +414,13 @@ final class ShareQueue {
         warn(problem);
     }
 
-    void warn(String problem) {
-        if (core.mayWarn()) {
+    /** Returns false if the rate limit suppressed the warning. */
+    boolean warn(String problem) {
+        boolean may = core.mayWarn();
+        if (may) {
             io().warn(problem);
         }
+        return may;
     }
 
     void count(QueueEvents.Kind kind, long records) {
@@ -394,7 +446,10 @@ final class ShareQueue {
     }
 
     long heapBytes() {
-        return idleBytes + intake.heapBytes() + (unfinished == null ? 0 : unfinished.heapBytes());
+        return idleBytes
+                + (losses == null ? 0 : Losses.HEAP_BYTES)
+                + intake.heapBytes()
+                + (unfinished == null ? 0 : unfinished.heapBytes());
     }
 
     boolean isStarted() {

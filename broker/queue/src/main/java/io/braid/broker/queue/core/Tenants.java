@@ -7,8 +7,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Holds the ready records, and lets tenants take turns. A tenant with more than its share of the ranges leaves its further
@@ -43,13 +47,15 @@ final class Tenants {
 
     private final Changes changes;
     private final long maxWaitingRanges;
+    private final LongConsumer onLost;
     /** The result of the last lookup, or null. Most queues have only one tenant. */
     private Tenant recent;
 
     private long readyRecords;
     private int arrivalsInARow;
 
-    Tenants(Changes changes, long maxWaitingRanges) {
+    Tenants(Changes changes, long maxWaitingRanges, LongConsumer onLost) {
+        this.onLost = onLost;
         this.maxWaitingRanges = Math.max(2L * MAX_SHARE, maxWaitingRanges);
         this.changes = changes;
     }
@@ -74,6 +80,17 @@ final class Tenants {
         tenant.ready.add(range);
         readyRecords += range.count();
         update(tenant);
+    }
+
+    void removeReady(Predicate<RecordRange> filter) {
+        List<Tenant> all = Stream.concat(arrivals.stream(), rotation.stream()).toList();
+        for (Tenant tenant : all) {
+            readyRecords -= tenant.ready.removeIf(filter);
+            tenant.inRotation = !tenant.ready.isEmpty();
+        }
+        arrivals.removeIf(tenant -> !tenant.inRotation);
+        rotation.removeIf(tenant -> !tenant.inRotation);
+        all.forEach(this::update);
     }
 
     /** Returns whether a tenant of a view has no unfinished records. */
@@ -209,6 +226,7 @@ final class Tenants {
             Tenant tenant = each.next();
             if (tenant.endRescan(found)) {
                 tenant.from = tenant.position;
+                onLost.accept(tenant.takeMissing());
                 tenant.store(changes);
                 if (!tenant.hasRecords()) {
                     each.remove();

@@ -71,6 +71,13 @@ abstract class Trail extends Stored {
         return covered;
     }
 
+    /** Returns the number of records that rescans did not find, once the trail has ended. */
+    final long takeMissing() {
+        long missing = hasRecords() ? 0 : records;
+        records -= missing;
+        return missing;
+    }
+
     final void store(Changes changes) {
         if (hasRecords()) {
             changes.put(this);

@@ -6,6 +6,7 @@ import io.braid.broker.queue.store.ReplayedRows;
 import io.braid.broker.queue.store.Row;
 import io.braid.broker.queue.store.Stored;
 import io.braid.broker.share.QueueEvents;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -22,7 +23,7 @@ final class Unfinished {
     final Changes changes = new Changes();
     final Ranges ranges = new Ranges(changes);
     final Tenants tenants;
-    final Lanes lanes = new Lanes(ranges, changes, this::schedule);
+    final Lanes lanes = new Lanes(ranges, changes, this::schedule, this::onLost);
     final DelayedSpans spans = new DelayedSpans(changes);
     final DeadLetterHistory history = new DeadLetterHistory(changes);
     final DeadLetters deadLetters;
@@ -33,7 +34,7 @@ final class Unfinished {
 
     Unfinished(ShareQueue queue) {
         this.queue = queue;
-        tenants = new Tenants(changes, queue.memory().maxWaitingPerTenant());
+        tenants = new Tenants(changes, queue.memory().maxWaitingPerTenant(), this::onLost);
         deadLetters = new DeadLetters(queue, ranges, changes, history);
         locks = new Locks(queue, this);
     }
@@ -139,6 +140,33 @@ final class Unfinished {
 
     long nextDueMs() {
         return waiting.isEmpty() ? DeadlineHeap.NEVER : waiting.element().dueMs;
+    }
+
+    /** Finishes the deleted ranges that are ready or waiting. Returns whether trails or due spans may have lost records too. */
+    boolean onDeleted(DeletedOffsets deleted) {
+        List<RecordRange> lost = ranges.all().stream()
+                .filter(range -> (range.state == RecordRange.State.READY || range.state == RecordRange.State.WAITING)
+                        && deleted.covers(range))
+                .toList();
+        if (!lost.isEmpty()) {
+            waiting.removeIf(deleted::covers);
+            tenants.removeReady(deleted::covers);
+        }
+        for (RecordRange range : lost) {
+            if (range.state == RecordRange.State.WAITING) {
+                tenants.onWaiting(range, -1);
+            }
+            lanes.dropCache(range);
+            finish(range);
+            onLost(range.count());
+        }
+        return !lost.isEmpty()
+                || spans.nextDueMs() <= queue.nowMs()
+                || trails().anyMatch(trail -> trail.from < deleted.logStartOffset());
+    }
+
+    private void onLost(long records) {
+        queue.onLost(records);
     }
 
     void finish(RecordRange range) {

@@ -51,4 +51,8 @@ final class ViewLog extends QueueLog {
                             open));
         });
     }
+
+    long count(long fromOffset, long endOffset) throws IOException {
+        return log.count(fromOffset, endOffset);
+    }
 }

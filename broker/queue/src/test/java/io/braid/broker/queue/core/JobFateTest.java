@@ -12,6 +12,8 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.MetadataRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job runs when it is due, or the queue reports its fate. */
 class JobFateTest {
@@ -102,6 +104,54 @@ class JobFateTest {
                 .containsExactly(
                         "DELAYED_SPAN 0 [0, 1001000, 9223372036854775807, 0, 1, 5000000]",
                         "DELAYED_SPAN 1 [4, 1001000, 9223372036854775807, 1, 1, 5000000]");
+    }
+
+    @Test
+    void deletedDelayedJobsReleaseTheirKey() {
+        queue.ordering = QueueOrdering.KEY;
+        queue.produce(101, i -> new Job(1, 0, i < 100 ? queue.nowMs + MONTH_MS : 0));
+        assertThat(worker.drain()).isEmpty();
+
+        queue.deleteBelow(100);
+
+        assertThat(worker.drain()).containsExactly(100L);
+        assertThat(queue.status().problem()).contains("removed 100 of");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyLostJobIsCountedOnceWhileTheWorkersAreDown(boolean view) {
+        QueueFixture idle = new QueueFixture(view, 1 << 28);
+        idle.ordering = QueueOrdering.KEY;
+        idle.produce(9000, i -> new Job(i % 3 == 2 ? i : i % 3, view ? 1 : 0, i % 3 == 0 ? idle.nowMs + 60_000 : 0));
+        QueueFixture.Worker last = idle.new Worker("a");
+        List<Long> done = last.fetch(50);
+        last.acknowledge(ACCEPT, done);
+        idle.failOver();
+        idle.advance(MONTH_MS);
+
+        idle.deleteBelow(9000);
+        assertThat(idle.lost).isEqualTo(9000L - done.size());
+        idle.failOver();
+        idle.deleteBelow(9000);
+
+        assertThat(last.drain()).isEmpty();
+        assertThat(idle.lost).isEqualTo(9000L - done.size());
+    }
+
+    @Test
+    void aRedriveContinuesWithTheRecordsThatRemain() {
+        queue.deadLetterTopic = true;
+        queue.produce(100);
+        worker.acknowledge(REJECT, worker.fetch(100));
+        queue.completeIo();
+        assertThat(queue.redrive()).isEqualTo(100);
+
+        queue.deleteBelow(98);
+        assertThat(queue.status().problem()).contains("omits 98");
+        queue.failOver();
+
+        assertThat(worker.drain()).containsExactly(98L, 99L);
     }
 
     private void upgrade() {

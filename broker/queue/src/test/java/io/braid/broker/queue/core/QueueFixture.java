@@ -133,6 +133,8 @@ final class QueueFixture implements QueueIo {
     QueueOrdering ordering = QueueOrdering.NONE;
     QueueSettings.Backoff backoff = QueueSettings.Backoff.NONE;
     boolean deadLetterTopic;
+    long logStart;
+    long lost;
     int maxLetters = Integer.MAX_VALUE;
     /** The response to a batch of dead letters. The batch is stored even if this is a timeout. */
     Errors sendResult = Errors.NONE;
@@ -202,7 +204,7 @@ final class QueueFixture implements QueueIo {
                             return this;
                         },
                         task -> io.add(() -> run(c -> task.run())),
-                        QueueEvents.NONE,
+                        (kind, records) -> lost += kind == QueueEvents.Kind.LOST ? records : 0,
                         nodeBytes),
                 memory.open());
         stateLog.forEach(core::apply);
@@ -275,6 +277,15 @@ final class QueueFixture implements QueueIo {
         return call(c -> c.describe(id.group(), Set.of())).get(0).status();
     }
 
+    /** Deletes the records below an offset, and lets the queue find out. */
+    void deleteBelow(long offset) {
+        logStart = offset;
+        RetentionCheck.Result result =
+                new RetentionCheck.Result(new DeletedOffsets(offset, new TreeMap<>()), 0, Optional.empty(), "");
+        run(c -> c.retentionChecks(c.mayLoseRecords(), 0, false).forEach(check -> c.onChecked(check, result, false)));
+        completeIo();
+    }
+
     long redrive() {
         return call(c -> c.redrive(id.group(), Set.of()));
     }
@@ -319,7 +330,7 @@ final class QueueFixture implements QueueIo {
             armed |= scan.kind() == Scan.Kind.FORWARD;
             ScanResult found = new ScanResult(scan);
             long end = Math.min(scan.endOffset(), log.size());
-            long offset = scan.fromOffset();
+            long offset = Math.min(end, Math.max(logStart, scan.fromOffset()));
             for (; offset < end && !found.isFull(); offset++) {
                 Job job = log.get((int) offset);
                 long lane = scan.mode().ordering() == QueueOrdering.NONE ? 0 : job.key();
@@ -333,7 +344,7 @@ final class QueueFixture implements QueueIo {
                     found.add(offset, 1, 100, lane, job.tenant(), job.dueMs());
                 }
             }
-            return found.finish(offset, 0, offset < end);
+            return found.finish(offset, logStart, offset < end);
         });
     }
 

@@ -74,6 +74,7 @@ class QueueModelTest {
             }
         }
 
+        assertThat(queue.lost).isZero();
         assertThat(finished.size()).isEqualTo(queue.log.size());
         assertThat(queue.deadLetters.stream().sorted().toList())
                 .isEqualTo(rejected.stream().sorted().toList());

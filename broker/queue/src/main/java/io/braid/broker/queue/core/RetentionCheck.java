@@ -1,0 +1,54 @@
+package io.braid.broker.queue.core;
+
+import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.QueueId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A request to find the unfinished records of a queue that are deleted, or soon will be. Immutable.
+ *
+ * @param queue identifies the instance of the queue, which a reset or reload replaces
+ * @param passed the number of records that this instance's cursor has passed
+ * @param oldestOffset the lowest unfinished offset that does not wait for a delay, or the cursor
+ * @param latest the delay that ends last
+ * @param ranges ascending offsets to look up, in case they were deleted from the middle of the log
+ * @param unread the sample of the previous check
+ */
+public record RetentionCheck(
+        QueueId id,
+        Object queue,
+        long cursor,
+        long passed,
+        long oldestOffset,
+        Optional<Delay> latest,
+        List<AcquiredRange> ranges,
+        Optional<Unread> unread) {
+    /** Returns the offset from which the snapshot of the log must be readable. */
+    public long lowestOffset() {
+        long probes = Math.min(
+                latest.map(Delay::offset).orElse(oldestOffset),
+                unread.map(Unread::witness).orElse(oldestOffset));
+        return Math.min(
+                Math.min(oldestOffset, probes),
+                ranges.isEmpty() ? oldestOffset : ranges.get(0).firstOffset());
+    }
+
+    /** The due time of a record at or shortly before an offset. */
+    public record Delay(long offset, long dueMs) {}
+
+    /**
+     * A count of a view's records from the cursor to {@code endOffset}. The offsets of a view do not reveal how many records were deleted, so the next check counts again.
+     *
+     * @param witness the offset among the first of those records that expires first
+     */
+    public record Unread(long endOffset, long records, long passed, long witness) {}
+
+    /**
+     * The findings of a check.
+     *
+     * @param lostUnread the deleted records of a view that the cursor had not passed
+     * @param warning a message about records that retention will soon delete, or ""
+     */
+    public record Result(DeletedOffsets deleted, long lostUnread, Optional<Unread> unread, String warning) {}
+}
