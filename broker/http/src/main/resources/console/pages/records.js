@@ -43,7 +43,7 @@ const RecordPage = component((/** @type {{ topic: Api.Topic, query: Ui.Query, hr
     ScanWarnings(page.warnings),
     page.records.length === 0 && !page.end && !isFiltered(query) && p({ class: 'hint' }, 'This part of the log has no records to show. Continue with the next page.'),
     page.records.length === 0 && page.end && !page.warnings && Empty({ title: isFiltered(query) ? 'No matching records after this position' : 'No records after this position' }),
-    page.records.length > 0 && RecordTable({ records: page.records, hrefOf, isView: topic.view !== undefined }),
+    page.records.length > 0 && RecordTable({ records: page.records, hrefOf, topic }),
     p(
       { class: 'pager' },
       page.end

@@ -87,7 +87,7 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
     !filtered && idle && !empty && initial?.start === false && p({ class: 'hint' }, 'There are no recent records. ', a({ href: relink({ from: 'earliest' }) }, 'Read from the earliest record')),
     empty && emptyState,
     idle && !empty && p({ class: 'hint' }, filtered ? 'None of these records match the filter. New matches will appear here.' : 'New records will appear here.'),
-    records.length > 0 && RecordTable({ records, hrefOf, isView: topic.view !== undefined }),
+    records.length > 0 && RecordTable({ records, hrefOf, topic }),
     records.length > 0 && p({ class: 'pager' }, DownloadLink(topic.name, { ...query, from: `last:${initialRecords}` }, 'the latest records')),
   ];
 });

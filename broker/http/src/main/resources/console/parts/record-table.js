@@ -31,6 +31,12 @@ export function preview(content, size) {
 }
 
 /**
+ * Returns whether the broker sets the source headers. Otherwise they are the producer's, and may be forged.
+ * @param {Api.Topic} topic
+ */
+const namesSources = ({ view, settings }) => view !== undefined && !settings.some(({ key, value }) => key === 'view.records' && value === 'as-stored');
+
+/**
  * Returns the source topic of a record in a view.
  * @param {Api.TopicRecord} record
  */
@@ -67,11 +73,11 @@ const openOnClick = (href) => ({ target }) => {
   }
 };
 
-/** @param {{ records: Api.TopicRecord[], hrefOf: (record: Api.Position) => string, isView: boolean }} props */
-export const RecordTable = ({ records, hrefOf, isView }) =>
+/** @param {{ records: Api.TopicRecord[], hrefOf: (record: Api.Position) => string, topic: Api.Topic }} props */
+export const RecordTable = ({ records, hrefOf, topic }) =>
   table(
     { class: records.every((record) => day(record.timestamp) === day(Date.now())) ? 'records' : 'records dated', 'aria-label': 'Records' },
-    thead(tr(['Timestamp', 'Partition:offset', ...(isView ? ['Topic'] : []), 'Key', 'Value'].map((title) => th({ scope: 'col' }, title)))),
+    thead(tr(['Timestamp', 'Partition:offset', ...(namesSources(topic) ? ['Topic'] : []), 'Key', 'Value'].map((title) => th({ scope: 'col' }, title)))),
     tbody(
       records.map((record) => {
         const href = hrefOf(record);
@@ -80,7 +86,7 @@ export const RecordTable = ({ records, hrefOf, isView }) =>
           { key: position, onClick: openOnClick(href) },
           td({ class: 'time' }, time({ dateTime: new Date(record.timestamp).toISOString() }, timestamp(record.timestamp))),
           th({ scope: 'row', class: 'position' }, a({ href, title: 'partition:offset' }, position)),
-          isView && td({ class: 'key' }, sourceTopic(record)),
+          namesSources(topic) && td({ class: 'key' }, sourceTopic(record)),
           td({ class: 'key' }, previewDecoded(record.decodedKey, preview(record.key))),
           td({ class: 'value' }, previewDecoded(record.decodedValue, previewValue(record))),
         );

@@ -98,10 +98,18 @@ final class BatchPacker {
         boolean saysSource = headers.count() > 0;
         int digitsFrom = saysSource ? digits(sourceOffset) : MAX_DIGITS;
         int allHeaders = ownHeaders + headers.count();
+        int replacedBytes = 0;
+        for (int i = 0; i < ownHeaders; i++) {
+            int start = numbers.position();
+            if (!skipHeader(numbers, bytes, headers)) {
+                allHeaders--;
+                replacedBytes += numbers.position() - start;
+            }
+        }
         int fixed = 1
                 + (behindValue - from)
                 + RecordNumbers.size(allHeaders)
-                + (to - firstHeader)
+                + (to - firstHeader - replacedBytes)
                 + (saysSource ? headers.size() + 1 + MAX_DIGITS - digitsFrom : 0);
         int size = size();
         if (size > 0 && size + fixed + BatchHeader.SIZE > maxBytes) {
@@ -124,7 +132,11 @@ final class BatchPacker {
         put(bytes, from, behindValue - from);
         makeRoom();
         filled = RecordNumbers.write(allHeaders, block, filled);
-        put(bytes, firstHeader, to - firstHeader);
+        if (replacedBytes == 0) {
+            put(bytes, firstHeader, to - firstHeader);
+        } else {
+            putKeptHeaders(bytes, firstHeader, to, headers);
+        }
         if (saysSource) {
             put(headers.bytes(), 0, headers.size());
             makeRoom();
@@ -135,6 +147,24 @@ final class BatchPacker {
         lastOffset = offset;
         maxTimestamp = Math.max(maxTimestamp, timestamp);
         return true;
+    }
+
+    private void putKeptHeaders(byte[] bytes, int from, int to, SourceHeaders headers) {
+        VarintReader numbers = new VarintReader(bytes, from);
+        for (int start = from; start < to; start = numbers.position()) {
+            if (skipHeader(numbers, bytes, headers)) {
+                put(bytes, start, numbers.position() - start);
+            }
+        }
+    }
+
+    /** Moves past one of a record's own headers, and returns whether the view keeps it. */
+    private static boolean skipHeader(VarintReader numbers, byte[] bytes, SourceHeaders headers) {
+        int keyBytes = numbers.readInt();
+        int key = numbers.position();
+        numbers.position(key + keyBytes);
+        numbers.skipBytes();
+        return !headers.replaces(bytes, key, keyBytes);
     }
 
     /** Writes the digits of a number at the end of the array and returns the index of the first one. */

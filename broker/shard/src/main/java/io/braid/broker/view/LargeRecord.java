@@ -1,7 +1,6 @@
 package io.braid.broker.view;
 
 import io.braid.log.entry.EntryBatch;
-import io.braid.log.read.OrderedBatch;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.BatchWriter;
 import io.braid.protocol.records.RecordStream;
@@ -16,7 +15,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * codec. Immutable.
  *
  * @param offsetDelta identifies the record in its batch
- * @param headerCount the number of the record's own headers
+ * @param headerCount the number of the record's own headers that the view keeps
  * @param headerBytes the size of those headers, without their count
  * @param keyAndValueBytes the size of the key and the value, including their lengths
  */
@@ -25,19 +24,45 @@ record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int h
     static final int MIN_BYTES = (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 128);
 
     /** Measures the current record, because its new length depends on the header count at its end. */
-    static LargeRecord measure(RecordStream record) throws IOException {
+    static LargeRecord measure(RecordStream record, SourceHeaders source) throws IOException {
         int before = record.remaining();
         record.skipField();
         record.skipField();
         int keyAndValueBytes = before - record.remaining();
-        int headerCount = record.readVarint();
-        return new LargeRecord(record.offsetDelta(), keyAndValueBytes, headerCount, record.remaining());
+        int[] headerBytes = {0};
+        int headerCount = transferHeaders(record, source, piece -> headerBytes[0] += piece.remaining());
+        return new LargeRecord(record.offsetDelta(), keyAndValueBytes, headerCount, headerBytes[0]);
+    }
+
+    /** Reads the header count and the headers. Passes on the headers that the view keeps, and returns their number. */
+    private static int transferHeaders(RecordStream record, SourceHeaders source, RecordStream.Sink out)
+            throws IOException {
+        byte[] keyStart = new byte[SourceHeaders.MAX_KEY_BYTES];
+        byte[] length = new byte[Long.BYTES];
+        int kept = 0;
+        for (int left = record.readVarint(); left > 0; left--) {
+            int keyBytes = record.readVarint();
+            int startBytes = Math.min(keyBytes, keyStart.length);
+            record.read(keyStart, startBytes);
+            if (source.replaces(keyStart, 0, keyBytes)) {
+                record.skipField();
+                continue;
+            }
+            out.accept(ByteBuffer.wrap(length, 0, RecordNumbers.write(keyBytes, length, 0)));
+            out.accept(ByteBuffer.wrap(keyStart, 0, startBytes));
+            record.transfer(keyBytes - startBytes, out);
+            int valueBytes = record.readVarint();
+            out.accept(ByteBuffer.wrap(length, 0, RecordNumbers.write(valueBytes, length, 0)));
+            record.transfer(Math.max(0, valueBytes), out);
+            kept++;
+        }
+        return kept;
     }
 
     /** Returns a batch that contains only this record, with the source headers added. */
-    ByteBuffer toBatch(OrderedBatch stored, SourceHeaders source, BufferSupplier buffers) throws IOException {
-        ByteBuffer bytes = stored.bytes();
-        try (RecordStream record = RecordStream.ofStored(bytes, stored.at(), buffers)) {
+    ByteBuffer toBatch(ByteBuffer bytes, int at, SourceHeaders source, BufferSupplier buffers) throws IOException {
+
+        try (RecordStream record = RecordStream.ofStored(bytes, at, buffers)) {
             boolean found = false;
             while (!found && record.next()) {
                 found = record.offsetDelta() == offsetDelta;
@@ -45,8 +70,9 @@ record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int h
             ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
             long timestamp = record.timestamp();
             BatchHeader.write(header, 0, BatchHeader.SIZE, 0, -1, 0, timestamp, timestamp, 1);
-            CompressionType codec = CompressionType.forId(BatchHeader.compression(bytes, stored.at()));
-            try (BatchWriter out = new BatchWriter(header, codec, stored.sizeBytes(), EntryBatch.MAX_BATCH_BYTES)) {
+            CompressionType codec = CompressionType.forId(BatchHeader.compression(bytes, at));
+            try (BatchWriter out =
+                    new BatchWriter(header, codec, BatchHeader.sizeInBytes(bytes, at), EntryBatch.MAX_BATCH_BYTES)) {
                 copy(record, source, out);
                 return out.finish()
                         .orElseThrow(() -> new IOException("a record of a view exceeds " + EntryBatch.MAX_BATCH_BYTES
@@ -61,9 +87,8 @@ record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int h
         int addedBytes = source.count() == 0 ? 0 : source.size() + 1 + offset.length;
         out.startRecord(0, 0, keyAndValueBytes + RecordNumbers.size(allHeaders) + headerBytes + addedBytes);
         record.transfer(keyAndValueBytes, out);
-        record.readVarint();
         out.writeVarint(allHeaders);
-        record.transfer(headerBytes, out);
+        transferHeaders(record, source, out);
         if (addedBytes > 0) {
             out.write(source.bytes(), 0, source.size());
             out.writeVarint(offset.length);

@@ -15,6 +15,9 @@ final class SourceHeaders {
     static final String PARTITION = "braid.partition";
     static final String OFFSET = "braid.offset";
 
+    /** The length of the longest of these keys. */
+    static final int MAX_KEY_BYTES = PARTITION.length();
+
     private static final int COUNT = 3;
     /** The maximum length of a topic name on any broker. */
     private static final int MAX_NAME = 249;
@@ -69,5 +72,17 @@ final class SourceHeaders {
 
     byte[] bytes() {
         return bytes;
+    }
+
+    /** Returns whether a record's own header with this key must be dropped, so that a producer cannot forge its source. */
+    boolean replaces(byte[] key, int from, int length) {
+        return size > 0
+                && (matches(TOPIC_KEY, key, from, length)
+                        || matches(PARTITION_KEY, key, from, length)
+                        || matches(OFFSET_KEY, key, from, length));
+    }
+
+    private static boolean matches(byte[] encoded, byte[] key, int from, int length) {
+        return length == encoded.length - 1 && Arrays.equals(encoded, 1, encoded.length, key, from, from + length);
     }
 }

@@ -177,7 +177,7 @@ final class ViewPass implements LogOrderReader.Sink {
                         return false;
                     }
                 } else if (packer.isEmpty()) {
-                    large = LargeRecord.measure(record);
+                    large = LargeRecord.measure(record, headers);
                 } else {
                     return false; // the next response starts with it
                 }
@@ -186,7 +186,7 @@ final class ViewPass implements LogOrderReader.Sink {
         if (large == null) {
             return true;
         }
-        ByteBuffer batch = large.toBatch(next, headers, buffers);
+        ByteBuffer batch = large.toBatch(next.bytes(), next.at(), headers, buffers);
         long offset = firstOffset + large.offsetDelta();
         packer.addBatch(offset, leaderEpoch, batch, 0, batch.limit());
         selection.onFound(offset, offset);

@@ -121,6 +121,32 @@ class BatchPackerTest {
         }
     }
 
+    @Test
+    void producerCannotForgeSourceHeaders() throws IOException {
+        Header[] own = Stream.of(
+                        "braid.topic", "a", "braid.partition", "braid.partitions", "braid.offset", "braid.topic")
+                .map(key -> new RecordHeader(key, new byte[] {'x'}))
+                .toArray(Header[]::new);
+        ByteBuffer stored = MemoryRecords.withRecords(
+                        40, Compression.gzip().build(), new SimpleRecord(1, null, new byte[1], own))
+                .buffer()
+                .slice();
+        BatchPacker packer = new BatchPacker(PooledByteBufAllocator.DEFAULT, 1 << 20, 5_000);
+        pack(packer, stored, 0, 0);
+        LargeRecord large;
+        try (RecordStream record = RecordStream.ofStored(stored, 0, BufferSupplier.NO_CACHING)) {
+            record.next();
+            large = LargeRecord.measure(record, HEADERS);
+        }
+        ByteBuffer streamed = large.toBatch(stored, 0, HEADERS, BufferSupplier.NO_CACHING);
+        packer.addBatch(1, 0, streamed, 0, streamed.limit());
+
+        assertThat(records(batches(packer.finish())))
+                .extracting(record -> headers(record.headers()))
+                .hasSize(2)
+                .containsOnly("a=x braid.partitions=x braid.topic=devices.7 braid.partition=3 braid.offset=40");
+    }
+
     /** Mixes small values with values that are larger than the assembly buffer. */
     @Test
     void largeRecordsStayIntact() throws IOException {
