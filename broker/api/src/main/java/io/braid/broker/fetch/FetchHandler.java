@@ -362,7 +362,7 @@ public final class FetchHandler implements ApiHandler {
         if (p.error() == Errors.NONE) {
             data.setHighWatermark(p.highWatermark())
                     .setLastStableOffset(p.lastStableOffset())
-                    .setLogStartOffset(p.snapshot().logStartOffset());
+                    .setLogStartOffset(p.logStartOffset());
         }
         p.divergence()
                 .ifPresent(

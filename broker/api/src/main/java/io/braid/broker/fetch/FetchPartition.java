@@ -377,6 +377,10 @@ final class FetchPartition implements FetchInterest {
         return source.highWatermark(this);
     }
 
+    long logStartOffset() {
+        return source.logStartOffset(this);
+    }
+
     long lastStableOffset() {
         return source.lastStableOffset(this);
     }
@@ -433,14 +437,14 @@ final class FetchPartition implements FetchInterest {
                 || isRedirected()
                 || highWatermark() != sentHighWatermark
                 || lastStableOffset() != sentLastStable
-                || snapshot.logStartOffset() != sentLogStart;
+                || logStartOffset() != sentLogStart;
     }
 
     void markSent() {
         if (snapshot != null && error == Errors.NONE) {
             sentHighWatermark = highWatermark();
             sentLastStable = lastStableOffset();
-            sentLogStart = snapshot.logStartOffset();
+            sentLogStart = logStartOffset();
         } else {
             sentHighWatermark = -1; // an error carries no offsets, so the next successful response repeats them
         }

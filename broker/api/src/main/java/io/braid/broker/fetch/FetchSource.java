@@ -57,6 +57,9 @@ interface FetchSource {
     /** Returns the exclusive end of the records that the client may read. Called only if there is data; may block. */
     long endOffset(FetchPartition p) throws IOException;
 
+    /** Returns the log start offset to report to the client. */
+    long logStartOffset(FetchPartition p);
+
     /** Returns the high watermark to report to the client. */
     long highWatermark(FetchPartition p);
 

@@ -58,6 +58,11 @@ enum PartitionSource implements FetchSource {
     }
 
     @Override
+    public long logStartOffset(FetchPartition p) {
+        return p.snapshot().logStartOffset();
+    }
+
+    @Override
     public long lastStableOffset(FetchPartition p) {
         return p.snapshot().lastStableOffset();
     }

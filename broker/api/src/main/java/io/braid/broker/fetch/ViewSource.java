@@ -60,6 +60,11 @@ record ViewSource(ViewReader reader) implements FetchSource {
     }
 
     @Override
+    public long logStartOffset(FetchPartition p) {
+        return ViewedLog.START_OFFSET;
+    }
+
+    @Override
     public long lastStableOffset(FetchPartition p) {
         return reader.isHeld() && p.hasDataToRead() ? reader.stableEnd() : highWatermark(p);
     }

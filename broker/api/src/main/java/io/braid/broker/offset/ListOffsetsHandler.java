@@ -212,7 +212,11 @@ public final class ListOffsetsHandler implements ApiHandler {
                             && a.snapshot.view().orElse(null) instanceof PartitionView view
                     ? view.localStartOffset()
                     : 0;
-            return !a.snapshot.settled() ? UNKNOWN : withEpoch(a, Math.max(start, a.snapshot.logStartOffset()));
+            return !a.snapshot.settled()
+                    ? UNKNOWN
+                    : withEpoch(
+                            a,
+                            a.found.isView() ? ViewedLog.START_OFFSET : Math.max(start, a.snapshot.logStartOffset()));
         }
         if (isTiered(description) && a.archivedLsn >= 0) {
             long pending = a.snapshot.view().orElse(null) instanceof PartitionView view

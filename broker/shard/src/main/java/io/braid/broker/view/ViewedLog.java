@@ -12,6 +12,12 @@ import java.util.Optional;
 
 /** A partition of a view: a snapshot of a shard's log, as one client sees it. */
 public final class ViewedLog implements ReadableRecords {
+    /**
+     * The start offset that clients see. The shard's own start also follows other topics, so it passes readers that have
+     * missed nothing. As in a compacted topic, deleted records are gaps instead.
+     */
+    public static final long START_OFFSET = 0;
+
     /** The offset that a shift reached, and the number of records that it passed. */
     public record Shifted(long offset, long records) {}
 
