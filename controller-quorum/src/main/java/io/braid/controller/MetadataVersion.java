@@ -81,6 +81,12 @@ public final class MetadataVersion {
     /** From this level on, a queue can turn ordering off while keys still wait. */
     public static final short QUEUE_ORDERING_OFF = 15;
 
+    /** From this level on, coordinators store how many partitions a topic had when a group started to read it. */
+    public static final short ADDED_PARTITIONS = 15;
+
+    /** From this level on, the copies that moves leave behind for views follow the replicas and the compaction of their partitions. */
+    public static final short VIEWS_FOLLOW_MOVES = 15;
+
     /** The latest level that this release supports. */
     public static final short LATEST = PATTERN_SLOTS;
 

@@ -81,6 +81,10 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
         RangeSet withOffsets = unstable.union(pending.partitions(
                         groupId(), topic, partitions, request().memberId()::equals))
                 .union(committed == null ? RangeSet.EMPTY : committed.occupied(partitions));
+        int firstAdded = context.state().addedPartitions().first(context, groupId(), topic, user);
+        if (firstAdded < topic.partitionCount()) {
+            withOffsets = withOffsets.union(partitions.intersect(RangeSet.range(firstAdded, topic.partitionCount())));
+        }
         context.respond(reply(), new ResumePointsResponse(Errors.NONE, points, withOffsets));
     }
 

@@ -35,6 +35,7 @@ final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
             offsets.topics().forEach(topic -> context.removeHeapOffsets(groupId(), topic));
         }
         context.group(groupId()).ifPresent(empty -> empty.remove(context));
+        context.state().addedPartitions().expire(context, groupId());
         respond(context, Errors.NONE);
     }
 

@@ -46,6 +46,9 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
                 Errors error = check(group, requested.name(), topic, partition.partitionIndex());
                 if (error == Errors.NONE) {
                     remove(context, topic.get(), partition.partitionIndex());
+                    context.state()
+                            .addedPartitions()
+                            .forget(context, groupId(), topic.get().id());
                 }
                 result.partitions()
                         .add(new OffsetDeleteResponsePartition()

@@ -15,7 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Processes OffsetFetch for one group, for the requested partitions or for all that have an offset. A partition without
- * an offset returns -1 and no error. A request for stable offsets gets a retriable error while an open transaction may
+ * an offset returns -1 and no error, or 0 if it is one of the {@link AddedPartitions}.
+ * A request for stable offsets gets a retriable error while an open transaction may
  * change the offset (KIP-447).
  */
 final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchResponseGroup> {
@@ -120,9 +121,19 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
             TopicOffsets committed = offsets == null || topic.isEmpty()
                     ? null
                     : offsets.of(topic.get().name(), topic.get().id());
+            int firstAdded = topic.isEmpty() || error != Errors.NONE
+                    ? AddedPartitions.NONE
+                    : context.state().addedPartitions().first(context, groupId(), topic.get(), from.user());
             for (int partition : requested.partitionIndexes()) {
-                found.partitions()
-                        .add(partitionResponse(context, reads, topic.orElse(null), committed, partition, error));
+                OffsetFetchResponsePartitions response =
+                        partitionResponse(context, reads, topic.orElse(null), committed, partition, error);
+                if (firstAdded != AddedPartitions.NONE
+                        && partition >= firstAdded
+                        && response.errorCode() == Errors.NONE.code()
+                        && isUnread(topic.get(), committed, partition)) {
+                    response.setCommittedOffset(0);
+                }
+                found.partitions().add(response);
             }
             topics.add(found);
         }
@@ -153,5 +164,11 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                     .setMetadata(offset.metadata()));
         }
         return response;
+    }
+
+    /** A client may discover a view's partition before this broker does. For other topics, Kafka requires -1 in that case. */
+    private static boolean isUnread(TopicImage topic, TopicOffsets committed, int partition) {
+        return (topic.isView() || partition < topic.partitionCount())
+                && (committed == null || !committed.has(partition));
     }
 }

@@ -6,6 +6,7 @@ public sealed interface GroupRecord
                 OffsetRemoved,
                 OffsetPending,
                 OffsetSettled,
+                TopicStarted,
                 ClassicGroupChanged,
                 ClassicGroupRemoved,
                 ConsumerGroupRecord {

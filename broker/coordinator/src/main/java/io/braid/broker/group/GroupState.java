@@ -32,6 +32,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private final NavigableMap<String, Group> groups = new TreeMap<>();
     private final NavigableMap<String, GroupOffsets> offsets = new TreeMap<>();
     private final PendingOffsets pending;
+    private final AddedPartitions addedPartitions;
     private final ResumePoints resumePoints;
     private final MemoryAccount memory;
     private final OffsetStore store;
@@ -57,6 +58,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         this.memory = memory;
         this.store = store;
         this.pending = new PendingOffsets(memory);
+        this.addedPartitions = new AddedPartitions(memory);
         this.resumePoints = new ResumePoints(memory);
         this.consumerProtocol = consumerProtocol;
         this.config = config;
@@ -93,6 +95,8 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
             pending.apply(added, memberId);
         } else if (record instanceof OffsetSettled settled) {
             pending.apply(settled);
+        } else if (record instanceof TopicStarted started) {
+            addedPartitions.apply(started);
         } else if (record instanceof ClassicGroupChanged generation) {
             classicFor(generation.groupId()).apply(generation);
             onChanged(generation.groupId());
@@ -140,6 +144,10 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
 
     ResumePoints resumePoints() {
         return resumePoints;
+    }
+
+    AddedPartitions addedPartitions() {
+        return addedPartitions;
     }
 
     OffsetRemovals removals() {
@@ -250,12 +258,13 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     public SortedSet<String> keys() {
         SortedSet<String> ids = groupIds();
         ids.addAll(pending.groupIds());
+        ids.addAll(addedPartitions.groupIds());
         return ids;
     }
 
     @Override
     public long size() {
-        return groups.size() + offsetCount + pending.size();
+        return groups.size() + offsetCount + pending.size() + addedPartitions.size();
     }
 
     @Override
@@ -270,6 +279,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
                     records.accept(new OffsetCommitted(groupId, topic, topicId, partition, offset)));
         }
         pending.snapshot(groupId, records);
+        addedPartitions.snapshot(groupId, records);
     }
 
     @Override

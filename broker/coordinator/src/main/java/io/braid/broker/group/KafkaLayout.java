@@ -22,6 +22,8 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     /** The key type of an offset in an open transaction. Kafka uses transactional batches for these instead. */
     private static final short OFFSET_PENDING = OWN_TYPES + 1;
 
+    private static final short TOPIC_STARTED = OWN_TYPES + 8;
+
     /** The newest non-flexible version; some monitors support nothing newer. */
     private static final short VALUE_VERSION = 3;
 
@@ -49,6 +51,10 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
             pendingKey(out, pending.groupId(), pending.producerId(), pending.topic(), pending.partition());
         } else if (record instanceof OffsetSettled settled) {
             pendingKey(out, settled.groupId(), settled.producerId(), settled.topic(), settled.partition());
+        } else if (record instanceof TopicStarted started) {
+            writeInt16(out, TOPIC_STARTED);
+            out.writeString(started.groupId());
+            out.writeUuid(started.topicId());
         } else if (record instanceof ConsumerGroupRecord of) {
             writeInt16(out, OWN_TYPES + of.type());
             out.writeString(of.groupId());
@@ -71,6 +77,9 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
             out.writeSigned(pending.producerEpoch());
             out.writeSigned(pending.stamp());
             writeOffset(out, pending.topicId(), pending.offset());
+        } else if (record instanceof TopicStarted started && !started.isTombstone()) {
+            out.writeByte(OWN_VALUE_VERSION);
+            out.writeVarint(started.partitionCount());
         } else if (record instanceof ClassicGroupChanged changed) {
             writeInt16(out, VALUE_VERSION);
             writeGroup(out, changed);
@@ -149,6 +158,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
                     case OFFSET_COMMIT -> readOffset(keyIn, valueIn);
                     case GROUP_METADATA -> readGroup(readString(keyIn), valueIn);
                     case OFFSET_PENDING -> readPending(keyIn, valueIn);
+                    case TOPIC_STARTED -> readStarted(keyIn, valueIn);
                     default -> readOwn(type, keyIn, valueIn);
                 };
         keyIn.expectEnd();
@@ -178,6 +188,14 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         expectVersion(OFFSET_COMMIT, readInt16(value), VALUE_VERSION);
         OffsetValue read = readOffset(value);
         return new OffsetCommitted(groupId, topic, read.topicId(), partition, read.offset());
+    }
+
+    private static GroupRecord readStarted(ByteReader key, ByteReader value) {
+        if (value == null) {
+            return TopicStarted.tombstone(key.readString(), key.readUuid());
+        }
+        expectVersion(TOPIC_STARTED, value.readByte(), OWN_VALUE_VERSION);
+        return new TopicStarted(key.readString(), key.readUuid(), value.readVarint());
     }
 
     private static GroupRecord readPending(ByteReader key, ByteReader value) {

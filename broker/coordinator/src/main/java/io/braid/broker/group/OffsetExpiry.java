@@ -38,7 +38,7 @@ final class OffsetExpiry implements PageScans.Visitor {
     }
 
     void poll(DecisionContext context) {
-        sweep.poll(context.nowMs(), context.state()::groupIds, groupId -> expire(context, groupId));
+        sweep.poll(context.nowMs(), context.state()::keys, groupId -> expire(context, groupId));
         scans.poll(context);
     }
 
@@ -53,6 +53,7 @@ final class OffsetExpiry implements PageScans.Visitor {
             });
             offsets.stored().forEach(topic -> check(context, topic));
         }
+        context.state().addedPartitions().expire(context, groupId);
         removeIfUnused(context, groupId);
     }
 
