@@ -10,7 +10,8 @@ final class Decisions {
     private Decisions() {}
 
     static Decision decide(Command command, ClusterImage image, long index) {
-        return QueueStateShards.follow(ViewShards.follow(decideAlone(command, image, index), image), image);
+        Decision covered = ViewShards.follow(decideAlone(command, image, index), image);
+        return QueueStateShards.follow(ViewReplicas.follow(covered, image), image);
     }
 
     static Decision decideAlone(Command command, ClusterImage image, long index) {

@@ -37,7 +37,10 @@ final class PartitionMoves {
     }
 
     static Decision decide(Command.MovePartitions command, ClusterImage image) {
-        PartitionMoves moves = new PartitionMoves(image, command.policy());
+        List<MetadataRecord> reused = ViewReplicas.reuse(command, image);
+        PartitionMoves moves =
+                new PartitionMoves(reused.isEmpty() ? image : image.apply(image.version(), reused), command.policy());
+        moves.records.addAll(reused);
         List<Item> items = new ArrayList<>();
         command.steps().forEach(step -> items.add(moves.apply(step)));
         moves.changed.values().forEach(moves::addRecord);
@@ -190,7 +193,10 @@ final class PartitionMoves {
     private void requireNewReplicasInSync(Relocation now) {
         ShardImage home = image.shard(now.home().shardId()).orElseThrow();
         Optional<ShardImage> target = image.shard(now.destination()).filter(shard -> shard.poolId() != home.poolId());
-        for (int broker : target.map(ShardImage::settledReplicas).orElse(List.of())) {
+        boolean mayBeReused =
+                image.metadataVersion() >= MetadataVersion.VIEWS_FOLLOW_MOVES && image.isPinned(now.destination());
+        for (int broker : target.map(shard -> mayBeReused ? shard.target() : shard.settledReplicas())
+                .orElse(List.of())) {
             if (!home.replicas().contains(broker) && !target.get().isr().contains(broker)) {
                 throw Errors.NOT_ENOUGH_REPLICAS.exception(
                         "broker " + broker + " is not in the ISR of shard " + now.destination());

@@ -33,7 +33,14 @@ final class PinnedShards {
         this.pools = pools;
         this.limit = limit;
         for (ShardImage shard : in(image)) {
-            byReplicas.putIfAbsent(shard.target(), shard.id());
+            // A shard that is still following a partition to the same list depends on its old brokers.
+            byReplicas.merge(
+                    shard.target(),
+                    shard.id(),
+                    (first, next) -> image.metadataVersion() >= MetadataVersion.VIEWS_FOLLOW_MOVES
+                                    && image.shard(first).orElseThrow().moving()
+                            ? next
+                            : first);
             count++;
         }
     }

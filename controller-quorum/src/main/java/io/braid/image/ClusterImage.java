@@ -256,6 +256,11 @@ public final class ClusterImage {
         return Optional.ofNullable(topics.firstWithShape(prefix, test));
     }
 
+    /** Visits one topic for all that are equal apart from their ids and names, which the action must ignore. */
+    public void forEachTopicShape(Consumer<TopicImage> action) {
+        topics.forEachShape(action);
+    }
+
     public Optional<ShardImage> shard(int id) {
         int pool = ShardImage.poolId(id);
         int index = ShardImage.index(id);

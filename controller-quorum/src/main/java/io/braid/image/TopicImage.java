@@ -211,8 +211,23 @@ public final class TopicImage {
 
     /** Returns the sorted ids of the pools that may hold its records. Ignores placements that exceptions override. */
     public Set<Integer> poolIds() {
-        Set<Integer> ids = new TreeSet<>();
+        Set<Integer> ids = placedPoolIds();
         relocations.forEachShard(shard -> ids.add(ShardImage.poolId(shard)));
+        return ids;
+    }
+
+    /** Like {@link #poolIds}, but without the pools that hold only leftovers. */
+    public Set<Integer> homePoolIds() {
+        Set<Integer> ids = placedPoolIds();
+        relocations.forEach(each -> {
+            ids.add(ShardImage.poolId(each.home().shardId()));
+            ids.add(ShardImage.poolId(each.destination()));
+        });
+        return ids;
+    }
+
+    private Set<Integer> placedPoolIds() {
+        Set<Integer> ids = new TreeSet<>();
         for (int i = 0; i < placements.size(); i++) {
             int end = i + 1 < placements.size() ? placements.get(i + 1).fromPartition() : partitionCount;
             int partition = placements.get(i).fromPartition();

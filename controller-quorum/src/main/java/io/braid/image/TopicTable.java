@@ -6,6 +6,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -150,6 +151,10 @@ final class TopicTable {
         int end = rank(prefix + Character.MAX_VALUE);
         int start = rank(first.compareTo(prefix) > 0 ? first : prefix);
         return new SlotRange<>(order, Math.min(start, end), end, ofSlot);
+    }
+
+    void forEachShape(Consumer<TopicImage> action) {
+        shapes.forEach(use -> action.accept(use.shape()));
     }
 
     /** See {@link ClusterImage#firstTopicWithShape}. Returns null if there is no such topic. */

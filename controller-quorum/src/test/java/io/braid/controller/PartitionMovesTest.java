@@ -95,6 +95,48 @@ class PartitionMovesTest {
     }
 
     @Test
+    void viewedPinnedShardFollowsItsPartitionAndIsReused() {
+        delete("t");
+        assigned("t", List.of(List.of(2)));
+        createView();
+        for (int broker : List.of(1, 2, 3, 1, 2)) {
+            complete(new MoveStep.ToReplicas(List.of(broker)));
+            assertThat(PinnedShards.in(image()))
+                    .extracting(ShardImage::replicas)
+                    .containsExactly(List.of(broker), List.of(broker));
+        }
+        complete(new MoveStep.ToReplicas(List.of(3, 1)));
+        assertThat(PinnedShards.in(image())).extracting(ShardImage::replicas).containsOnly(List.of(3, 1));
+    }
+
+    @Test
+    void viewedPoolGainsReplicasOnceNoOtherTopicUsesIt() {
+        delete("t");
+        create(newTopic("t", 1, Map.of()));
+        create(newTopic("other", 1, Map.of()));
+        createView();
+        complete(new MoveStep.ToReplicationFactor(3));
+        assertThat(image().shardOf(topic("other"), 0).target()).hasSize(2);
+        delete("other");
+        assertThat(topic("view").shardIds())
+                .allMatch(id -> brokers.shard(id).target().size() == 3);
+    }
+
+    private void complete(MoveStep.Action request) {
+        move(request);
+        catchUp();
+        move(begin());
+        assertThat(move(finish())).containsExactly(Errors.NONE);
+        catchUp();
+    }
+
+    private void catchUp() {
+        image().shards().stream()
+                .filter(ShardImage::moving)
+                .forEach(shard -> brokers.inSync(shard.id(), shard.replicas().toArray(Integer[]::new)));
+    }
+
+    @Test
     void equalListsShareShardUpToTheLimit() {
         assigned("a", List.of(List.of(2, 1), List.of(3, 1), List.of(2, 1)));
         assertThat(topic("a").shardOf(2)).isEqualTo(topic("a").shardOf(0));

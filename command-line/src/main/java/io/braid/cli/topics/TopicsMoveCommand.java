@@ -12,6 +12,7 @@ import io.braid.controller.Command.MovePartitions;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import io.braid.controller.MoveStep;
+import io.braid.image.ShardImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -92,25 +93,31 @@ final class TopicsMoveCommand extends OperatorCommand {
     @Override
     protected int run(OperatorClient client) throws IOException, InterruptedException {
         boolean accepted = true;
+        Set<Integer> pools = new HashSet<>();
         for (String topic : selection.topics()) {
-            accepted &= submit(client, topic);
+            accepted &= submit(client, topic, pools);
         }
         if (wait && accepted) {
             for (String topic : selection.topics()) {
                 watch(client, topic);
             }
+            awaitShards(client, pools);
         }
         return accepted ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    /** Prints each distinct error once, and returns whether there was none. */
-    private boolean submit(OperatorClient client, String name) throws IOException, InterruptedException {
+    /** Prints each distinct error once, and returns whether there was none. Adds the topic's pools to {@code pools}. */
+    private boolean submit(OperatorClient client, String name, Set<Integer> pools)
+            throws IOException, InterruptedException {
         DescribeMovesResponse topic = TopicsMovesCommand.describe(client, name);
         int[] partitions = selection.numbersOf(name, topic.partitionCount());
         if (!cancel && partitions.length > Limits.MAX_RELOCATIONS) {
             problem("at most " + Limits.MAX_RELOCATIONS + " partitions of topic " + name
                     + " can move individually; use braid shards move or braid topics alter");
             return false;
+        }
+        if (wait && !cancel) {
+            client.describe(name).topics().forEach(pool -> pools.add(pool.poolId()));
         }
         Set<String> errors = new HashSet<>();
         int accepted = 0;
@@ -141,6 +148,22 @@ final class TopicsMoveCommand extends OperatorCommand {
                 return;
             }
             TopicsMovesCommand.printMoves(this, moves);
+            flush();
+            TimeUnit.MILLISECONDS.sleep(WATCH_MS);
+        }
+    }
+
+    /** Waits for the shards that the topics have left, which follow them if a view still reads there. */
+    private void awaitShards(OperatorClient client, Set<Integer> pools) throws IOException, InterruptedException {
+        while (true) {
+            List<Integer> moving = client.describe("").image().shards().stream()
+                    .filter(each -> each.moving() && pools.contains(each.poolId()))
+                    .map(ShardImage::id)
+                    .toList();
+            if (moving.isEmpty()) {
+                return;
+            }
+            print(Fields.of("moving-shards", moving));
             flush();
             TimeUnit.MILLISECONDS.sleep(WATCH_MS);
         }
