@@ -3,7 +3,9 @@ package io.braid.broker;
 import io.braid.broker.authentication.DecoyCredentials;
 import io.braid.broker.cleaner.CleanerConfig;
 import io.braid.broker.cleaner.CompactedTopics;
+import io.braid.broker.cleaner.LeftoverOriginals;
 import io.braid.broker.cleaner.LogCleaner;
+import io.braid.broker.cleaner.SurvivorReads;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
@@ -157,11 +159,6 @@ final class BrokerRole implements AutoCloseable {
                 (batches, records, bytes) -> metrics.log().onAppended(batches, bytes, records));
         this.topicSettings = new TopicSettingsCache(
                 new TopicConfigs(config.values()), config.node().nodeId());
-        this.cleaner = new LogCleaner(
-                CleanerConfig.of(config.values()),
-                shards,
-                CompactedTopics.following(metadata::image, topicSettings),
-                metrics.cleaner());
         this.peers = new PeerConnections(membership, group, security.cluster().options());
         this.handlers = new NodeHandlers(
                 config, metadata, shards, logs, topicSettings, metrics, quorum, memory, peers, archive);
@@ -189,6 +186,14 @@ final class BrokerRole implements AutoCloseable {
         moves.addTo(peerHandlers);
         shards.onMoves(moves);
         handlers.useMoves(moves);
+        SurvivorReads survivors = new SurvivorReads(shards, handlers.readers());
+        survivors.addTo(peerHandlers);
+        this.cleaner = new LogCleaner(
+                CleanerConfig.of(config.values()),
+                shards,
+                CompactedTopics.following(metadata::image, topicSettings),
+                new LeftoverOriginals(config.node().nodeId(), moves, topicSettings, survivors, peers),
+                metrics.cleaner());
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);
         handlers.backups().addTo(peerHandlers);

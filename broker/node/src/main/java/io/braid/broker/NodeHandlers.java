@@ -53,6 +53,7 @@ import io.braid.broker.offset.WriteTxnMarkersHandler;
 import io.braid.broker.operate.DescribeBalancerHandler;
 import io.braid.broker.operate.OperatorHandlers;
 import io.braid.broker.operate.VoterChanges;
+import io.braid.broker.operator.ViewIssues;
 import io.braid.broker.produce.ConfiguredTopicRules;
 import io.braid.broker.produce.ProduceHandler;
 import io.braid.broker.queue.admin.QueueOperations;
@@ -104,6 +105,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Creates the handlers of all client requests and their shared thread pools. Thread-safe after construction. */
@@ -343,7 +345,8 @@ final class NodeHandlers implements AutoCloseable {
                         request -> moves.send(request),
                         (image, topic) -> topicSettings.of(image, topic).minInsyncReplicas(),
                         quorum::info,
-                        health::issues,
+                        () -> Stream.concat(health.issues().stream(), ViewIssues.of(metadata.image()).stream())
+                                .toList(),
                         gateways.listeners(),
                         background)
                 .addTo(builder);
@@ -558,6 +561,10 @@ final class NodeHandlers implements AutoCloseable {
 
     int readerQueue() {
         return readers.getQueue().size();
+    }
+
+    Executor readers() {
+        return readers;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -38,6 +39,7 @@ final class BatchCleaner {
     private final long nowMs;
     private final long newHorizonMs;
     private long dirtyOffset = Long.MAX_VALUE;
+    private LongPredicate deleted = offset -> false;
     private long recordsRead;
     private long recordsKept;
 
@@ -65,6 +67,11 @@ final class BatchCleaner {
      */
     void renewHorizonsFrom(long offset) {
         dirtyOffset = offset;
+    }
+
+    /** Also removes the records at these offsets from the next batches. */
+    void remove(LongPredicate offsets) {
+        deleted = offsets;
     }
 
     /**
@@ -155,7 +162,9 @@ final class BatchCleaner {
         try (RecordStream record = RecordStream.ofStored(batch, batch.position(), decompression)) {
             for (int i = 0; record.next(); i++) {
                 int keyBytes = record.readVarint();
-                boolean newest = keyBytes >= 0 && record.offset() >= latest.get(record, keyBytes);
+                boolean newest = keyBytes >= 0
+                        && record.offset() >= latest.get(record, keyBytes)
+                        && !deleted.test(record.offset());
                 boolean tombstone = record.readVarint() < 0;
                 if (marker || record.offset() > mappedTo || (newest && !(tombstone && removesTombstones))) {
                     survivors.add(i, record.timestamp(), marker || tombstone);

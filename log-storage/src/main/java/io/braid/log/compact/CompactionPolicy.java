@@ -1,5 +1,6 @@
 package io.braid.log.compact;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
@@ -33,5 +34,10 @@ public interface CompactionPolicy {
      */
     default boolean keepsCommitMarkers() {
         return false;
+    }
+
+    /** Returns the compacted originals of the copies in the log that is being scanned. */
+    default List<Original> originals() {
+        return List.of();
     }
 }

@@ -50,6 +50,9 @@ public final class LatestRecordSelector {
     /** The producers with surviving records since their last marker, or null if commit markers are not kept. */
     private LongHashSet unmarked;
 
+    /** Null unless the partition is a copy of an {@link Original}. */
+    private Survivors.Source original;
+
     private BatchCleaner cleaner;
     private long dirtyOffset;
     private long endOffset;
@@ -92,6 +95,11 @@ public final class LatestRecordSelector {
     /** See {@link CompactionPolicy#keepsCommitMarkers}. */
     public void keepCommitMarkers(boolean keep) {
         unmarked = keep ? new LongHashSet() : null;
+    }
+
+    /** Also removes the records that the partition's {@link Original} no longer has. */
+    public void follow(Survivors.Source survivors) {
+        original = survivors;
     }
 
     /**
@@ -180,7 +188,7 @@ public final class LatestRecordSelector {
      * @return the batch with its surviving records, which may be the same buffer, or empty if it is removed
      */
     public Optional<ByteBuffer> select(ByteBuffer batch) throws IOException {
-        if (interrupted) {
+        if (interrupted || (original != null && !loadSurvivors(batch))) {
             return Optional.empty(); // the output replaces old batches only up to its last offset
         }
         int at = batch.position();
@@ -205,6 +213,18 @@ public final class LatestRecordSelector {
         }
         epoch = Math.max(epoch, BatchHeader.leaderEpoch(batch, at));
         return left;
+    }
+
+    private boolean loadSurvivors(ByteBuffer batch) throws IOException {
+        long baseOffset = BatchHeader.baseOffset(batch, batch.position());
+        Optional<Survivors> survivors = original.of(baseOffset, BatchHeader.lastOffset(batch, batch.position()));
+        if (survivors.isEmpty()) {
+            blocked = "offset " + baseOffset + ": the shard to which the partition has moved is unavailable";
+            interrupted = true;
+            return false;
+        }
+        cleaner.remove(survivors.get()::isDeleted);
+        return true;
     }
 
     private Optional<ByteBuffer> cleanMarker(ByteBuffer marker, int at, boolean keep) throws IOException {

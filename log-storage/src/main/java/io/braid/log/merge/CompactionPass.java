@@ -84,8 +84,10 @@ final class CompactionPass implements AutoCloseable {
     }
 
     /** Writes the run. Returns false if the pass ended before the last partition. */
-    boolean write(CompactionCandidateScan candidates, List<List<CompactedSet.Member>> absorbed) throws IOException {
+    boolean write(CompactionCandidateScan candidates, CopyErasures erasures, List<List<CompactedSet.Member>> absorbed)
+            throws IOException {
         PartitionKeys keys = candidates.keys();
+        keys.addKeys(erasures.jobs().keySet());
         Set<Segment> obsolete = new HashSet<>();
         for (List<CompactedSet.Member> members : absorbed) {
             keys.add(members);
@@ -93,9 +95,9 @@ final class CompactionPass implements AutoCloseable {
         }
         PartitionKey key = keys.next();
         for (; key != null && allChanges < MAX_CHANGES; key = keys.next()) {
-            PartitionJob job = source.moveTo(key) ? candidates.job() : null;
+            PartitionJob job = source.moveTo(key) ? erasures.jobs().getOrDefault(key, candidates.job()) : null;
             if (job != null) {
-                if (!compact(job)) {
+                if (!compact(job, erasures)) {
                     candidates.repeat();
                 }
             } else if (source.isCleanIn(obsolete)) {
@@ -111,7 +113,7 @@ final class CompactionPass implements AutoCloseable {
     }
 
     /** Compacts the source's current partition. Returns false if its keys did not fit in the map. */
-    private boolean compact(PartitionJob job) throws IOException {
+    private boolean compact(PartitionJob job, CopyErasures erasures) throws IOException {
         map.clear();
         LatestRecordSelector latest = new LatestRecordSelector(
                 map,
@@ -121,15 +123,22 @@ final class CompactionPass implements AutoCloseable {
                 policy.removesAbortMarkers(),
                 decompression);
         latest.keepCommitMarkers(policy.keepsCommitMarkers());
+        boolean erases = erasures.jobs().containsKey(source.key());
+        if (erases) {
+            latest.follow(erasures.survivors(source.key()));
+        }
         long endOffset = latest.map(source.dirtyOffset(), job.limitOffset());
         latest.select(nowMs, job.topic().deleteRetentionMs());
         progress = new Progress();
-        if (endOffset > source.dirtyOffset()) {
+        if (erases || endOffset > source.dirtyOffset()) {
             run.begin(source.key(), source.state().copy());
             source.forEach(source.state().logStartOffset(), endOffset, batch -> write(latest, batch));
         }
         if (latest.isBlocked() && skipped.size() < MAX_SKIPPED) {
             skipped.add("partition " + source.key() + ", " + latest.skipped().orElseThrow());
+        }
+        if (erases && !latest.isInterrupted() && !latest.isPartial()) {
+            erasures.onFinished(source.key());
         }
         bytesRead += latest.bytesRead();
         recordsRead += latest.recordsRead();

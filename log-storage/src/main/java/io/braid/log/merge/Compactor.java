@@ -8,6 +8,7 @@ import io.braid.log.compact.CompactionScan;
 import io.braid.log.compact.OffsetMap;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.remote.RemoteWaits;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
@@ -15,7 +16,9 @@ import io.braid.log.write.GroupFlusher;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,6 +41,7 @@ public final class Compactor {
     private final PendingSegments pending = new PendingSegments();
     private final RunUsage usage = new RunUsage();
     private final SealDeadline seal = new SealDeadline();
+    private final Map<PartitionKey, CopyErasures.Progress> erased = new HashMap<>();
     private final SecureRandom random = new SecureRandom();
     private final Object scanning = new Object();
     /** Segments that the manifest lists but the shard thread has not installed yet. */
@@ -92,6 +96,7 @@ public final class Compactor {
         pending.reset();
         usage.reset();
         seal.reset();
+        erased.clear();
     }
 
     /** Records changes that the shard thread has yet to apply. */
@@ -246,6 +251,8 @@ public final class Compactor {
             });
             source.chargeTo(reads);
             PassSize work = candidates.survey();
+            CopyErasures erasures = new CopyErasures(policy.originals(), erased, allowed);
+            work.add(erasures.survey(source, view.activeOrdinal()));
             List<List<CompactedSet.Member>> absorbed = usage.absorb(view, source, work, nowMs);
             CompactedRun run = new CompactedRun(target, context.config().segmentBytesMax(), nowMs, writes);
             try (CompactionPass pass = new CompactionPass(
@@ -256,11 +263,11 @@ public final class Compactor {
                     nowMs,
                     target.isImmediate() ? this::onCompleted : published -> {})) {
                 if (work.bytes() > 0 || !absorbed.isEmpty()) {
-                    write(pass, candidates, absorbed);
+                    write(pass, candidates, erasures, absorbed);
                     reads.settle();
                     writes.settle();
                 }
-                int sealOrdinal = seal.isDue(view, policy, nowMs) ? view.activeOrdinal() : -1;
+                int sealOrdinal = seal.isDue(view, policy, nowMs) || erasures.needsSeal() ? view.activeOrdinal() : -1;
                 done = true;
                 return pass.result(
                         candidates.maxDirtyRatio(),
@@ -281,11 +288,14 @@ public final class Compactor {
     }
 
     private void write(
-            CompactionPass pass, CompactionCandidateScan candidates, List<List<CompactedSet.Member>> absorbed)
+            CompactionPass pass,
+            CompactionCandidateScan candidates,
+            CopyErasures erasures,
+            List<List<CompactedSet.Member>> absorbed)
             throws IOException {
         // The entries that made data dead must be durable before segments without that data take effect.
         flusher.flush();
-        if (!pass.write(candidates, absorbed)) {
+        if (!pass.write(candidates, erasures, absorbed)) {
             candidates.repeat();
             usage.reset();
         }

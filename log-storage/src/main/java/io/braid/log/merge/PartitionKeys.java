@@ -12,6 +12,8 @@ import java.nio.channels.ClosedChannelException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
@@ -19,6 +21,8 @@ import org.apache.kafka.common.Uuid;
 final class PartitionKeys {
     private final SegmentList segments;
     private final PriorityQueue<Walk> walks = new PriorityQueue<>((one, other) -> one.key.compareTo(other.key));
+
+    private final TreeSet<PartitionKey> named = new TreeSet<>();
 
     PartitionKeys(SegmentList segments) {
         this.segments = segments;
@@ -34,6 +38,10 @@ final class PartitionKeys {
         add(new Walk(run.stream().map(CompactedSet.Member::segment).toList(), topic -> true));
     }
 
+    void addKeys(Set<PartitionKey> keys) {
+        named.addAll(keys);
+    }
+
     private boolean add(Walk walk) throws IOException {
         return walk.advance() && walks.add(walk);
     }
@@ -41,6 +49,9 @@ final class PartitionKeys {
     /** Returns the next key, or null at the end. */
     PartitionKey next() throws IOException {
         PartitionKey key = walks.isEmpty() ? null : walks.peek().key;
+        if (!named.isEmpty() && (key == null || named.first().compareTo(key) <= 0)) {
+            key = named.pollFirst();
+        }
         while (!walks.isEmpty() && walks.peek().key.compareTo(key) == 0) {
             add(walks.poll());
         }

@@ -161,6 +161,22 @@ class ViewOffsetsTest {
     }
 
     @Test
+    void openTransactionInAnotherTopicDoesNotBlockTheView() throws Exception {
+        TopicPartition view = createView("free");
+        try (KafkaProducer<byte[], byte[]> transactional = node.producer("transactional.id", "unrelated");
+                KafkaConsumer<byte[], byte[]> consumer = consumer(view, 0, "isolation.level", "read_committed")) {
+            transactional.initTransactions();
+            transactional.beginTransaction();
+            transactional.send(record(OTHER, "open")).get();
+            send("free.1", "later");
+
+            assertThat(poll(consumer, 1).get(0) + 1).isEqualTo(end(view, IsolationLevel.READ_COMMITTED));
+            assertThat(tail(view, 1)).containsExactly("later");
+            transactional.commitTransaction(); // fails if the read had to wait for the timeout
+        }
+    }
+
+    @Test
     void countsSpanSealedSegments() throws Exception {
         TopicPartition view = createView("large");
         send("large.1", "first");

@@ -36,6 +36,7 @@ public final class ReplicationApis {
     public static final short REPLICA_LOG = 10_122;
     public static final short BACKUP_STEP = 10_103;
     public static final short MOVE = 10_115;
+    public static final short SURVIVORS = 10_116;
 
     /** The APIs of an inter-broker listener. */
     public static final ApiCatalog CATALOG = catalog();
@@ -106,6 +107,7 @@ public final class ReplicationApis {
                 .vendorInAnyOrder(BACKUP_STEP, v0, v0, BackupStepRequest::new, BackupStepResponse::new, "BackupStep")
                 .vendorInAnyOrder(REPLICA_LOG, v0, v0, ReplicaLogRequest::new, ReplicaLogResponse::new, "ReplicaLog")
                 .vendorInAnyOrder(MOVE, v0, v0, MoveRequest::new, MoveResponse::new, "MovePartition")
+                .vendorInAnyOrder(SURVIVORS, v0, v0, SurvivorsRequest::new, SurvivorsResponse::new, "Survivors")
                 .vendor(FETCH_METADATA, v0, v0, FetchMetadataRequest::new, FetchMetadataResponse::new, "FetchMetadata")
                 .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
                 .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")

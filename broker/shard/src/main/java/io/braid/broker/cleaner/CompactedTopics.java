@@ -7,7 +7,9 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
 import io.braid.log.compact.CompactionPolicy;
+import io.braid.log.compact.Original;
 import io.braid.log.compact.TopicCompaction;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,8 +24,19 @@ public final class CompactedTopics implements CompactionPolicy {
     private final TopicSettingsCache settings;
     private final long version;
     private final boolean compactsAny;
+    private final List<Original> originals;
 
     private CompactedTopics(ClusterImage image, TopicSettingsCache settings, long version, boolean compactsAny) {
+        this(image, settings, version, compactsAny, List.of());
+    }
+
+    private CompactedTopics(
+            ClusterImage image,
+            TopicSettingsCache settings,
+            long version,
+            boolean compactsAny,
+            List<Original> originals) {
+        this.originals = originals;
         this.image = image;
         this.settings = settings;
         this.version = version;
@@ -95,5 +108,15 @@ public final class CompactedTopics implements CompactionPolicy {
     @Override
     public boolean compactsAny() {
         return compactsAny;
+    }
+
+    /** Returns the policy for a shard whose leftovers have these originals. */
+    CompactedTopics with(List<Original> ofShard) {
+        return new CompactedTopics(image, settings, version, compactsAny, ofShard);
+    }
+
+    @Override
+    public List<Original> originals() {
+        return originals;
     }
 }

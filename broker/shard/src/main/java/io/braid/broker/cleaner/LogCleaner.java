@@ -41,7 +41,8 @@ public final class LogCleaner implements AutoCloseable {
 
     private volatile CleanerConfig config;
     private final Shards shards;
-    private final Supplier<? extends CompactionPolicy> policies;
+    private final Supplier<CompactedTopics> policies;
+    private final LeftoverOriginals originals;
     private final CleanerEvents events;
     private final CleanerThrottle throttle;
     /** Used instead of an interrupt, which would close the log's file channel during a read or an fsync. */
@@ -55,10 +56,15 @@ public final class LogCleaner implements AutoCloseable {
      * @param policies supplies the current topic settings
      */
     public LogCleaner(
-            CleanerConfig config, Shards shards, Supplier<? extends CompactionPolicy> policies, CleanerEvents events) {
+            CleanerConfig config,
+            Shards shards,
+            Supplier<CompactedTopics> policies,
+            LeftoverOriginals originals,
+            CleanerEvents events) {
         this.config = config;
         this.shards = shards;
         this.policies = policies;
+        this.originals = originals;
         this.events = events;
         this.throttle = new CleanerThrottle(config.bytesPerSecond(), System::nanoTime, this::yieldFor);
         thread.setDaemon(true);
@@ -134,7 +140,7 @@ public final class LogCleaner implements AutoCloseable {
 
     /** Scans each shard once and compacts its eligible partitions. */
     private ScanResult scanShards(List<Integer> of) throws InterruptedException {
-        CompactionPolicy policy = policies.get();
+        CompactedTopics policy = policies.get();
         double maxDirtyRatio = 0;
         List<Integer> left = new ArrayList<>();
         for (int shard : of) {
@@ -144,7 +150,7 @@ public final class LogCleaner implements AutoCloseable {
                 left.add(shard);
                 continue;
             }
-            Optional<CompactionResult> result = run(shard, scan.get(), policy);
+            Optional<CompactionResult> result = run(shard, scan.get(), policy.with(originals.of(shard)));
             if (result.isPresent()) {
                 maxDirtyRatio = Math.max(maxDirtyRatio, result.get().maxDirtyRatio());
                 if (result.get().again()) {

@@ -67,7 +67,7 @@ public final class MoveWork {
     }
 
     /** Returns the live set of a shard's leftovers and of the partitions that are leaving it. */
-    NavigableSet<CopyKey> of(int shardId) {
+    public NavigableSet<CopyKey> of(int shardId) {
         return byShard.computeIfAbsent(shardId, id -> new ConcurrentSkipListSet<>());
     }
 
