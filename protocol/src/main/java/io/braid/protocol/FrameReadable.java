@@ -14,12 +14,15 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  *
  * <p>An invalid length causes a RuntimeException before any memory is allocated for it. Data other than records is
  * limited to {@code maxPlainBytes}, because it is many times larger once decoded. Unknown tagged fields are skipped,
- * except for {@link AppendCondition}, {@link ViewQuery} and {@link #RANGES_TAG}. Owned by one thread; the slices are
+ * except for {@link AppendCondition}, {@link ViewQuery} and the tags below. Owned by one thread; the slices are
  * valid as long as the frame.
  */
 public class FrameReadable implements Readable {
     /** The tag of the partition ranges in a ConsumerGroupHeartbeat. */
     public static final int RANGES_TAG = 10_012;
+
+    /** The tag with which a ConsumerGroupHeartbeat accepts the slots of a pattern. */
+    public static final int SLOTS_TAG = 10_020;
 
     private ByteBuffer buffer; // its limit is extended for each slice; see readByteBuffer
     private int end;
@@ -129,7 +132,10 @@ public class FrameReadable implements Readable {
     @Override
     public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> fields, int tag, int size) {
         checkPlainLength(size);
-        if ((tag == AppendCondition.TAG && size == Long.BYTES) || ViewQuery.isField(tag, size) || tag == RANGES_TAG) {
+        if ((tag == AppendCondition.TAG && size == Long.BYTES)
+                || ViewQuery.isField(tag, size)
+                || tag == RANGES_TAG
+                || tag == SLOTS_TAG) {
             List<RawTaggedField> kept = fields == null ? new ArrayList<>(1) : fields;
             kept.add(new RawTaggedField(tag, readArray(size)));
             return kept;

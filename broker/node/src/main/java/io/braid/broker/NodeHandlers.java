@@ -68,6 +68,7 @@ import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.quota.QuotasPageHandler;
 import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.scan.ListMatchesHandler;
 import io.braid.broker.scan.LocateOffsetsHandler;
 import io.braid.broker.scan.ScanFetchHandler;
 import io.braid.broker.scan.ScanService;
@@ -298,7 +299,8 @@ final class NodeHandlers implements AutoCloseable {
                 metrics.traffic());
         scan = new ScanFetchHandler(scans);
         builder.vendor(ScanApis.api(ScanApis.SCAN_FETCH), scan)
-                .vendor(ScanApis.api(ScanApis.LOCATE_OFFSETS), new LocateOffsetsHandler(scans));
+                .vendor(ScanApis.api(ScanApis.LOCATE_OFFSETS), new LocateOffsetsHandler(scans))
+                .vendor(ScanApis.api(ScanApis.LIST_MATCHES), new ListMatchesHandler(scans));
         GroupHandlers groupHandlers = new GroupHandlers(groups, metadata, authorizer, background);
         groupHandlers.addTo(builder);
         QueueStateTopic queueState = new QueueStateTopic(metadata, pools);

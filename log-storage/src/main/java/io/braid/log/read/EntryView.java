@@ -130,7 +130,7 @@ public final class EntryView implements OrderedLog {
     }
 
     @Override
-    public boolean mayHoldUncounted(TopicRanges selected) throws IOException {
+    public boolean mayHoldUncounted(LogOrderReader.Topics selected) throws IOException {
         if (offsets.countedFrom() == 0) {
             return false;
         }

@@ -37,6 +37,18 @@ public final class LogOrderReader {
          */
         default void expect(ExpectedBatches next) {}
 
+        /** Returns false if a segment is sealed and its index has no selected partition. Blocks. */
+        default boolean mayBeIn(Segment segment) throws IOException {
+            boolean[] found = {!segment.isSealed()};
+            if (!found[0]) {
+                segment.index().forEach(entry -> {
+                    found[0] = contains(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+                    return !found[0];
+                });
+            }
+            return found[0];
+        }
+
         /** Returns whether to download a selected batch that only the object store has. If not, the reader skips it. */
         default boolean downloads(long offset, long endOffset) {
             return true;

@@ -48,7 +48,7 @@ public interface OrderedLog {
     }
 
     /** Returns whether partitions may have batches in the older format of {@link LogOffsets}, which a read can miss. May block. */
-    default boolean mayHoldUncounted(TopicRanges selected) throws IOException {
+    default boolean mayHoldUncounted(LogOrderReader.Topics selected) throws IOException {
         return offsets().countedFrom() != 0 && nextLsn() > 0;
     }
 }

@@ -74,7 +74,7 @@ public final class SegmentSpan {
     }
 
     /** Returns whether the range may hold a batch of some partitions. Reads only indexes; may block. */
-    public boolean mayHold(TopicRanges selected) throws IOException {
+    public boolean mayHold(LogOrderReader.Topics selected) throws IOException {
         for (CompactedSet.Member member : compacted.members()) {
             if (overlaps(member.segment()) && selected.mayBeIn(member.segment())) {
                 return true;

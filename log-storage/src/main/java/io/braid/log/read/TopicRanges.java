@@ -19,8 +19,8 @@ public record TopicRanges(Uuid topicId, RangeSet partitions) implements LogOrder
         return contains(idMsb, idLsb) && partitions.contains(partition);
     }
 
-    /** Returns false if a segment is sealed and its index has none of the partitions. Blocks. */
-    boolean mayBeIn(Segment segment) throws IOException {
+    @Override
+    public boolean mayBeIn(Segment segment) throws IOException {
         if (!segment.isSealed()) {
             return true;
         }

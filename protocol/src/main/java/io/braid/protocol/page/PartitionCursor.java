@@ -35,12 +35,12 @@ public record PartitionCursor(String topic, int partition) implements Comparable
         return names != 0 ? names : Integer.compare(partition, other.partition);
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         out.writeString(topic);
         out.writeVarint(partition);
     }
 
-    static PartitionCursor read(ByteReader in) {
+    public static PartitionCursor read(ByteReader in) {
         return new PartitionCursor(in.readString(), in.readVarint());
     }
 

@@ -17,6 +17,7 @@ public final class LocateOffsetsRequest extends VendorMessage {
     private List<PartitionOffset> offsets = List.of();
     private boolean othersAtEnd;
     private boolean readCommitted;
+    private Matches listed = Matches.NONE;
 
     public LocateOffsetsRequest() {
         super(ScanApis.LOCATE_OFFSETS);
@@ -44,6 +45,19 @@ public final class LocateOffsetsRequest extends VendorMessage {
         this.offsets = offsets;
         this.othersAtEnd = othersAtEnd;
         this.readCommitted = readCommitted;
+    }
+
+    /**
+     * Makes the partition numbers of this request and its response indexes into a list. The topic id must be that of
+     * {@link PatternSlots}. The response then includes ends of 0, and reports partitions that scans omit as invalid.
+     */
+    public LocateOffsetsRequest listing(Matches matches) {
+        listed = matches;
+        return this;
+    }
+
+    public List<NamedPartition> listed() {
+        return listed.partitions();
     }
 
     public Uuid topicId() {
@@ -78,6 +92,7 @@ public final class LocateOffsetsRequest extends VendorMessage {
         out.writeList(offsets, (to, one) -> one.write(to));
         out.writeBoolean(othersAtEnd);
         out.writeBoolean(readCommitted);
+        listed.write(out);
     }
 
     @Override
@@ -88,5 +103,6 @@ public final class LocateOffsetsRequest extends VendorMessage {
         offsets = in.readList(PartitionOffset::read);
         othersAtEnd = in.readBoolean();
         readCommitted = in.readBoolean();
+        listed = Matches.read(in);
     }
 }

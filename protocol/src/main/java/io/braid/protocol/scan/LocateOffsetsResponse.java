@@ -14,6 +14,7 @@ public final class LocateOffsetsResponse extends VendorMessage {
     private List<ShardPosition> positions = List.of();
     private List<PartitionOffset> ends = List.of();
     private RangeSet invalid = RangeSet.EMPTY;
+    private long metadataVersion;
 
     public LocateOffsetsResponse() {
         super(ScanApis.LOCATE_OFFSETS);
@@ -34,6 +35,16 @@ public final class LocateOffsetsResponse extends VendorMessage {
         this.positions = positions;
         this.ends = ends;
         this.invalid = invalid;
+    }
+
+    /** Sets a metadata version that has the topics of all batches before the positions. */
+    public LocateOffsetsResponse at(long version) {
+        metadataVersion = version;
+        return this;
+    }
+
+    public long metadataVersion() {
+        return metadataVersion;
     }
 
     public Errors error() {
@@ -58,6 +69,7 @@ public final class LocateOffsetsResponse extends VendorMessage {
         out.writeList(positions, (to, one) -> one.write(to));
         out.writeList(ends, (to, one) -> one.write(to));
         invalid.write(out);
+        out.writeSigned(metadataVersion);
     }
 
     @Override
@@ -66,5 +78,6 @@ public final class LocateOffsetsResponse extends VendorMessage {
         positions = in.readList(ShardPosition::read);
         ends = in.readList(PartitionOffset::read);
         invalid = RangeSet.read(in);
+        metadataVersion = in.readSigned();
     }
 }

@@ -8,15 +8,23 @@ import java.util.List;
  * States that a group has committed every record of some partitions that precedes a position in each shard.
  *
  * @param exceptions the partitions to which the statement does not apply
+ * @param namedExceptions the same for a pattern, whose {@code partitions} are slots
  */
-public record ResumePoint(RangeSet partitions, List<ShardPosition> positions, RangeSet exceptions) {
+public record ResumePoint(
+        RangeSet partitions, List<ShardPosition> positions, RangeSet exceptions, Matches namedExceptions) {
+    public ResumePoint(RangeSet partitions, List<ShardPosition> positions, RangeSet exceptions) {
+        this(partitions, positions, exceptions, Matches.NONE);
+    }
+
     void write(ByteWriter out) {
         partitions.write(out);
         out.writeList(positions, (to, one) -> one.write(to));
         exceptions.write(out);
+        namedExceptions.write(out);
     }
 
     static ResumePoint read(ByteReader in) {
-        return new ResumePoint(RangeSet.read(in), in.readList(ShardPosition::read), RangeSet.read(in));
+        return new ResumePoint(
+                RangeSet.read(in), in.readList(ShardPosition::read), RangeSet.read(in), Matches.read(in));
     }
 }

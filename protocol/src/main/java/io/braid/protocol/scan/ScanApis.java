@@ -8,6 +8,7 @@ public final class ScanApis {
     public static final short SCAN_FETCH = 10_130;
     public static final short LOCATE_OFFSETS = 10_131;
     public static final short RESUME_POINTS = 10_132;
+    public static final short LIST_MATCHES = 10_133;
     public static final short VERSION = 0;
 
     /** The maximum number of shard positions in one request, over all its selections. */
@@ -15,6 +16,9 @@ public final class ScanApis {
 
     /** The maximum distance from the first partition of a LocateOffsets request to the end of its last range. */
     public static final int LOCATE_PARTITIONS = 32_768;
+
+    /** The maximum number of partitions that ListMatches examines, and that LocateOffsets lists. */
+    public static final int MAX_LISTED = 8_192;
 
     /** The maximum number of exceptions in a resume point. */
     public static final int MAX_EXCEPTIONS = 4_096;
@@ -43,6 +47,13 @@ public final class ScanApis {
                         VERSION,
                         ResumePointsRequest::new,
                         ResumePointsResponse::new,
-                        "ResumePoints");
+                        "ResumePoints")
+                .vendor(
+                        LIST_MATCHES,
+                        VERSION,
+                        VERSION,
+                        ListMatchesRequest::new,
+                        ListMatchesResponse::new,
+                        "ListMatches");
     }
 }

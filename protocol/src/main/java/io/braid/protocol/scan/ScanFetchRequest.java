@@ -17,17 +17,38 @@ public final class ScanFetchRequest extends VendorMessage {
      *
      * @param movedDigest the value of the previous response, or 0
      * @param positions at most one per shard
+     * @param pattern unless it is empty, {@code partitions} are its {@link PatternSlots}, the topic id is ignored, and the
+     *     digest identifies its {@link PatternRoute}. A request can have only one pattern
+     * @param routeVersion the metadata version of that route. A broker with older metadata does not send its own
      */
-    public record Selection(Uuid topicId, RangeSet partitions, long movedDigest, List<ShardPosition> positions) {
+    public record Selection(
+            Uuid topicId,
+            RangeSet partitions,
+            long movedDigest,
+            List<ShardPosition> positions,
+            String pattern,
+            long routeVersion) {
+        public Selection(Uuid topicId, RangeSet partitions, long movedDigest, List<ShardPosition> positions) {
+            this(topicId, partitions, movedDigest, positions, "", 0);
+        }
+
         void write(ByteWriter out) {
             out.writeUuid(topicId);
             partitions.write(out);
             out.writeSigned(movedDigest);
             out.writeList(positions, (to, one) -> one.write(to));
+            out.writeString(pattern);
+            out.writeSigned(routeVersion);
         }
 
         static Selection read(ByteReader in) {
-            return new Selection(in.readUuid(), RangeSet.read(in), in.readSigned(), in.readList(ShardPosition::read));
+            return new Selection(
+                    in.readUuid(),
+                    RangeSet.read(in),
+                    in.readSigned(),
+                    in.readList(ShardPosition::read),
+                    in.readString(),
+                    in.readSigned());
         }
     }
 

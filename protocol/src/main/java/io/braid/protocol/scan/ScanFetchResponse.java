@@ -4,6 +4,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -17,13 +18,21 @@ public final class ScanFetchResponse extends VendorMessage {
      * @param movedDigest identifies the selection's set of moved partitions; 0 if it is empty
      * @param moved all selected partitions that have ever completed a move, in any shard, if the digest differs from the request's. Scans omit them, so the client must fetch them by offset
      * @param shards one per requested position, unless there is an error
+     * @param route for a pattern, present instead of {@code moved} if the digest differs
      */
-    public record Result(Errors error, long movedDigest, RangeSet moved, List<Shard> shards) {
+    public record Result(
+            Errors error, long movedDigest, RangeSet moved, List<Shard> shards, Optional<PatternRoute> route) {
+        public Result(Errors error, long movedDigest, RangeSet moved, List<Shard> shards) {
+            this(error, movedDigest, moved, shards, Optional.empty());
+        }
+
         void write(ByteWriter out) {
             out.writeSigned(error.code());
             out.writeSigned(movedDigest);
             moved.write(out);
             out.writeList(shards, (to, one) -> one.write(to));
+            out.writeBoolean(route.isPresent());
+            route.ifPresent(changed -> changed.write(out));
         }
 
         static Result read(ByteReader in) {
@@ -31,7 +40,8 @@ public final class ScanFetchResponse extends VendorMessage {
                     Errors.forCode((short) in.readSigned()),
                     in.readSigned(),
                     RangeSet.read(in),
-                    in.readList(Shard::read));
+                    in.readList(Shard::read),
+                    in.readBoolean() ? Optional.of(PatternRoute.read(in)) : Optional.empty());
         }
     }
 

@@ -9,10 +9,11 @@ import java.util.Arrays;
 
 /**
  * The stored batches that a scan found in one shard, in log order. Each is preceded by its partition (int32), its
- * {@link Kind} (int8) and the number of its offsets below the log start offset (int32). Immutable.
+ * {@link Kind} (int8) and the number of its offsets below the log start offset (int32). For a pattern, the
+ * partition is an index into {@link #names}. Immutable.
  */
 public final class ScannedBatches {
-    public static final ScannedBatches EMPTY = new ScannedBatches(new byte[0]);
+    public static final ScannedBatches EMPTY = new ScannedBatches(new byte[0], Matches.NONE);
 
     /** The number of bytes that precede each batch. */
     public static final int PREFIX_BYTES = 9;
@@ -61,8 +62,19 @@ public final class ScannedBatches {
 
     private final byte[] bytes;
 
-    private ScannedBatches(byte[] bytes) {
+    private final Matches names;
+
+    private ScannedBatches(byte[] bytes, Matches names) {
         this.bytes = bytes;
+        this.names = names;
+    }
+
+    public Matches names() {
+        return names;
+    }
+
+    public ScannedBatches withNames(Matches partitions) {
+        return new ScannedBatches(bytes, partitions);
     }
 
     public int sizeInBytes() {
@@ -84,10 +96,11 @@ public final class ScannedBatches {
 
     void write(ByteWriter out) {
         out.writeBytes(bytes);
+        names.write(out);
     }
 
     static ScannedBatches read(ByteReader in) {
-        return new ScannedBatches(in.readBytes());
+        return new ScannedBatches(in.readBytes(), Matches.read(in));
     }
 
     /** Collects batches. Owned by one thread. */
@@ -112,7 +125,9 @@ public final class ScannedBatches {
         }
 
         public ScannedBatches build() {
-            return sizeInBytes() == 0 ? EMPTY : new ScannedBatches(Arrays.copyOf(buffer.array(), sizeInBytes()));
+            return sizeInBytes() == 0
+                    ? EMPTY
+                    : new ScannedBatches(Arrays.copyOf(buffer.array(), sizeInBytes()), Matches.NONE);
         }
     }
 }

@@ -70,6 +70,7 @@ public final class ResponseLimits {
             FeedApis.TOPIC_CHANGES,
             FeedApis.RULES,
             ScanApis.LOCATE_OFFSETS,
+            ScanApis.LIST_MATCHES,
             OperatorApis.DESCRIBE_BALANCER,
             OperatorApis.DESCRIBE_STORAGE,
             OperatorApis.UPLOAD_SHARDS,

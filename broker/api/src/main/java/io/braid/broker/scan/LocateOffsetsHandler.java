@@ -13,6 +13,7 @@ import io.braid.log.remote.NotCachedException;
 import io.braid.protocol.scan.LocateOffsetsRequest;
 import io.braid.protocol.scan.LocateOffsetsResponse;
 import io.braid.protocol.scan.PartitionOffset;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanApis;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,13 +48,16 @@ public final class LocateOffsetsHandler implements RespondingHandler<LocateOffse
     @Override
     public CompletableFuture<LocateOffsetsResponse> respond(
             Caller caller, short version, LocateOffsetsRequest request) {
+        if (PatternSlots.isId(request.topicId()) && isValid(request)) {
+            return new ListedOffsets(service, request).locate(caller);
+        }
         Optional<TopicImage> topic = service.metadata().image().topic(request.topicId());
         Errors error = isValid(request) ? service.check(caller, topic, request.partitions()) : Errors.INVALID_REQUEST;
         if (error != Errors.NONE) {
             return CompletableFuture.completedFuture(failure(version, request, error));
         }
         TopicRanges selected = new TopicRanges(request.topicId(), request.partitions());
-        OffsetLocator locator = new OffsetLocator(request, topic.orElseThrow());
+        OffsetLocator locator = new OffsetLocator(request, topic.orElseThrow()::shardOf);
         CompletableFuture<Void> located = CompletableFuture.completedFuture(null);
         for (int shardId : request.shards()) {
             located = located.thenCompose(previous -> capture(shardId, selected))
@@ -87,13 +92,19 @@ public final class LocateOffsetsHandler implements RespondingHandler<LocateOffse
                 throw Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT.exception();
             }
             locator.add(topic, shard.log(), shard.partitions());
-        } catch (SegmentDeletedException | ClosedChannelException | NotCachedException e) {
-            throw Errors.OFFSET_NOT_AVAILABLE.exception(); // The client retries.
         } catch (IOException e) {
-            LOG.error("event=locate_failed topic={} shard={}", selected.topicId(), log.shardId(), e);
-            throw (e instanceof CorruptBatchException ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR)
-                    .exception();
+            throw readFailure(e, log.shardId());
         }
+    }
+
+    static ApiException readFailure(IOException e, int shardId) {
+        if (e instanceof SegmentDeletedException
+                || e instanceof ClosedChannelException
+                || e instanceof NotCachedException) {
+            return Errors.OFFSET_NOT_AVAILABLE.exception(); // The client retries.
+        }
+        LOG.error("event=locate_failed shard={}", shardId, e);
+        return (e instanceof CorruptBatchException ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR).exception();
     }
 
     private static boolean isValid(LocateOffsetsRequest request) {
@@ -105,6 +116,7 @@ public final class LocateOffsetsHandler implements RespondingHandler<LocateOffse
             previous = offset.partition();
         }
         return request.partitions().end() - request.partitions().first() <= ScanApis.LOCATE_PARTITIONS
+                && request.listed().size() <= ScanApis.MAX_LISTED
                 && request.shards().size() <= ScanApis.MAX_POSITIONS
                 && new HashSet<>(request.shards()).size() == request.shards().size();
     }

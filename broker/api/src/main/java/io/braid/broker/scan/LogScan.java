@@ -11,10 +11,13 @@ import io.braid.log.read.SegmentSpan;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.scan.Matches;
+import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -38,6 +41,10 @@ final class LogScan {
     /** Null once reading has ended. */
     private ScannedBatches.Builder builder = new ScannedBatches.Builder();
 
+    /** Null until a pattern has selected a batch. */
+    private Matches names;
+
+    private int nameBytes;
     private ScannedBatches batches;
     private Errors error = Errors.NONE;
     private boolean storeFailed;
@@ -55,8 +62,19 @@ final class LogScan {
         this.nextOffset = fromOffset;
     }
 
-    Uuid topicId() {
-        return selection.ranges().topicId();
+    /** Returns the topic of a batch, given its partition in {@link #batches}. */
+    Uuid topicId(int partition) {
+        return names == null
+                ? selection.topicId()
+                : names.partitions().get(partition).topicId();
+    }
+
+    int storedAs(int partition) {
+        return names == null ? partition : names.partitions().get(partition).partition();
+    }
+
+    int nameBytes() {
+        return nameBytes;
     }
 
     CommittedLog committed() {
@@ -97,6 +115,10 @@ final class LogScan {
         return batches;
     }
 
+    ScannedBatches namedBatches() {
+        return names == null || sizeInBytes() == 0 ? batches() : batches().withNames(names);
+    }
+
     void replaceBatches(ScannedBatches replacement) {
         builder = null;
         batches = replacement;
@@ -116,7 +138,7 @@ final class LogScan {
             if (!mayBlock) {
                 return readRecent(shares, sink);
             }
-            if (startsInOlderFormat() && entries.mayHoldUncounted(selection.ranges())) {
+            if (startsInOlderFormat() && entries.mayHoldUncounted(selection.topics())) {
                 stop(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
             } else {
                 readSegments(shares, sink);
@@ -130,7 +152,12 @@ final class LogScan {
         } catch (SegmentDeletedException | ClosedChannelException e) {
             stop(Errors.NONE); // The next request reads the current log.
         } catch (IOException e) {
-            LOG.error("event=scan_failed topic={} shard={} offset={}", topicId(), watch.shardId(), nextOffset, e);
+            LOG.error(
+                    "event=scan_failed topic={} shard={} offset={}",
+                    selection.topicId(),
+                    watch.shardId(),
+                    nextOffset,
+                    e);
             stop(e instanceof CorruptBatchException ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR);
         }
         return true;
@@ -150,7 +177,7 @@ final class LogScan {
             return false;
         }
         long from = nextOffset;
-        long reached = entries.readRecent(from, committed.endOffset(), MAX_STEP_BYTES, selection.ranges(), sink);
+        long reached = entries.readRecent(from, committed.endOffset(), MAX_STEP_BYTES, selection.topics(), sink);
         nextOffset = Math.max(from, reached);
         shares.onScanned(Math.min(MIN_STEP_BYTES, (nextOffset - from) * BatchHeader.SIZE));
         return reached >= 0;
@@ -165,7 +192,7 @@ final class LogScan {
         while (canContinue() && shares.turnContinues()) {
             SegmentSpan span = entries.spanFrom(nextOffset).orElse(null);
             long to = Math.min(committed.endOffset(), span == null ? Long.MAX_VALUE : span.endOffset());
-            if (span == null || (foundNothing && to > checkedTo && !span.mayHold(selection.ranges()))) {
+            if (span == null || (foundNothing && to > checkedTo && !span.mayHold(selection.topics()))) {
                 nextOffset = to;
                 shares.onScanned(MIN_STEP_BYTES);
                 continue;
@@ -175,7 +202,7 @@ final class LogScan {
                     MAX_STEP_BYTES, Math.max(MIN_STEP_BYTES, foundNothing ? 2 * stepBytes : shares.turnBytes()));
             int bytesBefore = sizeInBytes();
             long from = Math.min(to, Math.max(nextOffset, span.fromOffset()));
-            long reached = entries.read(reader, from, to, stepBytes, selection.ranges(), sink);
+            long reached = entries.read(reader, from, to, stepBytes, selection.topics(), sink);
             // A step in a sorted segment can end inside a compacted batch that it has delivered.
             nextOffset = Math.max(nextOffset, reached);
             foundNothing = sizeInBytes() == bytesBefore;
@@ -188,12 +215,29 @@ final class LogScan {
                 ? Long.MAX_VALUE
                 : starts.of(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
         if (BatchHeader.lastOffset(batch.bytes(), batch.at()) >= logStart) {
-            if (!shares.tryTake(ScannedBatches.PREFIX_BYTES + batch.sizeBytes())) {
+            int partition = reserve(batch, shares);
+            if (partition < 0) {
                 return false;
             }
-            builder.add(batch.partition(), ScannedBatches.Kind.READABLE, logStart, batch.bytes(), batch.at());
+            builder.add(partition, ScannedBatches.Kind.READABLE, logStart, batch.bytes(), batch.at());
         }
         nextOffset = batch.offset() + BatchHeader.lastOffsetDelta(batch.bytes(), batch.at()) + 1;
         return true;
+    }
+
+    /** Returns the partition under which to add a batch, or -1 if it does not fit. */
+    private int reserve(OrderedBatch batch, ScanShares shares) {
+        int bytes = ScannedBatches.PREFIX_BYTES + batch.sizeBytes();
+        if (!(selection.topics() instanceof PatternSelector pattern)) {
+            return shares.tryTake(bytes) ? batch.partition() : -1;
+        }
+        NamedPartition name = pattern.nameOf(batch);
+        if (!shares.tryTake(bytes + name.bytes())) {
+            return -1;
+        }
+        names = names == null ? new Matches(pattern.version(), new ArrayList<>()) : names;
+        names.partitions().add(name);
+        nameBytes += name.bytes();
+        return names.partitions().size() - 1;
     }
 }

@@ -48,8 +48,8 @@ final class MovedSet {
     }
 
     /** The mixing function of SplitMix64. All brokers must use the same one. */
-    private static long hash(int partition) {
-        long bits = (partition + 1L) * 0x9E3779B97F4A7C15L;
+    static long hash(long value) {
+        long bits = (value + 1L) * 0x9E3779B97F4A7C15L;
         bits = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;
         bits = (bits ^ (bits >>> 27)) * 0x94D049BB133111EBL;
         return bits ^ (bits >>> 31);

@@ -4,7 +4,6 @@ import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.RangeSnapshot;
 import io.braid.image.TopicImage;
-import io.braid.log.read.LogOffsets;
 import io.braid.log.read.PartitionView;
 import io.braid.protocol.scan.LocateOffsetsRequest;
 import io.braid.protocol.scan.LocateOffsetsResponse;
@@ -16,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -33,15 +34,17 @@ final class OffsetLocator {
     /** The LSN of the first unread batch that was found in the current shard. */
     private long firstLsn;
 
+    private long startLsn;
+
     /** Once {@link #firstLsn} is below this LSN, the position is the start of the log. */
     private long nearStartLsn;
 
-    OffsetLocator(LocateOffsetsRequest request, TopicImage topic) {
+    OffsetLocator(LocateOffsetsRequest request, IntUnaryOperator shardOf) {
         this.request = request;
         request.shards().forEach(shardId -> offsetsByShard.put(shardId, new HashMap<>()));
         for (PartitionOffset offset : request.offsets()) {
             if (request.partitions().contains(offset.partition())) {
-                Map<Integer, PartitionOffset> ofShard = offsetsByShard.get(topic.shardOf(offset.partition()));
+                Map<Integer, PartitionOffset> ofShard = offsetsByShard.get(shardOf.applyAsInt(offset.partition()));
                 if (ofShard != null) {
                     ofShard.put(offset.partition(), offset);
                 }
@@ -51,12 +54,7 @@ final class OffsetLocator {
 
     /** Adds the next shard, given snapshots of its log and its partitions from the same moment. */
     void add(TopicImage topic, CommittedLog committed, RangeSnapshot partitions) throws IOException {
-        LogOffsets logOffsets = committed.log().offsets();
-        Map<Integer, PartitionOffset> offsets =
-                offsetsByShard.remove(committed.log().shardId());
-        firstLsn = logOffsets.lsn(committed.endOffset());
-        long startLsn = Math.min(firstLsn, committed.log().entries().firstLsn());
-        nearStartLsn = startLsn + (firstLsn - startLsn) / NEGLIGIBLE_PART;
+        Map<Integer, PartitionOffset> offsets = begin(committed);
         partitions.forEach((partition, snapshot) -> {
             if (topic.storedAs(partition) == partition) {
                 visit(partition, snapshot, offsets.remove(partition));
@@ -68,8 +66,32 @@ final class OffsetLocator {
                 invalid.add(partition);
             }
         });
-        positions.add(
-                committed.positionAt(logOffsets.of(firstLsn < nearStartLsn ? Math.min(firstLsn, startLsn) : firstLsn)));
+        end(committed);
+    }
+
+    /** Adds the next shard of a request with a list, given later snapshots of its partitions, or empty for those that scans omit. */
+    void add(CommittedLog committed, Map<Integer, Optional<PartitionSnapshot>> listed) throws IOException {
+        Map<Integer, PartitionOffset> offsets = begin(committed);
+        for (Map.Entry<Integer, Optional<PartitionSnapshot>> one : listed.entrySet()) {
+            if (one.getValue().isPresent()) {
+                visit(one.getKey(), one.getValue().get(), offsets.get(one.getKey()));
+            } else {
+                invalid.add(one.getKey());
+            }
+        }
+        end(committed);
+    }
+
+    private Map<Integer, PartitionOffset> begin(CommittedLog committed) {
+        firstLsn = committed.log().offsets().lsn(committed.endOffset());
+        startLsn = Math.min(firstLsn, committed.log().entries().firstLsn());
+        nearStartLsn = startLsn + (firstLsn - startLsn) / NEGLIGIBLE_PART;
+        return offsetsByShard.remove(committed.log().shardId());
+    }
+
+    private void end(CommittedLog committed) {
+        positions.add(committed.positionAt(
+                committed.log().offsets().of(firstLsn < nearStartLsn ? Math.min(firstLsn, startLsn) : firstLsn)));
     }
 
     /** @param given null if the request has no offset for the partition */
@@ -84,7 +106,7 @@ final class OffsetLocator {
             }
         } else if (request.othersAtEnd()) {
             from = snapshot.endOffset(request.readCommitted());
-            if (from > 0) {
+            if (from > 0 || !request.listed().isEmpty()) {
                 ends.add(new PartitionOffset(partition, from, -1));
             }
         }

@@ -30,6 +30,7 @@ final class ScanConnection {
     private final ScanService service;
     private final Principal user;
     private final Function<TopicImage, MovedSet> moved;
+    private final PatternRoutes patterns;
     private final ScanSignal signal;
     private final FetchBudget budget;
     private final AtomicLong unsentBytes = new AtomicLong();
@@ -46,16 +47,22 @@ final class ScanConnection {
 
     private boolean serving;
 
-    ScanConnection(ScanService service, ConnectionState state, Function<TopicImage, MovedSet> moved) {
+    ScanConnection(
+            ScanService service, ConnectionState state, Function<TopicImage, MovedSet> moved, PatternRoutes patterns) {
         this.service = service;
         this.user = state.principal();
         this.moved = moved;
+        this.patterns = patterns;
         this.signal = new ScanSignal(state.eventLoop());
         this.budget = service.budget().forConnection();
     }
 
     ScanSignal signal() {
         return signal;
+    }
+
+    PatternRoutes patterns() {
+        return patterns;
     }
 
     MovedSet movedOf(TopicImage topic) {

@@ -22,6 +22,7 @@ public final class ScanFetchHandler implements ApiHandler {
     public static final int MAX_RESPONSE_BYTES = 4 << 20;
 
     private final ScanService service;
+    private final PatternRoutes patterns = new PatternRoutes();
     private final Set<ScanConnection> connections = ConcurrentHashMap.newKeySet();
 
     /** Has an entry only for scanned topics with relocations, and is smaller than their metadata. */
@@ -30,6 +31,7 @@ public final class ScanFetchHandler implements ApiHandler {
     public ScanFetchHandler(ScanService service) {
         this.service = service;
         service.metadata().onImage((before, after) -> {
+            patterns.onImage(before, after);
             moved.keySet().removeIf(id -> after.topic(id).isEmpty());
             connections.forEach(connection -> connection.signal().wake());
         });
@@ -63,7 +65,7 @@ public final class ScanFetchHandler implements ApiHandler {
     }
 
     private ScanConnection open(ConnectionState state) {
-        ScanConnection connection = new ScanConnection(service, state, this::movedOf);
+        ScanConnection connection = new ScanConnection(service, state, this::movedOf, patterns);
         state.put(connection);
         connections.add(connection);
         state.onClose(() -> {
@@ -82,9 +84,13 @@ public final class ScanFetchHandler implements ApiHandler {
 
     private static boolean isValid(ScanFetchRequest request) {
         int count = 0;
+        String pattern = "";
         for (ScanFetchRequest.Selection selection : request.selections()) {
             count += Math.max(1, selection.positions().size());
-            if (count > ScanApis.MAX_POSITIONS) {
+            pattern = pattern.isEmpty() ? selection.pattern() : pattern;
+            boolean secondPattern =
+                    !selection.pattern().isEmpty() && !selection.pattern().equals(pattern);
+            if (count > ScanApis.MAX_POSITIONS || secondPattern) {
                 return false;
             }
             IntHashSet shards = new IntHashSet(2 * selection.positions().size());

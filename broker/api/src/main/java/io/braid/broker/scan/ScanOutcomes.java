@@ -87,10 +87,11 @@ final class ScanOutcomes {
     }
 
     private static void capture(Shards.Snapshots shard, Query query, ColdPartitions cold) {
-        Uuid topicId = query.scan.topicId();
-        query.readable = !query.transactional && !shard.isCached(topicId, query.partition);
+        Uuid topicId = query.scan.topicId(query.partition);
+        int storedAs = query.scan.storedAs(query.partition);
+        query.readable = !query.transactional && !shard.isCached(topicId, storedAs);
         if (!query.readable) {
-            shard.takeCopy(topicId, query.partition, cold, now -> query.snapshot = now);
+            shard.takeCopy(topicId, storedAs, cold, now -> query.snapshot = now);
         }
     }
 

@@ -93,7 +93,9 @@ final class ScanRound {
         deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(request.maxWaitMs(), limitMs));
         for (ScanFetchRequest.Selection selection : request.selections()) {
             selections.add(new SelectionScan(selection));
-            topicBits |= ShardWatch.bitsOf(selection.topicId().getLeastSignificantBits());
+            topicBits |= selection.pattern().isEmpty()
+                    ? ShardWatch.bitsOf(selection.topicId().getLeastSignificantBits())
+                    : -1L;
         }
         run(this::pass);
     }
@@ -173,6 +175,7 @@ final class ScanRound {
     }
 
     private void read() {
+        checkMetadata(); // A pattern must know the topic of every batch in the snapshots.
         connection.shuffle(active);
         for (ShardCursor cursor : active) {
             if (cursor.isUnavailable()) {
@@ -221,14 +224,16 @@ final class ScanRound {
         // than the snapshots therefore lists every partition whose batches they lack.
         checkMetadata();
         int bytes = 0;
+        int nameBytes = 0;
         boolean downloading = false;
         for (LogScan scan : scans) {
             bytes += scan.sizeInBytes();
+            nameBytes += scan.nameBytes();
             downloading |= scan.download().isPresent();
         }
         int missingBytes = Math.max(downloading ? 1 : 0, Math.min(request.minBytes(), maxBytes)) - bytes;
         if (missingBytes <= 0 || System.nanoTime() - deadlineNs >= 0 || endsWait()) {
-            memory.hold(bytes);
+            memory.hold(bytes + nameBytes);
             quota.charge(bytes);
             respond(response());
         } else {

@@ -8,6 +8,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.TrafficListener;
+import io.braid.broker.pattern.ScanPattern;
 import io.braid.broker.shard.ShardAccess;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestContext;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * The components that the scans of all connections share. Thread-safe.
@@ -50,5 +52,19 @@ public record ScanService(
         }
         // The client may know of partitions that this broker's metadata lacks, and must not skip their batches.
         return partitions.end() > topic.partitionCount() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.NONE;
+    }
+
+    /** Returns the reason why a client cannot scan a pattern, or NONE. A scan that skipped a topic could never return to it. */
+    Errors check(Caller caller, Optional<ScanPattern> pattern) {
+        if (pattern.isEmpty()) {
+            return Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
+        }
+        return authorizer.allowsOnPrefix(
+                        caller,
+                        AclOperation.READ,
+                        ResourceType.TOPIC,
+                        pattern.get().prefix())
+                ? Errors.NONE
+                : Errors.TOPIC_AUTHORIZATION_FAILED;
     }
 }

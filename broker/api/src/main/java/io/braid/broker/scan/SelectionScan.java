@@ -5,13 +5,16 @@ import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.TopicRanges;
+import io.braid.protocol.scan.PatternRoute;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanFetchRequest;
 import io.braid.protocol.scan.ScanFetchResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -24,6 +27,9 @@ final class SelectionScan {
     private MovedSet moved = MovedSet.NONE;
     private long movedDigest;
 
+    /** Null unless the request selects a pattern. */
+    private PatternSelector pattern;
+
     SelectionScan(ScanFetchRequest.Selection request) {
         this.request = request;
         this.ranges = new TopicRanges(request.topicId(), request.partitions());
@@ -32,24 +38,47 @@ final class SelectionScan {
 
     /** Applies an image. An error is final, and drops the cursors. */
     void check(ScanService service, ScanConnection connection, Caller caller, ClusterImage image) {
-        Optional<TopicImage> topic = image.topic(request.topicId());
-        error = error != Errors.NONE ? error : service.check(caller, topic, request.partitions());
+        if (error == Errors.NONE) {
+            error = request.pattern().isEmpty()
+                    ? checkTopic(service, connection, caller, image)
+                    : checkPattern(service, connection, caller, image);
+        }
         if (error != Errors.NONE) {
             cursors.clear();
-            return;
-        }
-        long digestBefore = movedDigest;
-        moved = connection.movedOf(topic.orElseThrow());
-        movedDigest = moved.digest(request.partitions());
-        if (cursors.isEmpty()) {
+        } else if (cursors.isEmpty()) {
             request.positions().forEach(at -> cursors.add(new ShardCursor(this, connection.watch(at.shard()), at)));
-        } else if (movedDigest != digestBefore) {
-            cursors.forEach(ShardCursor::dropMoved);
         }
     }
 
-    TopicRanges ranges() {
-        return ranges;
+    private Errors checkTopic(ScanService service, ScanConnection connection, Caller caller, ClusterImage image) {
+        Optional<TopicImage> topic = image.topic(request.topicId());
+        Errors result = service.check(caller, topic, request.partitions());
+        if (result == Errors.NONE) {
+            long digestBefore = movedDigest;
+            moved = connection.movedOf(topic.orElseThrow());
+            movedDigest = moved.digest(request.partitions());
+            if (movedDigest != digestBefore) {
+                cursors.forEach(ShardCursor::dropMoved);
+            }
+        }
+        return result;
+    }
+
+    private Errors checkPattern(ScanService service, ScanConnection connection, Caller caller, ClusterImage image) {
+        Optional<PatternRoutes.Known> known = connection.patterns().get(request.pattern(), image);
+        if (known.isPresent()) {
+            pattern = new PatternSelector(known.get().pattern(), request.partitions(), image);
+            movedDigest = image.version() > request.routeVersion() ? known.get().digest() : request.movedDigest();
+        }
+        return service.check(caller, known.map(PatternRoutes.Known::pattern));
+    }
+
+    Uuid topicId() {
+        return request.topicId();
+    }
+
+    LogOrderReader.Topics topics() {
+        return pattern == null ? ranges : pattern;
     }
 
     boolean hasMoved(int partition) {
@@ -71,7 +100,10 @@ final class SelectionScan {
             return new ScanFetchResponse.Result(error, request.movedDigest(), RangeSet.EMPTY, List.of());
         }
         RangeSet listed = RangeSet.EMPTY;
-        if (movedDigest != request.movedDigest()) {
+        Optional<PatternRoute> route = Optional.empty();
+        if (movedDigest != request.movedDigest() && pattern != null) {
+            route = Optional.of(pattern.route(memory));
+        } else if (movedDigest != request.movedDigest()) {
             listed = moved.among(request.partitions());
             memory.charge(2L * Integer.BYTES * listed.size());
         }
@@ -81,6 +113,6 @@ final class SelectionScan {
             TrafficSample.report(traffic, request.topicId(), shard);
             shards.add(shard);
         }
-        return new ScanFetchResponse.Result(error, movedDigest, listed, shards);
+        return new ScanFetchResponse.Result(error, movedDigest, listed, shards, route);
     }
 }

@@ -106,6 +106,6 @@ final class ShardCursor {
         }
         return scan == null
                 ? new ScanFetchResponse.Shard(failure, position, endOffset, truncated, ScannedBatches.EMPTY)
-                : new ScanFetchResponse.Shard(failure, scan.next(), endOffset, false, scan.batches());
+                : new ScanFetchResponse.Shard(failure, scan.next(), endOffset, false, scan.namedBatches());
     }
 }

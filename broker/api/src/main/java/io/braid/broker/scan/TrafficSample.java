@@ -1,9 +1,11 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.handler.TrafficListener;
+import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,7 +42,11 @@ final class TrafficSample implements ScannedBatches.Visitor {
         int totalBytes = shard.batches().sizeInBytes();
         visitedBytes += ScannedBatches.PREFIX_BYTES + batch.remaining();
         unreportedBytes += batch.remaining();
-        if (unreportedBytes >= totalBytes / SAMPLES || visitedBytes == totalBytes) {
+        List<NamedPartition> names = shard.batches().names().partitions();
+        if (!names.isEmpty()) { // The totals of topics and prefixes must be exact.
+            NamedPartition name = names.get(partition);
+            traffic.fetched(name.topicId(), name.partition(), shard.next().shard(), batch.remaining());
+        } else if (unreportedBytes >= totalBytes / SAMPLES || visitedBytes == totalBytes) {
             traffic.fetched(topicId, partition, shard.next().shard(), unreportedBytes);
             unreportedBytes = 0;
         }

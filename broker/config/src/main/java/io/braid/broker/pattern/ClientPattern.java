@@ -45,4 +45,8 @@ public final class ClientPattern {
     public boolean matches(String input) {
         return pattern.matches(input);
     }
+
+    int instructions() {
+        return pattern.programSize();
+    }
 }

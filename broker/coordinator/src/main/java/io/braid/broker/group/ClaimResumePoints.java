@@ -3,6 +3,7 @@ package io.braid.broker.group;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.TopicResumePoints.Owned;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePoint;
 import io.braid.protocol.scan.ResumePointsRequest;
@@ -32,16 +33,21 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
     @Override
     public void decide(DecisionContext context) {
         TopicImage topic = context.image().topic(request().topicId()).orElse(null);
-        Errors error = topic == null ? Errors.UNKNOWN_TOPIC_ID : check(context, topic);
+        Errors error = topic == null && !PatternSlots.isId(request().topicId())
+                ? Errors.UNKNOWN_TOPIC_ID
+                : check(context, topic);
         if (error != Errors.NONE) {
             context.fail(reply(), error);
         } else if (request().replace()) {
             replace(context);
+        } else if (topic == null) {
+            loadSlots(context);
         } else {
             load(context, topic);
         }
     }
 
+    /** @param topic null for the slots of a pattern */
     private Errors check(DecisionContext context, TopicImage topic) {
         Group group = context.group(groupId()).orElse(null);
         if (group == null || (group.type() != GroupType.CONSUMER && group.type() != GroupType.CLASSIC)) {
@@ -52,14 +58,14 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
         if (epoch < 0 || memberId.isEmpty()) {
             return Errors.UNKNOWN_MEMBER_ID;
         }
-        if (request().partitions().end() > topic.partitionCount()) {
+        if (request().partitions().end() > (topic == null ? PatternSlots.COUNT : topic.partitionCount())) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
         Errors error = group.checkCommit(memberId, null, epoch, COMMIT_VERSION, context.nowMs());
         if (!(group instanceof ConsumerGroup assigned)) {
             return error; // the coordinator does not interpret a classic group's assignment
         }
-        if (assigned.ownsSince(memberId, epoch, topic, request().partitions())) {
+        if (assigned.ownsSince(memberId, epoch, request().topicId(), request().partitions())) {
             return Errors.NONE;
         }
         return error == Errors.NONE ? Errors.FENCED_MEMBER_EPOCH : error;
@@ -86,6 +92,22 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
             withOffsets = withOffsets.union(partitions.intersect(RangeSet.range(firstAdded, topic.partitionCount())));
         }
         context.respond(reply(), new ResumePointsResponse(Errors.NONE, points, withOffsets));
+    }
+
+    private void loadSlots(DecisionContext context) {
+        PendingOffsets pending = context.state().pending();
+        List<ResumePoint> points = cutOut(context);
+        boolean unstable = pending.hasIn(
+                groupId(),
+                request().partitions(),
+                memberId -> !memberId.equals(request().memberId()));
+        points = unstable ? List.of() : points;
+        points.forEach(point -> offer(context, point, request().memberId()));
+        boolean hasOffsets = context.state().offsets(groupId()) != null || pending.has(groupId());
+        context.respond(
+                reply(),
+                new ResumePointsResponse(
+                        Errors.NONE, points, hasOffsets ? request().partitions() : RangeSet.EMPTY));
     }
 
     private void replace(DecisionContext context) {
@@ -132,7 +154,11 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
     }
 
     private static ResumePoint part(ResumePoint point, RangeSet partitions) {
-        return new ResumePoint(partitions, point.positions(), point.exceptions().intersect(partitions));
+        return new ResumePoint(
+                partitions,
+                point.positions(),
+                point.exceptions().intersect(partitions),
+                point.namedExceptions().in(partitions));
     }
 
     private void offer(DecisionContext context, ResumePoint point, String memberId) {

@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.image.TopicImage;
+import io.braid.protocol.MetadataVersionTag;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -94,6 +95,10 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
                 ? context.image().topic(requested.topicId())
                 : context.image().topic(requested.name());
         Errors topicError = topicError(byId, byId ? topic.map(TopicImage::name) : Optional.of(requested.name()), topic);
+        if (topicError == Errors.UNKNOWN_TOPIC_ID
+                && response.unknownTaggedFields().isEmpty()) {
+            MetadataVersionTag.add(response, context.image().version()); // shows whether the topic is deleted or new
+        }
         if (response.topics().size() == finishedTopics) {
             response.topics()
                     .add(new OffsetCommitResponseTopic()

@@ -1,8 +1,8 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
-import io.braid.image.TopicImage;
 import io.braid.protocol.scan.RangeSet;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -49,5 +49,5 @@ public non-sealed interface ConsumerGroup extends Group {
     Errors classicLeave(DecisionContext context, MemberIdentity member, RequestInfo from);
 
     /** Returns whether the member has owned all the partitions since an epoch. Partitions pending revocation count. */
-    boolean ownsSince(String memberId, int memberEpoch, TopicImage topic, RangeSet partitions);
+    boolean ownsSince(String memberId, int memberEpoch, Uuid topicId, RangeSet partitions);
 }

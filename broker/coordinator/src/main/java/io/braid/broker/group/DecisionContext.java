@@ -73,6 +73,10 @@ public final class DecisionContext {
         return state;
     }
 
+    public ResumePoints resumePoints() {
+        return state().resumePoints();
+    }
+
     public MemoryAccount memory() {
         return state.memory();
     }

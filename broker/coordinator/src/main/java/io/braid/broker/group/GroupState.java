@@ -72,7 +72,8 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     /** Like {@link #apply(GroupRecord)}, with the id of the member that commits the record's offset, or "". */
     void apply(GroupRecord record, String memberId) {
         if (record instanceof OffsetCommitted committed) {
-            resumePoints.onOffsetChanged(committed.groupId(), committed.topicId(), committed.partition(), memberId);
+            resumePoints.onOffsetChanged(
+                    committed.groupId(), committed.topic(), committed.topicId(), committed.partition(), memberId);
             GroupOffsets entry = offsets.computeIfAbsent(committed.groupId(), id -> new GroupOffsets(id, store));
             if (journal.isOpen() && !repeats(entry, committed)) {
                 journal.add(new Change(committed.groupId(), committed.topic(), committed.partition()));
@@ -81,7 +82,8 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
             offsetCount += entry.put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
             memory.add(committed.groupId(), entry.bytes() - before);
         } else if (record instanceof OffsetRemoved removed) {
-            resumePoints.onOffsetChanged(removed.groupId(), removed.topicId(), removed.partition(), "");
+            resumePoints.onOffsetChanged(
+                    removed.groupId(), removed.topic(), removed.topicId(), removed.partition(), "");
             GroupOffsets entry = offsets.get(removed.groupId());
             if (entry != null) {
                 long before = entry.bytes();

@@ -7,6 +7,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.PartitionCursor;
+import io.braid.protocol.scan.PatternSlots;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,6 +48,7 @@ public final class GroupWindow {
     private final PartitionCursor from;
     private final int max;
     private final TreeMap<String, Candidate> candidates = new TreeMap<>();
+    private final List<Assigned> slots = new ArrayList<>(); // of a pattern
     private final List<Row> rows = new ArrayList<>();
     private long size; // the candidates' total partition count, from the cursor on
     private boolean more; // whether more topics follow the last candidate
@@ -74,6 +76,7 @@ public final class GroupWindow {
         for (int i = 0; i < assignments.size(); i++) {
             int member = i;
             PartitionSet has = assignments.get(i).partitions().apply(image);
+            has.ofTopics(PatternSlots::isId).forEach((id, slots) -> window.slots.add(new Assigned(member, slots)));
             has.forEach((id, partitions) -> image.topic(id)
                     .filter(topic -> visible.test(topic.name()))
                     .ifPresent(topic -> window.add(topic, member, partitions)));
@@ -161,9 +164,22 @@ public final class GroupWindow {
         });
         for (int i = 0; i < members.length; i++) {
             if (members[i] != NONE || offsets[i] != NONE) {
-                rows.add(new Row(candidate.topic, first + i, offsets[i], members[i]));
+                rows.add(new Row(
+                        candidate.topic,
+                        first + i,
+                        offsets[i],
+                        members[i] != NONE ? members[i] : ownerOfSlot(candidate.topic, first + i)));
             }
         }
+    }
+
+    private int ownerOfSlot(TopicImage topic, int partition) {
+        for (Assigned held : slots) {
+            if (held.partitions().contains(PatternSlots.slotOf(topic.name(), partition))) {
+                return held.member();
+            }
+        }
+        return NONE;
     }
 
     public List<Row> rows() {

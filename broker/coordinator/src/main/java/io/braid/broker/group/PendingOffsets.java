@@ -3,6 +3,7 @@ package io.braid.broker.group;
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -109,6 +110,18 @@ final class PendingOffsets {
                 .filter(Objects::nonNull)
                 .flatMapToInt(offsets -> Arrays.stream(offsets.partitions()))
                 .filter(among::contains));
+    }
+
+    /** Returns whether any of a pattern's slots has a pending offset whose {@link #committer} matches. */
+    boolean hasIn(String groupId, RangeSet slots, Predicate<String> committers) {
+        boolean[] found = {false};
+        ofGroup(groupId).forEach((producerId, offsets) -> {
+            if (committers.test(committer(producerId, groupId))) {
+                offsets.forEachOnHeap((topic, topicId, partition, offset) ->
+                        found[0] |= slots.contains(PatternSlots.slotOf(topic, partition)));
+            }
+        });
+        return found[0];
     }
 
     int size() {

@@ -5,6 +5,7 @@ import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.TopicResumePoints.Owned;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,6 +28,9 @@ public final class ResumePoints {
     private static final class OfGroup {
         final Map<Uuid, TopicResumePoints> byTopic = new HashMap<>();
         long bytes;
+
+        /** The id of the {@link PatternSlots} to which all points belong, or zero. */
+        Uuid kind = Uuid.ZERO_UUID;
     }
 
     private final Map<String, OfGroup> byGroup = new HashMap<>();
@@ -38,6 +42,7 @@ public final class ResumePoints {
 
     /** Stores a point that overlaps no other, unless memory is short. Points never use the node's reserve. */
     void offer(String groupId, Uuid topicId, Owned owned, String user, long nowMs) {
+        keepOnly(groupId, kindOf(topicId));
         OfGroup group = byGroup.getOrDefault(groupId, new OfGroup());
         long bytes = bytes(groupId, owned);
         if (!owned.point.partitions().isEmpty()
@@ -45,6 +50,7 @@ public final class ResumePoints {
                 && !memory.isNodeNearlyFull()
                 && memory.admits(groupId, user, bytes, Growth.NEW, nowMs)) {
             byGroup.put(groupId, group);
+            group.kind = kindOf(topicId);
             group.byTopic
                     .computeIfAbsent(topicId, id -> new TopicResumePoints())
                     .add(owned);
@@ -66,12 +72,32 @@ public final class ResumePoints {
      *
      * @param memberId the committing member, or "" for any other change
      */
-    void onOffsetChanged(String groupId, Uuid topicId, int partition, String memberId) {
-        TopicResumePoints topic = of(groupId, topicId);
-        Owned owned = topic == null ? null : topic.covering(partition);
+    void onOffsetChanged(String groupId, String topicName, Uuid topicId, int partition, String memberId) {
+        OfGroup group = byGroup.get(groupId);
+        boolean slots = group != null && PatternSlots.isId(group.kind);
+        Uuid id = slots ? group.kind : topicId;
+        TopicResumePoints topic = group == null ? null : group.byTopic.get(id);
+        Owned owned =
+                topic == null ? null : topic.covering(slots ? PatternSlots.slotOf(topicName, partition) : partition);
         if (owned != null && !owned.memberId.equals(memberId)) {
-            remove(groupId, topicId, owned);
+            remove(groupId, id, owned);
         }
+    }
+
+    /**
+     * Discards a group's points unless they are of one kind, because members keep only the points of their assignments true.
+     *
+     * @param kind the id of {@link PatternSlots}, or zero for the points of topics
+     */
+    public void keepOnly(String groupId, Uuid kind) {
+        OfGroup group = byGroup.get(groupId);
+        if (group != null && !group.kind.equals(kind)) {
+            onGroupRemoved(groupId);
+        }
+    }
+
+    private static Uuid kindOf(Uuid topicId) {
+        return PatternSlots.isId(topicId) ? topicId : Uuid.ZERO_UUID;
     }
 
     void onGroupRemoved(String groupId) {

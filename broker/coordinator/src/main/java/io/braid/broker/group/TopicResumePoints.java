@@ -29,6 +29,7 @@ final class TopicResumePoints {
         long bytes() {
             return POINT_BYTES
                     + Footprint.of(memberId)
+                    + point.namedExceptions().bytes()
                     + (long) INDEXED_RANGE_BYTES * point.partitions().rangeCount()
                     + (long) POSITION_BYTES * point.positions().size()
                     + 2L * Integer.BYTES * point.exceptions().rangeCount();

@@ -47,6 +47,7 @@ final class VendorRequests {
                     "varint:action string:link present:source string:source present:settings strings:setting present:prefixes strings:prefix present:rate varint:rate string:prefix boolean:prefixed"),
             Map.entry(ScanApis.SCAN_FETCH, "scan:request"),
             Map.entry(ScanApis.LOCATE_OFFSETS, "locate:request"),
+            Map.entry(ScanApis.LIST_MATCHES, "matches:request"),
             Map.entry(OperatorApis.DESCRIBE_MOVES, "string:topic"),
             Map.entry(OperatorApis.RESTART_CHECK, "varint:broker_id"),
             Map.entry(OperatorApis.SUBMIT_COMMAND, "command:proposal"),
@@ -116,6 +117,7 @@ final class VendorRequests {
                 case "int64" -> out.writeLong(choices.number(values.number(name), Long.SIZE));
                 case "points" -> resumePoints(out, choices, values, name);
                 case "scan" -> new ScanRequests(out, choices, values).writeScan();
+                case "matches" -> new ScanRequests(out, choices, values).writeListMatches();
                 case "locate" -> new ScanRequests(out, choices, values).writeLocate();
                 case "command" -> out.writeBytes(proposal(choices));
                 default -> { // an enclosed Kafka request; the type is its version
@@ -145,6 +147,7 @@ final class VendorRequests {
                 out.writeSigned(choices.number(0, bits));
             }
             RangeSet.range(0, choices.below(2)).write(out);
+            out.writeBoolean(false); // no named exceptions
         }
     }
 

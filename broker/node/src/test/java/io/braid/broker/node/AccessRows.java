@@ -51,7 +51,11 @@ import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSumsRequest;
+import io.braid.protocol.scan.ListMatchesRequest;
 import io.braid.protocol.scan.LocateOffsetsRequest;
+import io.braid.protocol.scan.Matches;
+import io.braid.protocol.scan.NamedPartition;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePointsRequest;
 import io.braid.protocol.scan.ScanApis;
@@ -194,6 +198,24 @@ final class AccessRows {
                 ScanApis.LOCATE_OFFSETS,
                 names -> new LocateOffsetsRequest(names.topicId(), first, List.of(0), List.of(), true, false),
                 topic(READ));
+        add(
+                ScanApis.SCAN_FETCH,
+                names -> new ScanFetchRequest(
+                        0,
+                        0,
+                        1,
+                        false,
+                        List.of(new ScanFetchRequest.Selection(names.topicId(), first, 0, List.of(), ".*", 0))),
+                allTopics(READ));
+        add(
+                ScanApis.LOCATE_OFFSETS,
+                names -> new LocateOffsetsRequest(PatternSlots.id(".*"), first, List.of(0), List.of(), true, false)
+                        .listing(new Matches(0, List.of(new NamedPartition("", names.topicId(), 0)))),
+                topic(READ));
+        add(
+                ScanApis.LIST_MATCHES,
+                names -> new ListMatchesRequest(".*", first, PartitionCursor.START, 1),
+                allTopics(READ));
         add(
                 ApiKeys.LIST_OFFSETS,
                 7,

@@ -427,7 +427,9 @@ class GatewayTest {
         String brokers = cluster.bootstrap();
         Set<Short> missing = offered(brokers.substring(0, brokers.indexOf(',')));
         missing.removeAll(offered(cluster.gateway(1)));
-        assertThat(missing).containsExactlyInAnyOrder(WatchApi.KEY, ScanApis.SCAN_FETCH, ScanApis.LOCATE_OFFSETS);
+        assertThat(missing)
+                .containsExactlyInAnyOrder(
+                        WatchApi.KEY, ScanApis.SCAN_FETCH, ScanApis.LOCATE_OFFSETS, ScanApis.LIST_MATCHES);
     }
 
     @Test

@@ -29,7 +29,9 @@ final class GroupAccess {
     /** Returns the request info of a member that will be assigned partitions, including its topic permissions. */
     static RequestInfo member(Authorizer authorizer, Caller caller, short version) {
         TopicAccess access = new TopicAccess(
-                caller.principal().toString(), topics(authorizer.quietly(), caller, AclOperation.DESCRIBE));
+                caller.principal().toString(),
+                topics(authorizer.quietly(), caller, AclOperation.DESCRIBE),
+                prefix -> authorizer.quietly().allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix));
         return new RequestInfo(caller.clientId(), host(caller), version, access);
     }
 

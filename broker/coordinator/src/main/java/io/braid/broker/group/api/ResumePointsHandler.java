@@ -5,6 +5,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePointsRequest;
 import io.braid.protocol.scan.ResumePointsResponse;
@@ -42,7 +43,8 @@ public final class ResumePointsHandler implements RespondingHandler<ResumePoints
                 .map(topic -> authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())
                         ? Errors.NONE
                         : Errors.TOPIC_AUTHORIZATION_FAILED)
-                .orElse(Errors.UNKNOWN_TOPIC_ID);
+                // Only a member that may read a pattern owns its slots.
+                .orElse(PatternSlots.isId(request.topicId()) ? Errors.NONE : Errors.UNKNOWN_TOPIC_ID);
     }
 
     @Override

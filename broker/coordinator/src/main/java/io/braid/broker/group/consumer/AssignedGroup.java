@@ -469,14 +469,14 @@ public abstract class AssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public boolean ownsSince(String memberId, int memberEpoch, TopicImage topic, RangeSet partitions) {
+    public boolean ownsSince(String memberId, int memberEpoch, Uuid topicId, RangeSet partitions) {
         Member member = members.get(memberId);
         return member != null
                 && memberEpoch <= member.epoch()
                 && ownershipEpochs
                         .get(memberId)
                         .ownedSince(memberEpoch)
-                        .get(assignmentKey(topic))
+                        .get(topicId)
                         .containsAll(PartitionRanges.of(partitions));
     }
 

@@ -6,6 +6,7 @@ import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignmentInput.Candidate;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.PatternSlots;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,7 +74,11 @@ public final class AssignmentRun implements Computation<GroupRequest> {
                 Set<Uuid> ids = new HashSet<>();
                 s.topics().forEach(name -> add(image, name, ids, counts));
                 List<String> matched = regexTopics.apply(s.regex(), reader);
-                if (matched != null) {
+                if (SlotMembers.isSlots(matched)) {
+                    Uuid id = PatternSlots.id(s.regex());
+                    ids.add(id);
+                    counts.put(id, PatternSlots.COUNT);
+                } else if (matched != null) {
                     matched.forEach(name -> add(image, name, ids, counts));
                 }
                 return ids;

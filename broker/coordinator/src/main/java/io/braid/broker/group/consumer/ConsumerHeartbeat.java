@@ -8,6 +8,7 @@ import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.scan.AssignmentRanges;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -120,8 +121,7 @@ final class ConsumerHeartbeat {
         if (!updater.admits(member, memberId, updated, from.user())) {
             return outOfMemory();
         }
-        if (group.regexState().tooLarge.contains(updated.regex())
-                && group.regexTopics(updated.regex()).isEmpty()) {
+        if (hasNoRoomForTopics(updated.regex())) {
             updater.refresh(); // resolves the expression again if the metadata has changed
             return outOfMemory();
         }
@@ -129,6 +129,14 @@ final class ConsumerHeartbeat {
                 && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
                 && owned != null;
         return response(member, update(member, false, updated, owned), full);
+    }
+
+    /** A member that needs more topics than fit is rejected, while the others keep their slots. */
+    private boolean hasNoRoomForTopics(String regex) {
+        List<String> topics = group.regexTopics(regex);
+        return group.regexState().tooLarge.contains(regex)
+                && (topics.isEmpty()
+                        || (SlotMembers.isSlots(topics) && !group.slots().accepts(memberId)));
     }
 
     /**
@@ -145,6 +153,12 @@ final class ConsumerHeartbeat {
             updater.removeUnusedRegexes();
         }
         group.regexSubscribers().onHeartbeat(memberId, updated.regex(), from.topics());
+        group.slots()
+                .onHeartbeat(
+                        memberId,
+                        updated.regex(),
+                        updated.topics().isEmpty() ? PatternSlots.thresholdOf(request) : SlotMembers.NEVER,
+                        from.topics());
         int epoch = group.epoch();
         updater.refresh();
         boolean changed = isNew || otherTopics || !assignor.equals(group.assignor());

@@ -7,6 +7,7 @@ import io.braid.broker.group.consumer.ConsumerRecord.RegexResolved;
 import io.braid.broker.group.consumer.ConsumerRecord.Removed;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.PatternSlots;
 import java.util.List;
 import java.util.Map;
 
@@ -32,6 +33,7 @@ final class GroupUpdater extends Rebalancer {
         ServerAssignedGroup.RegexState pending = group.regexState();
         if (!pending.resolving && RegexResolution.isNeeded(group, context.image())) {
             pending.resolving = true;
+            pending.slotThreshold = group.slotThreshold(context.image());
             context.compute(RegexResolution.of(
                     group, context.image(), context.memory().ceilingBytes() / GroupFootprint.ASSIGNED_TOPIC_BYTES));
         }
@@ -104,14 +106,26 @@ final class GroupUpdater extends Rebalancer {
         ClusterImage image = context.image();
         // The target may be older than the subscription. Deleted topics are dropped by the next target assignment.
         PartitionSet target = group.target(member.memberId()).ofTopics(id -> {
+            if (PatternSlots.isId(id)) {
+                return group.slots().accepts(member.memberId())
+                        && id.equals(PatternSlots.id(member.subscription().regex()));
+            }
             TopicImage topic = image.topic(id).orElse(null);
             return topic == null || group.subscribes(member, topic);
         });
-        Member next = Reconciler.step(member, group.assignmentEpoch(), target, owned, group::free, subscriptionChanged);
+        Member next = Reconciler.step(member, group.assignmentEpoch(), target, owned, this::free, subscriptionChanged);
         if (!next.equals(member)) {
             write(Reconciled.of(group.groupId(), next));
         }
         return next;
+    }
+
+    private PartitionSet free(PartitionSet wanted) {
+        if (!group.slots().mayAssign(wanted)) {
+            return PartitionSet.EMPTY;
+        }
+        context.resumePoints().keepOnly(group.groupId(), SlotMembers.kindOf(wanted));
+        return group.free(wanted);
     }
 
     @Override

@@ -2,9 +2,11 @@ package io.braid.broker.group.consumer;
 
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.group.GroupRequest;
+import io.braid.broker.pattern.ScanPattern;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.PatternSlots;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Resolves a group's regular expressions separately for each principal, so that no member learns of topics that it may
@@ -32,6 +35,7 @@ final class RegexResolution implements Computation<GroupRequest> {
     private final boolean complete;
     private final List<Expression> expressions;
     private final long maxTopics;
+    private final int slotThreshold;
 
     /**
      * A regular expression and its previous resolution.
@@ -63,6 +67,7 @@ final class RegexResolution implements Computation<GroupRequest> {
             List<Expression> expressions,
             long maxTopics) {
         this.maxTopics = maxTopics;
+        this.slotThreshold = group.slotThreshold(image);
         this.group = group;
         this.groupId = group.groupId();
         this.image = image;
@@ -79,6 +84,7 @@ final class RegexResolution implements Computation<GroupRequest> {
         return before == null
                 || before.version() != image.version()
                 || group.regexSubscribers().changed()
+                || group.regexState().slotThreshold != group.slotThreshold(image)
                 || (!group.regexState().resolvedForAll && group.allPermissionsKnown())
                 || group.subscriptions().regexes().stream().anyMatch(regex -> group.regexTopics(regex) == null);
     }
@@ -118,6 +124,9 @@ final class RegexResolution implements Computation<GroupRequest> {
     }
 
     private Topics resolve(Expression expression, ImageChanges changes) {
+        if (usesSlots(expression, changes)) {
+            return new Topics(List.of(PatternSlots.name(expression.regex())), Map.of(), false);
+        }
         TopicPattern pattern;
         try {
             pattern = TopicPattern.compile(expression.regex());
@@ -146,6 +155,24 @@ final class RegexResolution implements Computation<GroupRequest> {
             parts.add(existing(expression));
         }
         return new Topics(union(parts), ofReaders, false);
+    }
+
+    /** A group keeps its slots when topics are deleted, because each change of kind revokes everything. */
+    private boolean usesSlots(Expression expression, ImageChanges changes) {
+        if (slotThreshold == SlotMembers.NEVER || SlotMembers.isSlots(expression.topics())) {
+            return slotThreshold != SlotMembers.NEVER;
+        }
+        ScanPattern pattern = ScanPattern.of(expression.regex()).orElse(null);
+        if (pattern == null || !complete) {
+            return false;
+        }
+        Stream<String> candidates = changes == null || expression.byPrincipal().isEmpty()
+                ? image.topicNames(pattern.prefix(), "").stream()
+                : Stream.concat(
+                        expression.topics().stream(),
+                        changes.topicsCreated().stream().map(TopicImage::name));
+        long needed = Math.max(1, slotThreshold);
+        return candidates.filter(pattern::matches).limit(needed).count() == needed;
     }
 
     private Topics keepTopics(Expression expression) {

@@ -9,8 +9,11 @@ import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.RegexResolved;
 import io.braid.broker.group.consumer.ConsumerRecord.Removed;
 import io.braid.controller.Limits;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.PatternSlots;
+import io.braid.protocol.scan.RangeSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -47,6 +50,9 @@ final class ServerAssignedGroup extends AssignedGroup {
         /** Whether the permissions of all regex subscribers were known at that time. */
         boolean resolvedForAll;
 
+        /** The {@link #slotThreshold} of the last resolution that was started. */
+        int slotThreshold = SlotMembers.NEVER;
+
         /** The matches by expression and principal. */
         final Map<String, Map<String, List<String>>> matchesByPrincipal = new HashMap<>();
 
@@ -61,6 +67,7 @@ final class ServerAssignedGroup extends AssignedGroup {
 
     // Transient state, lost on restart.
     private final RegexSubscribers regexSubscribers = new RegexSubscribers();
+    private final SlotMembers slots = new SlotMembers();
     private final RegexState regexState = new RegexState();
 
     ServerAssignedGroup(String groupId, ConsumerGroupConfig config) {
@@ -86,7 +93,34 @@ final class ServerAssignedGroup extends AssignedGroup {
     @Override
     public boolean isSubscribedTo(Uuid topicId, String topicName) {
         return subscriptions().names().contains(topicName)
-                || regexTopics.values().stream().anyMatch(t -> Collections.binarySearch(t, topicName) >= 0);
+                || regexTopics.entrySet().stream()
+                        .anyMatch(resolved -> SlotMembers.isSlots(resolved.getValue())
+                                ? slots.compile(resolved.getKey())
+                                        .filter(pattern -> pattern.matches(topicName))
+                                        .isPresent()
+                                : Collections.binarySearch(resolved.getValue(), topicName) >= 0);
+    }
+
+    @Override
+    public boolean mayCommitSince(String memberId, int memberEpoch, TopicImage topic, int partition) {
+        if (!PatternSlots.isId(slots.ownedKind())) {
+            return super.mayCommitSince(memberId, memberEpoch, topic, partition);
+        }
+        int slot = PatternSlots.slotOf(topic.name(), partition);
+        return ownsSince(memberId, memberEpoch, slots.ownedKind(), RangeSet.range(slot, slot + 1));
+    }
+
+    SlotMembers slots() {
+        return slots;
+    }
+
+    /** Returns the number of matching topics from which the group assigns slots. All members must have the same pattern. */
+    int slotThreshold(ClusterImage image) {
+        boolean uniform =
+                subscriptions().regexes().size() == 1 && subscriptions().names().isEmpty();
+        return uniform && image.metadataVersion() >= MetadataVersion.PATTERN_SLOTS
+                ? slots.threshold()
+                : SlotMembers.NEVER;
     }
 
     ConsumerGroupConfig config() {
@@ -205,6 +239,7 @@ final class ServerAssignedGroup extends AssignedGroup {
 
     @Override
     protected void onMemberChanged(Member before, Member now) {
+        slots.onMemberChanged(before, now);
         if (before != null && now == null) {
             regexSubscribers.remove(before.memberId());
         }
