@@ -33,7 +33,6 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -45,7 +44,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs seeded operations against a group whose members either scan or fetch each partition, and holds both kinds to the
- * same {@link ScanModel}. {@code -Dbraid.scan.seeds=FROM-TO} selects other seeds.
+ * same {@link ScanModel}. {@code -Dbraid.scan.seeds=FROM-TO} selects other seeds. Half of them spread the partitions over
+ * the topics of a pattern.
  */
 @Tag("long")
 class ScanModelTest {
@@ -65,6 +65,7 @@ class ScanModelTest {
     private Random random;
     private String topic;
     private boolean readCommitted;
+    private boolean byPattern;
     private Producer<String, String> plain;
     private TransactionalProducer<String, String> transactional;
     private int written;
@@ -94,7 +95,7 @@ class ScanModelTest {
     }
 
     static IntStream seeds() {
-        String[] range = System.getProperty("braid.scan.seeds", "1-2").split("-", -1);
+        String[] range = System.getProperty("braid.scan.seeds", "1-3").split("-", -1);
         return IntStream.rangeClosed(Integer.parseInt(range[0]), Integer.parseInt(range[1]));
     }
 
@@ -104,11 +105,21 @@ class ScanModelTest {
         random = new Random(seed);
         topic = "model-" + seed;
         readCommitted = seed % 2 == 1;
-        RoundTrips.createTopic(
-                cluster.bootstrap(),
-                topic,
-                PARTITIONS,
-                Map.of("cleanup.policy", "compact,delete", "segment.ms", "500", "min.cleanable.dirty.ratio", "0.01"));
+        byPattern = (seed - 1) % 4 >= 2;
+        int width = byPattern ? 2 : PARTITIONS;
+        for (int index = 0; index < PARTITIONS; index += width) {
+            RoundTrips.createTopic(
+                    cluster.bootstrap(),
+                    at(index).topic(),
+                    width,
+                    Map.of(
+                            "cleanup.policy",
+                            "compact,delete",
+                            "segment.ms",
+                            "500",
+                            "min.cleanable.dirty.ratio",
+                            "0.01"));
+        }
         var producers = Producer.builder(cluster.bootstrap(), Serializer.string(), Serializer.string());
         plain = producers.build();
         transactional = producers.buildTransactional(topic);
@@ -135,8 +146,17 @@ class ScanModelTest {
         }
     }
 
+    private TopicPartition at(int index) {
+        return byPattern ? new TopicPartition(topic + "-" + index / 2, index % 2) : new TopicPartition(topic, index);
+    }
+
+    private int indexOf(TopicPartition partition) {
+        return partition.partition()
+                + (byPattern ? 2 * Integer.parseInt(partition.topic().substring(topic.length() + 1)) : 0);
+    }
+
     private void step() throws Exception {
-        TopicPartition partition = new TopicPartition(topic, random.nextInt(PARTITIONS));
+        TopicPartition partition = at(random.nextInt(PARTITIONS));
         int choice = random.nextInt(100);
         if (choice < 25) {
             write(false);
@@ -148,9 +168,9 @@ class ScanModelTest {
             poll();
         } else if (choice < 92) {
             int kind = random.nextInt(6);
-            long offset = model.anyOffset(partition.partition(), random);
+            long offset = model.anyOffset(indexOf(partition), random);
             members.stream()
-                    .filter(member -> member.assignment().contains(topic, partition.partition()))
+                    .filter(member -> member.assignment().contains(partition.topic(), partition.partition()))
                     .forEach(owner -> control(owner, partition, kind, offset));
         } else if (choice < 97) {
             rebalance(partition);
@@ -169,13 +189,16 @@ class ScanModelTest {
         for (int i = random.nextInt(8); i >= 0; i--) {
             String key = random.nextInt(4) == 0 && !inTransaction ? "repeated" : "unique-" + written++;
             int partition = random.nextInt(1 + random.nextInt(PARTITIONS)); // the last ones are mostly idle
-            var record = new ProducerRecord<>(topic, partition, key, "value");
+            var record =
+                    new ProducerRecord<>(at(partition).topic(), at(partition).partition(), key, "value");
             sent.put(
                     new ScanModel.Written(key, !inTransaction || !readCommitted),
                     inTransaction ? transactional.send(record) : plain.send(record));
         }
-        sent.forEach(
-                (record, at) -> model.onWritten(at.join().partition(), at.join().offset(), record));
+        sent.forEach((record, at) -> model.onWritten(
+                indexOf(new TopicPartition(at.join().topic(), at.join().partition())),
+                at.join().offset(),
+                record));
         if (inTransaction) {
             open.addAll(sent.keySet());
         }
@@ -194,22 +217,23 @@ class ScanModelTest {
 
     private void poll() {
         members.forEach(member -> member.poll(Duration.ofMillis(15))
-                .forEach(record -> model.onDelivered(record.partition(), record.offset())));
+                .forEach(record -> model.onDelivered(
+                        indexOf(new TopicPartition(record.topic(), record.partition())), record.offset())));
     }
 
     private void control(Consumer<String, String> owner, TopicPartition partition, int kind, long offset) {
         switch (kind) {
             case 0 -> {
-                history.add("seek " + partition.partition() + "@" + offset);
+                history.add("seek " + indexOf(partition) + "@" + offset);
                 owner.seek(partition, offset);
-                model.onSeek(partition.partition(), offset);
+                model.onSeek(indexOf(partition), offset);
             }
             case 1 -> {
-                history.add("pause " + partition.partition());
+                history.add("pause " + indexOf(partition));
                 owner.pause(List.of(partition));
             }
             case 2 -> owner.resume(owner.paused().toTopicPartitions());
-            case 3 -> model.checkPosition(partition.partition(), owner.position(partition));
+            case 3 -> model.checkPosition(indexOf(partition), owner.position(partition));
             case 4 -> owner.commit(Map.of(partition, new OffsetAndMetadata(owner.position(partition))));
             default -> owner.commit();
         }
@@ -232,12 +256,17 @@ class ScanModelTest {
                 .autoCommitInterval(Duration.ofMillis(200))
                 .maxPollRecords(1 + random.nextInt(20))
                 .build();
-        member.subscribe(List.of(topic), new RebalanceListener() {
+        RebalanceListener listener = new RebalanceListener() {
             @Override
             public void onLost(PartitionSet lost) {
-                lost.toTopicPartitions().forEach(partition -> model.onLost(partition.partition()));
+                lost.toTopicPartitions().forEach(partition -> model.onLost(indexOf(partition)));
             }
-        });
+        };
+        if (byPattern) {
+            member.subscribeMatching(topic + "-\\d+", listener);
+        } else {
+            member.subscribe(List.of(topic), listener);
+        }
         members.add(member);
     }
 
@@ -250,12 +279,12 @@ class ScanModelTest {
         history.add("leave");
         members.remove(random.nextInt(members.size())).close();
         if (members.isEmpty() && random.nextBoolean()) {
-            long offset = model.anyOffset(partition.partition(), random);
-            history.add("reset " + partition.partition() + "@" + offset);
+            long offset = model.anyOffset(indexOf(partition), random);
+            history.add("reset " + indexOf(partition) + "@" + offset);
             admin.alterConsumerGroupOffsets(topic, Map.of(partition, new OffsetAndMetadata(offset)))
                     .all()
                     .get();
-            model.onSeek(partition.partition(), offset);
+            model.onSeek(indexOf(partition), offset);
         }
         if (members.isEmpty()) {
             join();
@@ -264,9 +293,9 @@ class ScanModelTest {
 
     private void delete(TopicPartition partition) {
         endTransaction();
-        long offset = model.anyOffset(partition.partition(), random);
-        history.add("delete " + partition.partition() + "@" + offset);
-        model.onDeleted(partition.partition(), offset);
+        long offset = model.anyOffset(indexOf(partition), random);
+        history.add("delete " + indexOf(partition) + "@" + offset);
+        model.onDeleted(indexOf(partition), offset);
         retry(() -> admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(offset)))
                 .all()
                 .get());
@@ -275,7 +304,7 @@ class ScanModelTest {
     private void move(TopicPartition partition) {
         List<Integer> replicas = new ArrayList<>(List.of(1, 2, 3));
         Collections.shuffle(replicas, random);
-        history.add("move " + partition.partition());
+        history.add("move " + indexOf(partition));
         retry(() -> admin.alterPartitionReassignments(
                         Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
                 .all()
@@ -307,13 +336,14 @@ class ScanModelTest {
     private Map<Integer, List<Long>> readAll(int scanThreshold) {
         Map<Integer, List<Long>> read = new TreeMap<>();
         try (Consumer<String, String> consumer = consumer(scanThreshold).build()) {
-            consumer.assign(PartitionSet.range(topic, Uuid.ZERO_UUID, 0, PARTITIONS));
+            consumer.assign(IntStream.range(0, PARTITIONS).mapToObj(this::at).toList());
             BooleanSupplier atEnd = consumer.markEnd();
             ConsumerFixture.await(
                     () -> {
-                        consumer.poll(Duration.ofMillis(15))
-                                .forEach(record -> read.computeIfAbsent(record.partition(), p -> new ArrayList<>())
-                                        .add(record.offset()));
+                        consumer.poll(Duration.ofMillis(15)).forEach(record -> read.computeIfAbsent(
+                                        indexOf(new TopicPartition(record.topic(), record.partition())),
+                                        p -> new ArrayList<>())
+                                .add(record.offset()));
                         return atEnd.getAsBoolean();
                     },
                     () -> "the end was not reached: " + read);

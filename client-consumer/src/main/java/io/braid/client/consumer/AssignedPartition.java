@@ -45,6 +45,7 @@ final class AssignedPartition {
     // The consumed position.
     long position = NO_OFFSET;
     int positionEpoch = NO_EPOCH;
+    boolean onlyReset; // the application has neither consumed nor chosen an offset since the last reset
 
     // The fetch position, at or ahead of the consumed position.
     long fetchOffset = NO_OFFSET;
@@ -77,12 +78,14 @@ final class AssignedPartition {
 
     // Scans; see ScannedTopic.
     ScannedTopic scanned; // null unless the partition belongs to a scan
+    int key; // its number in the scanned topic
     boolean attached; // the scan delivers its batches
     long scannedTo = NO_OFFSET; // the offset after its last batch that the scan has passed
 
     AssignedPartition(AssignedTopic topic, int partition) {
         this.topic = topic;
         this.partition = partition;
+        this.key = partition;
         this.name = new TopicPartition(topic.name, partition);
     }
 

@@ -98,9 +98,11 @@ final class AssignedTopics {
         for (String name : wanted.topicNames()) {
             AssignedTopic topic = byName.get(name);
             RangeSet numbers = wanted.rangesOf(name);
-            if (topic != null && topic.partitions.size() < numbers.size()) {
+            if (topic != null
+                    && (topic.partitions.size() < numbers.size() || topic.scanned instanceof ScannedPattern)) {
                 topic.partitions.values().stream()
-                        .filter(row -> numbers.contains(row.partition))
+                        .filter(row ->
+                                numbers.contains(topic.scanned == null ? row.partition : topic.scanned.slotOf(row.key)))
                         .forEach(found::add);
             } else if (topic != null) {
                 numbers.stream()

@@ -4,6 +4,7 @@ import io.braid.client.MemberOffsets;
 import io.braid.client.consumer.group.GroupMember;
 import io.braid.client.consumer.group.MemberIdentity;
 import io.braid.client.network.Failures;
+import io.braid.protocol.scan.Matches;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,8 +52,8 @@ final class Commits implements FetchLoop.CommittedSource {
         return scanned.commit(offsets);
     }
 
-    private CompletableFuture<Void> send(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        return member.commit(offsets).whenComplete((done, failure) -> {
+    private CompletableFuture<Void> send(Map<TopicPartition, OffsetAndMetadata> offsets, Matches ids) {
+        return member.commit(offsets, ids).whenComplete((done, failure) -> {
             metrics.onCommit(failure == null);
             if (failure == null) {
                 onCommitted.accept(offsets);
@@ -74,7 +75,7 @@ final class Commits implements FetchLoop.CommittedSource {
                     fetcher.positions().takeUncommitted(among == null ? null : fetcher.find(among));
             Map<TopicPartition, OffsetAndMetadata> offsets = positions(taken);
             if (!offsets.isEmpty()) {
-                started.add(order.pipelined(() -> send(offsets)).whenComplete((done, failure) -> {
+                started.add(order.pipelined(() -> send(offsets, Matches.NONE)).whenComplete((done, failure) -> {
                     if (failure != null) {
                         log.debug("commit failed partitions={} cause={}", offsets.size(), failure.toString());
                         shared.change(locked -> locked.positions().uncommit(taken));

@@ -124,7 +124,7 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /** Like {@link #subscribe(Collection)}, but notifies a listener of assigned, revoked and lost partitions. */
     public void subscribe(Collection<String> topicNames, RebalanceListener listener) {
-        parts.rebalances.listener(listener);
+        parts.rebalances.listener(parts.listener.around(listener));
         subscribe(topicNames);
     }
 
@@ -132,10 +132,14 @@ public final class Consumer<K, V> implements AutoCloseable {
      * Like {@link #subscribe(Collection)}, but subscribes to every topic whose entire name matches a pattern, including
      * topics created later.
      *
+     * <p>On Braid, a group scans a pattern that matches at least {@link ConsumerBuilder#scanThreshold} topics, so idle topics
+     * cost nothing. {@link #assignment} and the listener's sets then list their partitions only on demand. A listener that
+     * looks at its assigned partitions learns of a new one before its first record.
+     *
      * @param re2jExpression a regular expression in RE2/J syntax
      */
     public void subscribeMatching(String re2jExpression, RebalanceListener listener) {
-        parts.rebalances.listener(listener);
+        parts.rebalances.listener(parts.listener.around(listener));
         selection.subscribe(member -> member.subscribe(re2jExpression));
     }
 
@@ -149,7 +153,7 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /** Returns the currently assigned partitions, without topic ids. */
     public PartitionSet assignment() {
-        return selection.assignment();
+        return parts.listener.assignment(selection.assignment());
     }
 
     // ---- reading

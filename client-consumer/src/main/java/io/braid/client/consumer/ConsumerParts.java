@@ -22,6 +22,8 @@ final class ConsumerParts {
     final Commits commits;
     final FetchLoop loop;
     final TopicsInUse topics;
+    final PatternLoop patterns;
+    final PatternListener listener = new PatternListener(this);
     final AutoCommit autoCommit;
     final Rebalances rebalances;
     final Optional<GroupMember> member;
@@ -37,6 +39,7 @@ final class ConsumerParts {
         tasks = new AppTasks(shared::signal);
         cluster = ClusterClient.open(config.client());
         commits = new Commits(this, onCommitted);
+        patterns = new PatternLoop(this);
         loop = new FetchLoop(cluster, shared, config, metrics, commits, new ScanLoop(this));
         topics = new TopicsInUse(cluster, shared, loop::renewRouting);
         autoCommit = new AutoCommit(commits, config.autoCommitInterval(), config.autoCommit() && group.isPresent());
@@ -51,6 +54,7 @@ final class ConsumerParts {
                 this::onRemoved);
         member = group.map(of -> new GroupMember(cluster, of, rebalances));
         member.ifPresent(commits::member);
+        member.ifPresent(of -> of.acceptSlots(builder.effectiveScanThreshold()));
         metrics.gauges(
                 () -> shared.get(Fetcher::bufferedBytes),
                 () -> shared.get(Fetcher::retainedBytes),

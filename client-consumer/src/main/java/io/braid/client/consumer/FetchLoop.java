@@ -363,6 +363,6 @@ final class FetchLoop implements ClusterClient.Listener {
             }
             fetcher.close(nowNs);
         });
-        scans.keepOnly(Map.of());
+        scans.close();
     }
 }

@@ -120,7 +120,11 @@ final class Fetcher {
     void remove(PartitionSet removed, long nowNs) {
         for (AssignedPartition partition : assigned.reduce(removed)) {
             positions.end(partition, nowNs);
-            assigned.remove(partition);
+            if (partition.scanned == null) {
+                assigned.remove(partition);
+            } else {
+                partition.scanned.removeRow(partition);
+            }
         }
         scans.remove(removed);
     }
@@ -142,13 +146,13 @@ final class Fetcher {
      */
     AssignedPartition detach(TopicPartition name, long nowNs) {
         Scan scan = scans.of(name);
-        return scan == null ? get(name) : scans.rows.detach(scan, name.partition(), nowNs);
+        return scan == null ? get(name) : scans.rows.detach(scan, scan.topic.keyOf(name), nowNs);
     }
 
     /** Returns the scan of a partition that has no row, or else null. */
     private Scan scanWithoutRow(TopicPartition name) {
         Scan scan = scans.of(name);
-        return scan == null || scan.topic.assigned.partitions.containsKey(name.partition()) ? null : scan;
+        return scan == null || scan.topic.assigned.partitions.containsKey(scan.topic.keyOf(name)) ? null : scan;
     }
 
     /** Returns a partition's position, or -1 while it is being looked up. */
@@ -157,14 +161,14 @@ final class Fetcher {
         if (scan == null) {
             return get(name).position;
         }
-        long known = scan.topic.progress.position(name.partition());
+        long known = scan.topic.progress.position(scan.topic.keyOf(name));
         return known >= 0 ? known : detach(name, nowNs).position;
     }
 
     /** Returns a partition's lag, or -1 if it is unknown. A scan knows it only at the end of the shard. */
     long lag(TopicPartition name, long nowNs) {
         Scan scan = scans.of(name);
-        ScanCursor cursor = scan == null ? null : scan.cursorOf(name.partition());
+        ScanCursor cursor = scan == null ? null : scan.cursorOf(scan.topic.keyOf(name));
         if (cursor == null || !cursor.isCaughtUp()) {
             return positions.lag(detach(name, nowNs));
         }
@@ -249,7 +253,10 @@ final class Fetcher {
     void onRouting(RoutingTable newer, long nowNs) {
         table = newer;
         for (AssignedTopic topic : assigned.topics()) {
-            TopicRoute route = newer.topic(topic.name).orElse(null);
+            if (topic.scanned instanceof ScannedPattern) {
+                continue; // its rows also belong to their own topics
+            }
+            TopicRoute route = routeOf(topic);
             boolean another = route != null && !route.id().equals(topic.id) && !topic.id.equals(Uuid.ZERO_UUID);
             if (route != null && !route.id().equals(topic.id)) {
                 assigned.identify(topic, route.id());
@@ -270,8 +277,16 @@ final class Fetcher {
         sessions.onRouting(newer);
     }
 
+    /** Returns null if there is none. A pattern learns of recreated topics from its scans, which can be ahead of the table. */
+    private TopicRoute routeOf(AssignedTopic topic) {
+        TopicRoute route = table.topic(topic.name).orElse(null);
+        return route == null || scans.pattern() == null || scans.pattern().keys.identify(topic.name, route.id())
+                ? route
+                : null;
+    }
+
     private void route(AssignedPartition partition, long nowNs) {
-        TopicRoute route = table.topic(partition.topic.name).orElse(null);
+        TopicRoute route = routeOf(partition.topic);
         boolean known = route != null && partition.partition < route.partitionCount();
         int leader = known ? table.leader(route, partition.partition) : ShardTable.NONE;
         int epoch = known ? table.leaderEpoch(route, partition.partition) : AssignedPartition.NO_EPOCH;
@@ -397,10 +412,12 @@ final class Fetcher {
 
     /** Returns the number of rows and progress entries. */
     long trackedPartitions() {
-        return scans.progressEntries()
-                + assigned.topics().stream()
-                        .mapToLong(topic -> topic.partitions.size())
-                        .sum();
+        return scans.pattern() != null
+                ? scans.pattern().keys.size()
+                : scans.progressEntries()
+                        + assigned.topics().stream()
+                                .mapToLong(topic -> topic.partitions.size())
+                                .sum();
     }
 
     /** See {@link ReceivedChunks#retainedBytes}. */

@@ -45,8 +45,8 @@ final class IdleRows {
     }
 
     private void check(AssignedPartition row, Probe probe, long scanSerial) {
-        Scan scan = row.scanned.scanOf(row.partition);
-        ScanCursor cursor = scan.cursorOf(row.partition);
+        Scan scan = row.scanned.scanOf(row.key);
+        ScanCursor cursor = scan.cursorOf(row.key);
         if (!scan.mayFetch() || cursor == null || cursor.abandoned || row.joinedSerial > sessions.serial()) {
             return;
         }

@@ -68,6 +68,7 @@ final class LookupResponseHandler {
         }
         partition.failures = 0;
         positions.setValid(partition, offset, leaderEpoch);
+        positions.onReset(partition);
         sessions.place(partition, nowNs);
     }
 

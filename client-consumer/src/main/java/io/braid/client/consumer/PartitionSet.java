@@ -1,16 +1,20 @@
 package io.braid.client.consumer;
 
 import io.braid.protocol.range.Ranges;
+import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -21,6 +25,9 @@ import org.apache.kafka.common.Uuid;
  *
  * <p>A topic is identified by its name and its id, which is {@link Uuid#ZERO_UUID} if unknown. Topics with the same
  * name but different ids are distinct, so a recreated topic differs from the deleted one.
+ *
+ * <p>The partitions of a {@linkplain Consumer#subscribeMatching scanned pattern} are listed on first use, which blocks and
+ * can throw like {@link Consumer#endOffsets}. Only {@link #isEmpty} and {@link #toString} do not list them.
  */
 public final class PartitionSet {
     public static final PartitionSet EMPTY = new PartitionSet(new TreeMap<>());
@@ -31,6 +38,23 @@ public final class PartitionSet {
     // Pairs of from and to (exclusive); ascending, non-empty and non-adjacent.
     private final NavigableMap<Topic, int[]> ranges;
     private final int size;
+
+    private final Lazy lazy; // null unless it replaces the other fields
+
+    private static final class Lazy {
+        final String description;
+        private final Supplier<PartitionSet> source;
+        private final AtomicReference<PartitionSet> listed = new AtomicReference<>();
+
+        Lazy(String description, Supplier<PartitionSet> source) {
+            this.description = description;
+            this.source = source;
+        }
+
+        PartitionSet get() {
+            return listed.updateAndGet(known -> known == null ? source.get() : known);
+        }
+    }
 
     /** Identifies a topic in the set. */
     public record Topic(String name, Uuid id) implements Comparable<Topic> {
@@ -58,6 +82,11 @@ public final class PartitionSet {
     }
 
     private PartitionSet(NavigableMap<Topic, int[]> ranges) {
+        this(ranges, null);
+    }
+
+    private PartitionSet(NavigableMap<Topic, int[]> ranges, Lazy lazy) {
+        this.lazy = lazy;
         this.ranges = ranges;
         long count = 0;
         for (int[] bounds : ranges.values()) {
@@ -89,38 +118,52 @@ public final class PartitionSet {
         return builder().add(topic, id, from, to).build();
     }
 
+    static PartitionSet lazy(String description, Supplier<PartitionSet> source) {
+        return new PartitionSet(EMPTY.ranges, new Lazy(description, source));
+    }
+
+    static PartitionSet ofNamed(List<NamedPartition> partitions) {
+        Builder builder = builder();
+        partitions.forEach(name -> builder.add(name.topic(), name.topicId(), name.partition()));
+        return builder.build();
+    }
+
+    private NavigableMap<Topic, int[]> ranges() {
+        return lazy == null ? ranges : lazy.get().ranges;
+    }
+
     public static Builder builder() {
         return new Builder();
     }
 
     public int size() {
-        return size;
+        return lazy == null ? size : lazy.get().size;
     }
 
     public boolean isEmpty() {
-        return size == 0;
+        return lazy == null && size == 0;
     }
 
     /** Returns the topics that have partitions in this set, sorted by name. */
     public Set<Topic> topics() {
-        return Collections.unmodifiableSet(ranges.keySet());
+        return Collections.unmodifiableSet(ranges().keySet());
     }
 
     /** Returns the names of the topics in this set. */
     public Set<String> topicNames() {
         Set<String> names = new LinkedHashSet<>();
-        ranges.keySet().forEach(topic -> names.add(topic.name()));
+        ranges().keySet().forEach(topic -> names.add(topic.name()));
         return names;
     }
 
     /** Returns a topic's partitions in ascending order. The stream is empty if the topic is not in this set. */
     public IntStream partitions(Topic topic) {
-        int[] bounds = ranges.getOrDefault(topic, Ranges.NONE);
+        int[] bounds = ranges().getOrDefault(topic, Ranges.NONE);
         return IntStream.range(0, bounds.length / 2).flatMap(i -> IntStream.range(bounds[2 * i], bounds[2 * i + 1]));
     }
 
     public boolean contains(Topic topic, int partition) {
-        return Ranges.contains(ranges.getOrDefault(topic, Ranges.NONE), partition);
+        return Ranges.contains(ranges().getOrDefault(topic, Ranges.NONE), partition);
     }
 
     /** Returns whether this set contains the partition of a topic with this name, regardless of the topic id. */
@@ -134,7 +177,7 @@ public final class PartitionSet {
     }
 
     private Collection<int[]> named(String topic) {
-        return ranges.subMap(new Topic(topic, LEAST_ID), true, new Topic(topic, GREATEST_ID), true)
+        return ranges().subMap(new Topic(topic, LEAST_ID), true, new Topic(topic, GREATEST_ID), true)
                 .values();
     }
 
@@ -154,7 +197,7 @@ public final class PartitionSet {
 
     /** Visits all ranges, ordered by topic and then by partition. */
     public void forEachRange(RangeVisitor visitor) {
-        ranges.forEach((topic, bounds) -> {
+        ranges().forEach((topic, bounds) -> {
             for (int i = 0; i < bounds.length; i += 2) {
                 visitor.visit(topic, bounds[i], bounds[i + 1]);
             }
@@ -187,11 +230,11 @@ public final class PartitionSet {
 
     private PartitionSet combine(PartitionSet other, Ranges.Rule rule) {
         TreeMap<Topic, int[]> result = new TreeMap<>();
-        Set<Topic> all = new LinkedHashSet<>(ranges.keySet());
-        all.addAll(other.ranges.keySet());
+        Set<Topic> all = new LinkedHashSet<>(ranges().keySet());
+        all.addAll(other.ranges().keySet());
         for (Topic topic : all) {
             int[] bounds = Ranges.combine(
-                    ranges.getOrDefault(topic, Ranges.NONE), other.ranges.getOrDefault(topic, Ranges.NONE), rule);
+                    ranges().getOrDefault(topic, Ranges.NONE), other.ranges().getOrDefault(topic, Ranges.NONE), rule);
             if (bounds.length > 0) {
                 result.put(topic, bounds);
             }
@@ -208,18 +251,19 @@ public final class PartitionSet {
 
     @Override
     public boolean equals(Object other) {
-        if (!(other instanceof PartitionSet set) || set.size != size) {
+        if (!(other instanceof PartitionSet set) || set.size() != size()) {
             return false;
         }
-        return ranges.keySet().equals(set.ranges.keySet())
-                && ranges.entrySet().stream()
-                        .allMatch(entry -> Arrays.equals(entry.getValue(), set.ranges.get(entry.getKey())));
+        return ranges().keySet().equals(set.ranges().keySet())
+                && ranges().entrySet().stream()
+                        .allMatch(entry ->
+                                Arrays.equals(entry.getValue(), set.ranges().get(entry.getKey())));
     }
 
     @Override
     public int hashCode() {
         int hash = 0;
-        for (Map.Entry<Topic, int[]> entry : ranges.entrySet()) {
+        for (Map.Entry<Topic, int[]> entry : ranges().entrySet()) {
             hash = 31 * hash + entry.getKey().hashCode() * 31 + Arrays.hashCode(entry.getValue());
         }
         return hash;
@@ -228,8 +272,11 @@ public final class PartitionSet {
     /** Returns a string such as {@code orders[0-2 5] payments[0]}, in which ranges are inclusive. */
     @Override
     public String toString() {
+        if (lazy != null) {
+            return lazy.description;
+        }
         StringBuilder text = new StringBuilder();
-        ranges.forEach((topic, bounds) ->
+        ranges().forEach((topic, bounds) ->
                 text.append(text.length() == 0 ? "" : " ").append(topic.name()).append(Ranges.toString(bounds)));
         return text.toString();
     }

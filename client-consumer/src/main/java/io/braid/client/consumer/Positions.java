@@ -49,9 +49,7 @@ final class Positions {
 
     /** Positions a partition that has no committed offset where its scan started it, or else by the reset policy. */
     void beginWithoutOffset(AssignedPartition partition, long nowNs) {
-        long start = partition.scanned == null
-                ? AssignedPartition.NO_OFFSET
-                : partition.scanned.startOf(partition.partition);
+        long start = partition.scanned == null ? AssignedPartition.NO_OFFSET : partition.scanned.startOf(partition.key);
         if (start > 0) {
             set(partition, start, AssignedPartition.NO_EPOCH);
             sessions.place(partition, nowNs);
@@ -65,6 +63,7 @@ final class Positions {
         if (partition.attached) {
             partition.attached = false;
             partition.scanned.attachedRows--;
+            partition.scanned.onDetached(partition);
             partition.highWatermark = AssignedPartition.NO_OFFSET;
             partition.lastStableOffset = AssignedPartition.NO_OFFSET;
             if (partition.fetchEpoch < partition.leaderEpoch) {
@@ -79,7 +78,7 @@ final class Positions {
         partition.stage = Stage.FAILED; // for any thread that still references it
         partition.paused = true;
         unsettled.remove(partition);
-        lost |= uncommitted.remove(partition);
+        lost |= uncommitted.remove(partition) && !partition.onlyReset;
         sessions.place(partition, nowNs);
     }
 
@@ -98,8 +97,9 @@ final class Positions {
     void seek(AssignedPartition partition, long offset, int leaderEpoch, long nowNs) {
         if (partition.scanned == null) {
             uncommitted.add(partition);
+            partition.onlyReset = false;
         } else {
-            partition.scanned.progress.reposition(partition.partition, true);
+            partition.scanned.progress.reposition(partition.key, true);
         }
         move(partition, offset, leaderEpoch);
         sessions.place(partition, nowNs);
@@ -109,7 +109,7 @@ final class Positions {
     void beginAt(AssignedPartition partition, OffsetReset reset, long nowNs) {
         leave(partition);
         if (partition.scanned != null) {
-            partition.scanned.progress.reposition(partition.partition, reset.kind() == OffsetReset.Kind.LATEST);
+            partition.scanned.progress.reposition(partition.key, reset.kind() == OffsetReset.Kind.LATEST);
         }
         if (reset.kind() == OffsetReset.Kind.NONE) {
             fail(partition, new NoOffsetForPartitionException(partition.name), nowNs);
@@ -165,7 +165,7 @@ final class Positions {
         partition.stage = Stage.READY;
         validate(partition);
         if (partition.scanned != null) {
-            partition.scanned.progress.update(partition.partition, offset, leaderEpoch);
+            partition.scanned.progress.update(partition.key, offset, leaderEpoch);
         }
     }
 
@@ -197,13 +197,24 @@ final class Positions {
         setValid(partition, offset, leaderEpoch);
     }
 
+    /** Includes a position that depends on the time in the next commit. Otherwise the next owner would skip records. */
+    void onReset(AssignedPartition partition) {
+        if (settings.fromCommitted()
+                && partition.scanned == null
+                && partition.reset.kind() != OffsetReset.Kind.EARLIEST
+                && uncommitted.add(partition)) {
+            partition.onlyReset = true;
+        }
+    }
+
     /** Advances the consumed position. */
     void advance(AssignedPartition partition, long nextOffset, int leaderEpoch) {
         if (nextOffset > partition.position) {
             if (partition.scanned == null) {
                 uncommitted.add(partition);
+                partition.onlyReset = false;
             } else {
-                partition.scanned.progress.advance(partition.partition, partition.position, nextOffset, leaderEpoch);
+                partition.scanned.progress.advance(partition.key, partition.position, nextOffset, leaderEpoch);
             }
             partition.position = nextOffset;
             partition.positionEpoch = leaderEpoch;

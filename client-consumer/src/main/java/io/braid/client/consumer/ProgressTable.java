@@ -2,6 +2,7 @@ package io.braid.client.consumer;
 
 import java.util.Arrays;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.IntArrayList;
 
@@ -69,6 +70,12 @@ final class ProgressTable {
     /** Returns the leader epoch of a known position. */
     int epoch(int partition) {
         return (int) words[find(partition)];
+    }
+
+    IntStream partitions() {
+        return IntStream.range(0, words.length / WORDS)
+                .filter(slot -> words[slot * WORDS] != 0)
+                .map(slot -> partitionOf(words[slot * WORDS]));
     }
 
     // ---- positions
@@ -176,6 +183,15 @@ final class ProgressTable {
     }
 
     // ---- removal
+
+    /** Discards a position, so that it is never committed. */
+    void clear(int partition) {
+        int at = find(partition);
+        if (words[at] != 0) {
+            words[at] &= ~DIRTY;
+            Arrays.fill(words, at + POSITION, at + WORDS, AssignedPartition.NO_OFFSET);
+        }
+    }
 
     /** Removes the entries whose positions the coordinator has. */
     void removeCommitted() {

@@ -107,9 +107,9 @@ final class ResumePoints {
 
     private CompletableFuture<Void> verify(ScanCheckpoint checkpoint) {
         ScannedTopic topic = checkpoint.topic;
-        return member().committed(topic.named(shared.get(fetcher -> checkpoint.unconfirmed())), false)
+        return member().committed(shared.get(fetcher -> topic.named(checkpoint.unconfirmed())), false)
                 .thenAccept(offsets -> shared.change(fetcher ->
-                        offsets.forEach((name, at) -> topic.progress.confirm(name.partition(), at.offset()))));
+                        offsets.forEach((name, at) -> topic.progress.confirm(topic.keyOf(name), at.offset()))));
     }
 
     private CompletableFuture<Void> store(ScanCheckpoint checkpoint) {

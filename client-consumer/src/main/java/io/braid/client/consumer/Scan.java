@@ -1,11 +1,13 @@
 package io.braid.client.consumer;
 
 import io.braid.client.routing.RoutingTable;
+import io.braid.protocol.scan.PatternRoute;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Ranges of one topic's partitions that are read together, from one position in each shard. A split or a merge replaces
@@ -84,7 +86,7 @@ final class Scan {
 
     /** Returns the cursor of a partition's shard, or null if the scan has none. */
     ScanCursor cursorOf(int partition) {
-        return cursors.isEmpty() ? null : cursors.get(topic.route.shardOf(partition));
+        return cursors.isEmpty() ? null : cursors.get(topic.shardOf(partition));
     }
 
     /** Records that partitions have committed offsets, and discards the start offsets once all of them do. */
@@ -113,17 +115,16 @@ final class Scan {
 
     /** Adopts the shards and leaders of the topic's current route. */
     void route(RoutingTable table) {
-        Map<Integer, Integer> shards = topic.route.partitionByShard();
+        List<PatternRoute.Leader> leaders = topic.leaders(table);
         boolean first = cursors.isEmpty();
-        cursors.keySet().retainAll(shards.keySet());
-        shards.forEach((shard, partition) -> {
-            // Any of the scan's partitions in a shard that appears later have moved there.
-            ScanCursor cursor =
-                    cursors.computeIfAbsent(shard, id -> new ScanCursor(id, first ? null : ShardPosition.end(id)));
-            int epoch = table.leaderEpoch(topic.route, partition);
-            cursor.failures = epoch == cursor.leaderEpoch ? cursor.failures : 0;
-            cursor.leader = table.leader(topic.route, partition);
-            cursor.leaderEpoch = epoch;
-        });
+        cursors.keySet()
+                .retainAll(leaders.stream().map(PatternRoute.Leader::shard).collect(Collectors.toSet()));
+        for (PatternRoute.Leader leader : leaders) {
+            ScanCursor cursor = cursors.computeIfAbsent(
+                    leader.shard(), id -> new ScanCursor(id, first ? null : topic.startOfNewShard(id)));
+            cursor.failures = leader.epoch() == cursor.leaderEpoch ? cursor.failures : 0;
+            cursor.leader = leader.broker();
+            cursor.leaderEpoch = leader.epoch();
+        }
     }
 }

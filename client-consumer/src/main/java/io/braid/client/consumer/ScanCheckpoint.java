@@ -2,7 +2,6 @@ package io.braid.client.consumer;
 
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePoint;
-import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,13 +43,13 @@ final class ScanCheckpoint {
     }
 
     private void add(AssignedPartition row) {
-        Map<Integer, ShardPosition> positions = consumedTo.get(topic.scanOf(row.partition));
+        Map<Integer, ShardPosition> positions = consumedTo.get(topic.scanOf(row.key));
         if (positions == null) {
             return;
         }
         Chunk oldest = row.taken != null ? row.taken : row.chunks.peek();
         if (!row.attached || (oldest != null && (oldest.scannedFrom == null || !oldest.current()))) {
-            exclude(row.partition);
+            exclude(row.key);
         } else if (oldest != null) {
             ShardPosition from = oldest.scannedFrom;
             positions.merge(from.shard(), from, ScanCheckpoint::earlier);
@@ -66,6 +65,10 @@ final class ScanCheckpoint {
         exceptions.addInt(partition);
     }
 
+    IntStream exceptions() {
+        return exceptions.intStream();
+    }
+
     /** Returns the partitions whose positions of that moment are not known to be committed. */
     RangeSet unconfirmed() {
         return RangeSet.of(IntStream.range(0, uncommitted.size())
@@ -79,12 +82,8 @@ final class ScanCheckpoint {
         if (topic.checkpoints.remove(this)) {
             RangeSet all =
                     RangeSet.of(exceptions.intStream()).union(unconfirmed()).minus(topic.moved);
-            consumedTo.forEach((scan, positions) -> {
-                RangeSet own = all.intersect(scan.partitions);
-                if (own.size() <= ScanApis.MAX_EXCEPTIONS) {
-                    points.add(new ResumePoint(scan.partitions, List.copyOf(positions.values()), own));
-                }
-            });
+            consumedTo.forEach((scan, positions) ->
+                    topic.pointOf(scan, List.copyOf(positions.values()), all).ifPresent(points::add));
             topic.forgetCommitted();
         }
         return points;

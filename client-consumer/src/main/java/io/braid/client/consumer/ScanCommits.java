@@ -1,5 +1,7 @@
 package io.braid.client.consumer;
 
+import io.braid.protocol.scan.Matches;
+import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -30,17 +32,17 @@ final class ScanCommits {
     private final ConsumerParts parts;
     private final SharedFetcher shared;
     private final CommitOrder order;
-    private final Function<Map<TopicPartition, OffsetAndMetadata>, CompletableFuture<Void>> sender;
+    private final BiFunction<Map<TopicPartition, OffsetAndMetadata>, Matches, CompletableFuture<Void>> sender;
     private final AtomicInteger running = new AtomicInteger();
     private CompletableFuture<Void> confirmed = CommitOrder.done(); // owned by the event loop
     private volatile long entriesAfterCommit;
     private volatile boolean hasCommitted;
 
-    /** @param sender commits offsets; called on the event loop */
+    /** @param sender commits offsets, given the ids of any topics that have no route; called on the event loop */
     ScanCommits(
             ConsumerParts parts,
             CommitOrder order,
-            Function<Map<TopicPartition, OffsetAndMetadata>, CompletableFuture<Void>> sender) {
+            BiFunction<Map<TopicPartition, OffsetAndMetadata>, Matches, CompletableFuture<Void>> sender) {
         this.parts = parts;
         this.shared = parts.shared;
         this.order = order;
@@ -81,7 +83,7 @@ final class ScanCommits {
         List<CompletableFuture<Void>> commits = new ArrayList<>();
         for (ScannedTopic topic : scans.topics()) {
             ProgressTable.Snapshot changed = topic.takeChanged(
-                    among == null ? partition -> true : among.rangesOf(topic.assigned.name)::contains);
+                    among == null ? partition -> true : topic.keysIn(among.rangesOf(topic.assigned.name)));
             if (changed.size() > 0) {
                 commits.add(commitPages(topic, changed));
             }
@@ -102,6 +104,7 @@ final class ScanCommits {
     }
 
     private CompletableFuture<Void> commitPages(ScannedTopic topic, ProgressTable.Snapshot changed) {
+        Matches names = topic.matches(Arrays.stream(changed.partitions));
         int last = (changed.size() - 1) / PAGE;
         return order.pipelined(
                         () -> {
@@ -109,11 +112,11 @@ final class ScanCommits {
                             CompletableFuture<Void> sent = points.removeRewound();
                             for (int page = 0; page < last; page++) {
                                 int from = page * PAGE;
-                                sent = sent.thenCompose(nothing -> sendPage(topic, changed, from));
+                                sent = sent.thenCompose(nothing -> sendPage(topic, changed, names, from));
                             }
                             return sent;
                         },
-                        () -> sendPage(topic, changed, last * PAGE))
+                        () -> sendPage(topic, changed, names, last * PAGE))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         shared.change(
@@ -122,21 +125,33 @@ final class ScanCommits {
                 });
     }
 
-    private CompletableFuture<Void> sendPage(ScannedTopic topic, ProgressTable.Snapshot changed, int from) {
+    private CompletableFuture<Void> sendPage(
+            ScannedTopic topic, ProgressTable.Snapshot changed, Matches names, int from) {
+        int to = Math.min(changed.size(), from + PAGE);
         Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
-        copy(topic, changed, from, Math.min(changed.size(), from + PAGE), offsets);
-        return send(offsets, Set.of(topic));
-    }
-
-    private static void copy(
-            ScannedTopic topic,
-            ProgressTable.Snapshot changed,
-            int from,
-            int to,
-            Map<TopicPartition, OffsetAndMetadata> offsets) {
         for (int i = from; i < to; i++) {
-            offsets.put(topic.name(changed.partitions[i]), Commits.offset(changed.offsets[i], changed.epochs[i]));
+            NamedPartition name =
+                    names.partitions().isEmpty() ? null : names.partitions().get(i);
+            offsets.put(
+                    name == null
+                            ? topic.name(changed.partitions[i])
+                            : new TopicPartition(name.topic(), name.partition()),
+                    Commits.offset(changed.offsets[i], changed.epochs[i]));
         }
+        Matches ids = names.partitions().isEmpty()
+                ? names
+                : new Matches(names.version(), names.partitions().subList(from, to));
+        return send(
+                offsets,
+                ids,
+                Set.of(topic),
+                () -> shared.change(fetcher -> {
+                    for (int i = from; i < to; i++) {
+                        if (topic.scanOf(changed.partitions[i]) != null) {
+                            topic.progress.confirm(changed.partitions[i], changed.offsets[i]);
+                        }
+                    }
+                }));
     }
 
     /** Adds the changed positions to the offsets of a transaction. Blocks only if one of them is lower than before. */
@@ -146,7 +161,10 @@ final class ScanCommits {
             for (ScannedTopic topic : fetcher.scans().topics()) {
                 ProgressTable.Snapshot changed = topic.takeChanged(partition -> true);
                 topic.submit(changed);
-                copy(topic, changed, 0, changed.size(), offsets);
+                for (int i = 0; i < changed.size(); i++) {
+                    offsets.put(
+                            topic.name(changed.partitions[i]), Commits.offset(changed.offsets[i], changed.epochs[i]));
+                }
             }
             return fetcher.scans().topics().stream().anyMatch(topic -> topic.rewound);
         });
@@ -167,22 +185,39 @@ final class ScanCommits {
     /** Commits the given offsets, of which any number may belong to scanned partitions. */
     CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         Map<ScannedTopic, IntArrayList> scanned = new HashMap<>();
-        forEachScanned(offsets, (topic, partition, offset) -> scanned.computeIfAbsent(topic, key -> new IntArrayList())
-                .addInt(partition));
+        Matches ids = shared.get(fetcher -> {
+            scanned.putAll(keysOf(offsets));
+            ScannedPattern pattern = fetcher.scans().pattern();
+            return scanned.containsKey(pattern)
+                    ? pattern.matches(scanned.get(pattern).intStream())
+                    : Matches.NONE;
+        });
         if (scanned.isEmpty()) {
-            return order.pipelined(() -> sender.apply(offsets));
+            return order.pipelined(() -> sender.apply(offsets, ids));
         }
+        // An earlier checkpoint can release the keys before this operation starts.
         CompletableFuture<Void> result = order.pipelined(
-                () -> CompletableFuture.allOf(scanned.entrySet().stream()
+                () -> CompletableFuture.allOf(keysOf(offsets).entrySet().stream()
                                 .map(entry -> pin(entry.getKey(), entry.getValue()))
                                 .toArray(CompletableFuture[]::new))
                         .thenCompose(nothing -> {
                             forEachScanned(offsets, ScannedTopic::submit);
                             return points.removeRewound();
                         }),
-                () -> send(offsets, scanned.keySet()));
+                () -> send(
+                        offsets,
+                        ids,
+                        scanned.keySet(),
+                        () -> forEachScanned(offsets, (topic, key, offset) -> topic.progress.confirm(key, offset))));
         afterCommit(false);
         return result;
+    }
+
+    private Map<ScannedTopic, IntArrayList> keysOf(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        Map<ScannedTopic, IntArrayList> keys = new HashMap<>();
+        forEachScanned(offsets, (topic, key, offset) -> keys.computeIfAbsent(topic, any -> new IntArrayList())
+                .addInt(key));
+        return keys;
     }
 
     /** Gives partitions an entry, because their committed offsets may no longer equal their positions. */
@@ -193,21 +228,20 @@ final class ScanCommits {
                 ? CommitOrder.done()
                 : parts.member
                         .orElseThrow()
-                        .committed(topic.named(missing))
+                        .committed(shared.get(fetcher -> topic.named(missing)))
                         .thenAccept(committed -> shared.change(fetcher -> topic.remember(missing, committed)));
     }
 
     // ---- outcomes
 
-    private CompletableFuture<Void> send(Map<TopicPartition, OffsetAndMetadata> offsets, Set<ScannedTopic> topics) {
+    private CompletableFuture<Void> send(
+            Map<TopicPartition, OffsetAndMetadata> offsets, Matches ids, Set<ScannedTopic> topics, Runnable confirm) {
         if (shared.get(
                 fetcher -> topics.stream().anyMatch(topic -> topic.exclusive && topic.used && topic.scans.isEmpty()))) {
             throw new CommitFailedException(
                     "the offsets were not committed, because their partitions were assigned to another member");
         }
-        CompletableFuture<Void> sent = sender.apply(offsets)
-                .thenRun(() -> forEachScanned(
-                        offsets, (topic, partition, offset) -> topic.progress.confirm(partition, offset)));
+        CompletableFuture<Void> sent = sender.apply(offsets, ids).thenRun(confirm);
         confirmed = CompletableFuture.allOf(confirmed, sent).exceptionally(failure -> null);
         return sent;
     }
@@ -225,7 +259,7 @@ final class ScanCommits {
         shared.change(fetcher -> offsets.forEach((name, at) -> {
             Scan scan = fetcher.scans().of(name);
             if (scan != null) {
-                visitor.visit(scan.topic, name.partition(), at.offset());
+                visitor.visit(scan.topic, scan.topic.keyOf(name), at.offset());
             }
         }));
     }

@@ -4,6 +4,7 @@ import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.scan.ScanFetchRequest;
 import io.braid.protocol.scan.ScanFetchResponse;
+import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -101,10 +102,7 @@ final class ScanFetches {
                             cursor.leader, broker -> new Call(broker, ++serial, new ArrayList<>()))
                     .parts();
             if (parts.isEmpty() || parts.get(parts.size() - 1).scan() != scan) {
-                parts.add(new Part(
-                        scan,
-                        new ScanFetchRequest.Selection(
-                                scan.topic.route.id(), scan.partitions, scan.movedDigest, new ArrayList<>())));
+                parts.add(new Part(scan, scan.topic.select(scan.partitions, scan.movedDigest)));
             }
             parts.get(parts.size() - 1).selection().positions().add(cursor.position);
         }
@@ -173,9 +171,11 @@ final class ScanFetches {
             for (int j = 0; j < shards.size() && !scan.withOffsets.isEmpty(); j++) {
                 ScanCursor cursor = cursor(part, j);
                 if (cursor != null && cursor.isBeforeFence()) {
-                    shards.get(j).batches().forEach((partition, kind, firstOffset, batch) -> {
-                        if (scan.withOffsets.contains(partition) && scan.topic.isIdle(partition)) {
-                            found.addInt(partition);
+                    ScannedBatches batches = shards.get(j).batches();
+                    batches.forEach((partition, kind, firstOffset, batch) -> {
+                        int key = scan.topic.keyOf(batches, partition);
+                        if (key >= 0 && scan.withOffsets.contains(scan.topic.slotOf(key)) && scan.topic.isIdle(key)) {
+                            found.addInt(key);
                         }
                     });
                 }
@@ -207,7 +207,9 @@ final class ScanFetches {
     private boolean onResult(Call call, Part part, ScanFetchResponse.Result result, long nowNs) {
         Scan scan = part.scan();
         scan.topic.used = true;
-        if (result.movedDigest() != part.selection().movedDigest()) {
+        if (scan.topic instanceof ScannedPattern pattern) {
+            scans.onRoute(pattern, result, nowNs);
+        } else if (result.movedDigest() != part.selection().movedDigest()) {
             scans.onMoved(scan, result.movedDigest(), result.moved(), nowNs);
         }
         boolean stale = false;
@@ -247,7 +249,11 @@ final class ScanFetches {
         // Fetching by offset confines unreadable data to its own partition.
         boolean unreadable = error == Errors.CORRUPT_MESSAGE
                 || (error == Errors.KAFKA_STORAGE_ERROR && cursor.failures >= MAX_STORAGE_ERRORS);
-        if (unreadable || ScanErrors.isUnsupported(reason)) {
+        if (scan.topic instanceof ScannedPattern pattern) {
+            // A storage error can pass, and the topics may be too many to fetch.
+            pattern.unscannable =
+                    error == Errors.CORRUPT_MESSAGE || ScanErrors.isUnsupported(reason) ? reason : pattern.unscannable;
+        } else if (unreadable || ScanErrors.isUnsupported(reason)) {
             scans.abandon(scan, cursor, nowNs);
         }
         backOff(cursor, nowNs);

@@ -41,6 +41,10 @@ final class ScanLoop {
 
     /** Runs one pass. Returns the nanoseconds until the next one, or {@link Long#MAX_VALUE}. */
     long poll(long nowNs) {
+        return Math.min(parts.patterns.poll(nowNs), pollScans(nowNs));
+    }
+
+    private long pollScans(long nowNs) {
         if (shared.get(fetcher -> fetcher.scans().topics().isEmpty())) {
             return Long.MAX_VALUE;
         }
@@ -62,6 +66,12 @@ final class ScanLoop {
     void keepOnly(Map<Integer, BrokerNode> brokers) {
         fetchLinks.keepOnly(brokers);
         surveyLinks.keepOnly(brokers);
+        parts.patterns.keepOnly(brokers);
+    }
+
+    void close() {
+        parts.patterns.close();
+        keepOnly(Map.of());
     }
 
     // ---- starting
@@ -70,7 +80,7 @@ final class ScanLoop {
         List<Runnable> starts = new ArrayList<>();
         for (ScannedTopic topic : fetcher.scans().topics()) {
             for (Scan scan : topic.scans) {
-                if (scan.starting || topic.route == null || scan.partitions.end() > topic.route.partitionCount()) {
+                if (scan.starting || !topic.isRouted(scan.partitions)) {
                     continue;
                 }
                 if (scan.stage == Scan.Stage.NEW) {
@@ -80,7 +90,9 @@ final class ScanLoop {
                         && !scan.isLocated()
                         && scan.cursors.values().stream().anyMatch(ScanSurvey::needs)) {
                     scan.starting = true;
-                    ScanSurvey survey = new ScanSurvey(parts, surveyLinks, scan);
+                    ScanSurvey survey = topic instanceof ScannedPattern pattern
+                            ? new PatternSurvey(parts, surveyLinks, scan, pattern)
+                            : new TopicSurvey(parts, surveyLinks, scan);
                     starts.add(() -> afterStart(scan, run(survey)));
                 }
             }
@@ -152,7 +164,9 @@ final class ScanLoop {
                 .thenCompose(response -> {
                     response.error().maybeThrow();
                     parts.metrics.onFetch(System.nanoTime() - sentNs, bytes(response));
-                    return apply(call, response, Map.of(), Map.of());
+                    return parts.listener
+                            .announce(response)
+                            .thenCompose(nothing -> apply(call, response, Map.of(), Map.of()));
                 })
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
@@ -204,7 +218,7 @@ final class ScanLoop {
         // Earlier results are fetched again, because a checkpoint may discard them meanwhile.
         fetched.forEach((scan, partitions) -> unknown.merge(scan, partitions, RangeSet::union));
         PartitionSet.Builder wanted = PartitionSet.builder();
-        unknown.forEach((scan, partitions) -> wanted.addAll(scan.topic.named(partitions)));
+        shared.change(fetcher -> unknown.forEach((scan, partitions) -> wanted.addAll(scan.topic.named(partitions))));
         return parts.member
                 .orElseThrow()
                 .committed(wanted.build())

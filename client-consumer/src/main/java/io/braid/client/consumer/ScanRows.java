@@ -37,6 +37,7 @@ final class ScanRows {
             positions.detach(row);
         } else {
             row = create(scan, partition);
+            scan.topic.onDetached(row);
             router.accept(row, nowNs);
             ProgressTable progress = scan.topic.progress;
             if (progress.position(partition) >= 0) {
@@ -54,10 +55,11 @@ final class ScanRows {
     }
 
     private static AssignedPartition create(Scan scan, int partition) {
-        AssignedPartition row = new AssignedPartition(scan.topic.assigned, partition);
+        AssignedPartition row = scan.topic.newRow(partition);
+        row.key = partition;
         row.scanned = scan.topic;
         row.holds = scan.holds;
-        row.topic.partitions.put(partition, row);
+        scan.topic.assigned.partitions.put(partition, row);
         return row;
     }
 
@@ -67,7 +69,7 @@ final class ScanRows {
                 && !row.paused
                 && row.holds == 0
                 && received.hasRoom(row)
-                && !row.scanned.moved.contains(row.partition);
+                && !row.scanned.moved.contains(row.key);
     }
 
     /** Returns a detached row to its scan. */
@@ -76,8 +78,8 @@ final class ScanRows {
         row.delayed = false;
         row.attached = true;
         row.scanned.attachedRows++;
-        row.scanned.progress.update(row.partition, row.position, row.positionEpoch);
-        row.scanned.progress.uncommit(row.partition);
+        row.scanned.progress.update(row.key, row.position, row.positionEpoch);
+        row.scanned.progress.uncommit(row.key);
     }
 
     /** Removes an attached row that has nothing left to read. */
@@ -86,7 +88,7 @@ final class ScanRows {
             row.attached = false;
             row.scanned.attachedRows--;
             row.stage = AssignedPartition.Stage.FAILED; // for any thread that still references it
-            row.topic.partitions.remove(row.partition);
+            row.scanned.removeRow(row);
         }
     }
 
@@ -105,7 +107,11 @@ final class ScanRows {
         Frame frame = new Frame(batches.sizeInBytes(), () -> {});
         received.receive(frame);
         try {
-            batches.forEach((partition, kind, firstOffset, batch) -> {
+            batches.forEach((number, kind, firstOffset, batch) -> {
+                int partition = scan.topic.keyOf(batches, number);
+                if (partition < 0) {
+                    return;
+                }
                 AssignedPartition row = scan.topic.assigned.partitions.get(partition);
                 row = row != null ? row : createAttached(scan, cursor, partition, firstOffset);
                 if (accepts(row, kind, batch, nowNs)) {

@@ -1,14 +1,24 @@
 package io.braid.client.consumer;
 
 import io.braid.client.routing.PlacedTopic;
+import io.braid.client.routing.RoutingTable;
+import io.braid.protocol.scan.Matches;
+import io.braid.protocol.scan.PatternRoute;
 import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ResumePoint;
+import io.braid.protocol.scan.ScanApis;
+import io.braid.protocol.scan.ScanFetchRequest;
+import io.braid.protocol.scan.ScannedBatches;
+import io.braid.protocol.scan.ShardPosition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -24,9 +34,10 @@ import org.apache.kafka.common.TopicPartition;
  * </ol>
  *
  * <p>Unless a partition is detached, each of its batches before the scan's cursor is buffered or precedes its position.
- * Guarded by the {@link Fetcher}'s lock.
+ * Rows and entries are indexed by <em>key</em>, and scans select <em>slots</em>. Both are the partition's number, except in
+ * a {@link ScannedPattern}. Guarded by the {@link Fetcher}'s lock.
  */
-final class ScannedTopic {
+sealed class ScannedTopic permits ScannedPattern {
     final AssignedTopic assigned;
 
     /** Whether a group assigned the partitions, so that no other client can change their committed offsets. */
@@ -60,10 +71,36 @@ final class ScannedTopic {
         return scans.stream().map(scan -> scan.partitions).reduce(RangeSet.EMPTY, RangeSet::union);
     }
 
+    int slotOf(int key) {
+        return key;
+    }
+
+    IntPredicate keysIn(RangeSet slots) {
+        return key -> slots.contains(slotOf(key));
+    }
+
+    /** Requires a scanned partition. */
+    int keyOf(TopicPartition name) {
+        return name.partition();
+    }
+
+    /** Returns the key of a batch's partition, or a negative number if the batch is obsolete. */
+    int keyOf(ScannedBatches batches, int partition) {
+        return partition;
+    }
+
     /** Returns null if the partition is not scanned. */
-    Scan scanOf(int partition) {
+    Scan scanOf(int key) {
+        return scanOfSlot(slotOf(key));
+    }
+
+    Scan scanOf(TopicPartition name) {
+        return scanOfSlot(name.partition());
+    }
+
+    Scan scanOfSlot(int slot) {
         for (Scan scan : scans) {
-            if (scan.partitions.contains(partition)) {
+            if (scan.partitions.contains(slot)) {
                 return scan;
             }
         }
@@ -146,18 +183,21 @@ final class ScannedTopic {
 
     /** Forgets the positions that the coordinator has, unless a queued commit will replace them there. */
     void forgetCommitted() {
-        if (progress.size() < ProgressTable.MANY_ENTRIES / 2 && scans.stream().anyMatch(Scan::needsOffsets)) {
+        if (entries() < ProgressTable.MANY_ENTRIES / 2 && scans.stream().anyMatch(Scan::needsOffsets)) {
             return; // The scans would fetch them again.
         }
         queued.forEach(changed -> Arrays.stream(changed.partitions)
                 .forEach(partition -> progress.confirm(partition, AssignedPartition.NO_OFFSET)));
         progress.removeCommitted();
+        releaseKeys();
     }
 
     void submit(ProgressTable.Snapshot changed) {
         queued.remove(changed);
         for (int i = 0; i < changed.size(); i++) {
-            submit(changed.partitions[i], changed.offsets[i]);
+            if (scanOf(changed.partitions[i]) != null) {
+                submit(changed.partitions[i], changed.offsets[i]);
+            }
         }
     }
 
@@ -175,5 +215,74 @@ final class ScannedTopic {
 
     PartitionSet named(RangeSet partitions) {
         return PartitionSet.ofRanges(assigned.name, partitions);
+    }
+
+    /** Returns the names and topic ids of keys, unless the routing table has them. */
+    Matches matches(IntStream keys) {
+        return Matches.NONE;
+    }
+
+    /** Returns the memory that a commit could free, in progress entries. */
+    long entries() {
+        return progress.size();
+    }
+
+    /** Releases the keys that have neither a row nor an entry. */
+    void releaseKeys() {}
+
+    // ---- rows
+
+    AssignedPartition newRow(int key) {
+        return new AssignedPartition(assigned, key);
+    }
+
+    void removeRow(AssignedPartition row) {
+        assigned.partitions.remove(row.key);
+    }
+
+    void onDetached(AssignedPartition row) {}
+
+    // ---- resume points
+
+    /** Returns empty if the scan has too many of the exceptions. */
+    Optional<ResumePoint> pointOf(Scan scan, List<ShardPosition> at, RangeSet exceptions) {
+        RangeSet own = exceptions.intersect(scan.partitions);
+        return own.size() > ScanApis.MAX_EXCEPTIONS
+                ? Optional.empty()
+                : Optional.of(new ResumePoint(scan.partitions, at, own));
+    }
+
+    IntStream exceptionsOf(ResumePoint point) {
+        return point.exceptions().intersect(point.partitions()).stream();
+    }
+
+    // ---- routing
+
+    boolean isRouted(RangeSet slots) {
+        return route != null && slots.end() <= route.partitionCount();
+    }
+
+    List<PatternRoute.Leader> leaders(RoutingTable table) {
+        return route.partitionByShard().entrySet().stream()
+                .map(shard -> new PatternRoute.Leader(
+                        shard.getKey(),
+                        table.leader(route, shard.getValue()),
+                        table.leaderEpoch(route, shard.getValue())))
+                .toList();
+    }
+
+    /** Any of a scan's partitions in a shard that appears later have moved there. */
+    ShardPosition startOfNewShard(int shard) {
+        return ShardPosition.end(shard);
+    }
+
+    /** Returns -1 if the shard is unknown. */
+    int shardOf(int key) {
+        return route.shardOf(key);
+    }
+
+    /** Returns a selection to which the caller adds positions. */
+    ScanFetchRequest.Selection select(RangeSet slots, long movedDigest) {
+        return new ScanFetchRequest.Selection(route.id(), slots, movedDigest, new ArrayList<>());
     }
 }

@@ -3,8 +3,10 @@ package io.braid.client.consumer;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePoint;
+import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.Arrays;
 import java.util.Collection;
@@ -39,6 +41,9 @@ final class Scans {
     private RoutingTable table = RoutingTable.EMPTY;
     private boolean subscribed;
 
+    /** Null unless the member has slots, which are then its entire assignment. */
+    private ScannedPattern pattern;
+
     /** @param threshold the number of a topic's assigned partitions from which the consumer scans them */
     Scans(int threshold, AssignedTopics assigned, Positions positions, ReadFailures failures, ScanRows rows) {
         this.threshold = threshold;
@@ -52,17 +57,24 @@ final class Scans {
         return topics;
     }
 
+    ScannedPattern pattern() {
+        return pattern;
+    }
+
     /** Returns null if the partition is not scanned. */
     Scan of(TopicPartition name) {
+        if (pattern != null) {
+            return pattern.scanOf(name);
+        }
         AssignedTopic topic = assigned.named(name.topic());
-        return topic == null || topic.scanned == null ? null : topic.scanned.scanOf(name.partition());
+        return topic == null || topic.scanned == null ? null : topic.scanned.scanOf(name);
     }
 
     /** Returns the number of entries in the progress tables. */
     long progressEntries() {
         long entries = 0;
         for (ScannedTopic topic : topics) {
-            entries += topic.progress.size();
+            entries += topic.entries();
         }
         return entries;
     }
@@ -77,7 +89,9 @@ final class Scans {
         if (scan.stage == Scan.Stage.ENDED) {
             return;
         }
-        if (ScanErrors.isUnsupported(reason)) {
+        if (ScanErrors.isUnsupported(reason) && scan.topic instanceof ScannedPattern failed) {
+            failed.unscannable = reason;
+        } else if (ScanErrors.isUnsupported(reason)) {
             abandon(scan.topic, nowNs);
         } else if (ScanErrors.concernsApplication(reason)) {
             report(scan.topic, reason);
@@ -94,7 +108,11 @@ final class Scans {
     /** Scans newly assigned partitions if that is cheaper than fetching them. Returns whether it does. */
     boolean add(AssignedTopic topic, RangeSet partitions, int holds, long nowNs) {
         int count = partitions.size() + topic.partitions.size();
-        if (topic.scanned == null) {
+        if (topic.scanned == null && PatternSlots.isName(topic.name)) {
+            pattern = new ScannedPattern(topic, assigned, positions);
+            topic.scanned = pattern;
+            topics.add(pattern);
+        } else if (topic.scanned == null) {
             if (count < Math.min(threshold, MAX_ROWS) && !scannedBefore.contains(topic.name)) {
                 return false;
             }
@@ -115,9 +133,10 @@ final class Scans {
             }
             topic.isolate(gone).forEach(topic::end);
             topic.checkpoints.clear();
-            if (topic.progress.remove(gone::contains)) {
+            if (topic.progress.remove(topic.keysIn(gone))) {
                 positions.onLost();
             }
+            topic.releaseKeys();
             if (topic.scans.isEmpty()) {
                 forget(topic);
             }
@@ -129,6 +148,7 @@ final class Scans {
             scannedBefore.add(topic.assigned.name);
         }
         topics.remove(topic);
+        pattern = topic == pattern ? null : pattern;
         failures.forget(topic.placeholder);
         topic.assigned.scanned = null;
         assigned.release(topic.assigned);
@@ -175,8 +195,8 @@ final class Scans {
             Map<Integer, ShardPosition> stored = new HashMap<>();
             point.positions().forEach(position -> stored.put(position.shard(), position));
             resumed.cursors.forEach(
-                    (shard, cursor) -> cursor.position = stored.getOrDefault(shard, ShardPosition.end(shard)));
-            rows.detach(resumed, point.exceptions().intersect(point.partitions()).stream(), nowNs);
+                    (shard, cursor) -> cursor.position = stored.getOrDefault(shard, topic.startOfNewShard(shard)));
+            rows.detach(resumed, topic.exceptionsOf(point), nowNs);
         }
         if (!rest.isEmpty()) {
             Scan fresh = run(scan, rest, withOffsets);
@@ -185,6 +205,9 @@ final class Scans {
             } else if (fresh.withOffsets.isEmpty()) {
                 fresh.cursors.forEach((shard, cursor) -> cursor.position = ShardPosition.start(shard));
             }
+        }
+        if (topic == pattern) {
+            detachFetched(nowNs);
         }
     }
 
@@ -204,7 +227,36 @@ final class Scans {
         List.copyOf(topics).forEach(topic -> route(topic, nowNs));
     }
 
+    /** Applies the route of a pattern, if a result has one. */
+    void onRoute(ScannedPattern topic, ScanFetchResponse.Result result, long nowNs) {
+        if (topic == pattern
+                && result.route().isPresent()
+                && topic.onRoute(result.route().get(), result.movedDigest())) {
+            running(topic).forEach(scan -> scan.route(table));
+            detachFetched(nowNs);
+        }
+    }
+
+    private static List<Scan> running(ScannedTopic topic) {
+        return topic.scans.stream()
+                .filter(scan -> scan.stage == Scan.Stage.RUNNING)
+                .toList();
+    }
+
+    private void detachFetched(long nowNs) {
+        pattern.moved = RangeSet.EMPTY;
+        for (Scan scan : running(pattern)) {
+            RangeSet keys = pattern.fetchedIn(scan.partitions);
+            pattern.moved = pattern.moved.union(keys);
+            rows.detach(scan, keys.stream(), nowNs);
+        }
+    }
+
     private void route(ScannedTopic topic, long nowNs) {
+        if (topic == pattern) {
+            pattern.onRouting(table);
+            return;
+        }
         TopicRoute route = table.topic(topic.assigned.name).orElse(null);
         if (route instanceof PlacedTopic placed && threshold != Integer.MAX_VALUE) {
             topic.route = placed;

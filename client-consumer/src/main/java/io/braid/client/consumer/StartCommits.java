@@ -1,8 +1,12 @@
 package io.braid.client.consumer;
 
 import io.braid.client.consumer.group.GroupMember;
+import io.braid.protocol.scan.Matches;
+import io.braid.protocol.scan.NamedPartition;
+import io.braid.protocol.scan.PartitionOffset;
 import io.braid.protocol.scan.RangeSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +48,30 @@ final class StartCommits {
                 next(running);
             }
             return running;
+        });
+    }
+
+    /**
+     * Stores the starts that the survey of a pattern has found. They wait in the progress table for the application's first
+     * commit, unless commits are automatic or the table is large.
+     */
+    CompletableFuture<Void> store(Scan scan, ScannedPattern pattern, Matches listed, List<PartitionOffset> ends) {
+        return order.exclusively(() -> {
+            Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
+            shared.change(fetcher -> {
+                boolean now = parts.autoCommit.enabled() || pattern.entries() > ProgressTable.MANY_ENTRIES / 2;
+                for (PartitionOffset end : scan.stage == Scan.Stage.RUNNING ? ends : List.<PartitionOffset>of()) {
+                    NamedPartition name = listed.partitions().get(end.partition());
+                    if (now && pattern.keys.find(name.topic(), name.partition()) == PatternKeys.NONE) {
+                        offsets.put(
+                                new TopicPartition(name.topic(), name.partition()),
+                                new OffsetAndMetadata(end.offset()));
+                    } else {
+                        pattern.startAt(pattern.keyOf(listed, end.partition()), end.offset());
+                    }
+                }
+            });
+            return parts.member.orElseThrow().commit(offsets, listed);
         });
     }
 

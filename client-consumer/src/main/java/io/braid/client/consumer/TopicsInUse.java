@@ -2,6 +2,7 @@ package io.braid.client.consumer;
 
 import io.braid.client.ClusterClient;
 import io.braid.client.network.Failures;
+import io.braid.protocol.scan.PatternSlots;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -21,7 +22,9 @@ final class TopicsInUse {
     }
 
     void use(PartitionSet partitions) {
-        partitions.topicNames().forEach(this::use);
+        partitions.topicNames().stream()
+                .filter(name -> !PatternSlots.isName(name))
+                .forEach(this::use);
     }
 
     private void use(String topic) {
@@ -54,7 +57,7 @@ final class TopicsInUse {
     void release(PartitionSet removed, PartitionSet left, Predicate<String> kept) {
         Set<String> names = removed.topicNames();
         names.removeAll(left.topicNames());
-        names.removeIf(kept);
+        names.removeIf(kept.or(PatternSlots::isName));
         if (!names.isEmpty()) {
             cluster.release(names);
         }

@@ -2,8 +2,10 @@ package io.braid.client.consumer.group;
 
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
+import io.braid.protocol.scan.Matches;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,6 +16,7 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,11 +39,18 @@ final class CommitQueue {
     private final List<Commit> finished = new ArrayList<>();
     private Map<TopicPartition, Entry> inFlight = Map.of();
     private PartitionSet revokedInFlight = PartitionSet.EMPTY; // partitions reassigned since the request was sent
+    private Map<String, Uuid> idsInFlight = Map.of();
     private long notBeforeNs;
     private boolean paused;
 
-    /** @param commits the commits that are waiting for this offset or a newer one */
-    private record Entry(OffsetAndMetadata offset, List<Commit> commits) {
+    /**
+     * An offset to commit.
+     *
+     * @param commits the commits that are waiting for this offset or a newer one
+     * @param topicId null unless the caller has provided it
+     * @param version a metadata version by which that topic had been created
+     */
+    private record Entry(OffsetAndMetadata offset, List<Commit> commits, Uuid topicId, long version) {
         boolean wanted() {
             return commits.stream().anyMatch(commit -> !commit.done());
         }
@@ -53,6 +63,14 @@ final class CommitQueue {
 
     /** Queues a commit after all earlier ones. */
     Commit add(Map<TopicPartition, OffsetAndMetadata> offsets, long deadlineNs) {
+        return add(offsets, Matches.NONE, deadlineNs);
+    }
+
+    Commit add(Map<TopicPartition, OffsetAndMetadata> offsets, Matches named, long deadlineNs) {
+        Map<String, Uuid> ids = new HashMap<>();
+        named.partitions().stream()
+                .filter(name -> !name.topicId().equals(Uuid.ZERO_UUID))
+                .forEach(name -> ids.put(name.topic(), name.topicId()));
         Commit commit = new Commit(offsets.size(), deadlineNs);
         if (offsets.isEmpty()) {
             commit.finish();
@@ -63,7 +81,7 @@ final class CommitQueue {
             Entry before = waiting.remove(partition);
             List<Commit> commits = new ArrayList<>(before == null ? List.of() : before.commits());
             commits.add(commit);
-            waiting.put(partition, new Entry(offset, commits));
+            waiting.put(partition, new Entry(offset, commits, ids.get(partition.topic()), named.version()));
         });
         return commit;
     }
@@ -82,11 +100,15 @@ final class CommitQueue {
             return Map.of();
         }
         inFlight = new LinkedHashMap<>();
+        idsInFlight = new HashMap<>();
         Map<TopicPartition, OffsetAndMetadata> batch = new LinkedHashMap<>();
         Iterator<Map.Entry<TopicPartition, Entry>> entries = waiting.entrySet().iterator();
         int bytes = 0;
         while (entries.hasNext() && bytes < MAX_REQUEST_BYTES) {
             Map.Entry<TopicPartition, Entry> next = entries.next();
+            if (!admitId(next.getKey().topic(), next.getValue().topicId())) {
+                break;
+            }
             entries.remove();
             inFlight.put(next.getKey(), next.getValue());
             OffsetAndMetadata offset = next.getValue().offset();
@@ -97,6 +119,25 @@ final class CommitQueue {
                     + offset.metadata().length();
         }
         return batch;
+    }
+
+    /** A request has provided ids for all its topics or for none, and only one for each name. */
+    private boolean admitId(String topic, Uuid id) {
+        return id == null
+                ? idsInFlight.isEmpty()
+                : (inFlight.isEmpty() || !idsInFlight.isEmpty())
+                        && id.equals(idsInFlight.computeIfAbsent(topic, name -> id));
+    }
+
+    /** Returns the topic ids that callers provided for the offsets in flight. */
+    Map<String, Uuid> idsInFlight() {
+        return idsInFlight;
+    }
+
+    /** Returns whether a topic that the coordinator does not know at a metadata version has been deleted. */
+    boolean isDeleted(TopicPartition partition, long version) {
+        Entry entry = inFlight.get(partition);
+        return entry != null && entry.topicId() != null && entry.version() <= version;
     }
 
     /** Returns the time of the next send or expiry, or {@code Long.MAX_VALUE} if there is none. */
@@ -177,7 +218,7 @@ final class CommitQueue {
 
     private void putBack(TopicPartition partition, Entry entry) {
         Entry newer = waiting.get(partition);
-        if (revokedInFlight.contains(partition.topic(), partition.partition())) {
+        if (Ownership.covers(revokedInFlight, partition)) {
             settle(entry, Optional.of(reassigned(partition)));
         } else if (newer != null) {
             newer.commits().addAll(entry.commits());
@@ -216,7 +257,7 @@ final class CommitQueue {
             revokedInFlight = revokedInFlight.union(partitions);
         }
         List<TopicPartition> removed = waiting.keySet().stream()
-                .filter(partition -> partitions.contains(partition.topic(), partition.partition()))
+                .filter(partition -> Ownership.covers(partitions, partition))
                 .toList();
         removed.forEach(partition -> settle(waiting.remove(partition), Optional.of(reassigned(partition))));
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -19,6 +20,10 @@ final class CommittedQuery {
     static final int MAX_PARTITIONS = 10_000;
 
     final long deadlineNs;
+
+    /** The ids of topics that have no route. Such a topic has no offsets if the coordinator does not know it. */
+    final Map<String, Uuid> ids = new HashMap<>();
+
     private final List<TopicPartition> left;
     private final Map<TopicPartition, OffsetAndMetadata> found = new HashMap<>();
     private Optional<RuntimeException> failure = Optional.empty();
@@ -60,7 +65,8 @@ final class CommittedQuery {
         for (TopicPartition partition : piece) {
             OffsetMessages.Fetched one = response.getOrDefault(
                     partition, new OffsetMessages.Fetched(Errors.UNKNOWN_SERVER_ERROR, Optional.empty()));
-            if (one.error() == Errors.NONE) {
+            if (one.error() == Errors.NONE
+                    || (one.error() == Errors.UNKNOWN_TOPIC_ID && ids.containsKey(partition.topic()))) {
                 one.offset().ifPresent(offset -> found.put(partition, offset));
             } else if (isRetriable(one.error())) {
                 again = true;

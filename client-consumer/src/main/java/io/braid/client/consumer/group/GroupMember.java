@@ -12,10 +12,12 @@ import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
 import io.braid.protocol.network.UnreadableResponseException;
+import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePoint;
 import io.braid.protocol.scan.ResumePointsRequest;
 import io.braid.protocol.scan.ResumePointsResponse;
+import io.braid.protocol.scan.ScanApis;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -103,6 +105,7 @@ public final class GroupMember {
     private boolean dispatching;
     private long reportedAliveNs;
     private Optional<KafkaException> failure = Optional.empty();
+    private volatile int slotThreshold = Integer.MAX_VALUE;
     private volatile long aliveNs = System.nanoTime();
     private volatile MemberState state = MemberState.OUTSIDE;
     private volatile MemberIdentity identity = MemberIdentity.NONE;
@@ -166,6 +169,15 @@ public final class GroupMember {
         subscribe(Subscription.matching(re2jExpression));
     }
 
+    /**
+     * Lets the group assign the slots of a pattern instead of topics once a pattern matches this many, or never for {@link
+     * Integer#MAX_VALUE}. The listener must be able to scan them. May be called on any thread.
+     */
+    public void acceptSlots(int threshold) {
+        slotThreshold = threshold;
+        wake();
+    }
+
     /** Returns whether the member subscribes to the topic by name. Must be called on the event loop. */
     public boolean subscribesTo(String topic) {
         return subscription.topics().contains(topic);
@@ -213,8 +225,13 @@ public final class GroupMember {
      * ApiException from the broker.
      */
     public CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> commit) {
+        return commit(commit, Matches.NONE);
+    }
+
+    /** Like {@link #commit(Map)}, with the ids of topics that have no route. Skips those that have been deleted. */
+    public CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> commit, Matches ids) {
         Optional<RuntimeException> rejection = commitRejection(commit.keySet());
-        return rejection.isPresent() ? CompletableFuture.failedFuture(rejection.get()) : offsets.commit(commit);
+        return rejection.isPresent() ? CompletableFuture.failedFuture(rejection.get()) : offsets.commit(commit, ids);
     }
 
     private Optional<RuntimeException> commitRejection(Set<TopicPartition> partitions) {
@@ -229,7 +246,7 @@ public final class GroupMember {
         }
         PartitionSet owned = membership.map(Membership::owned).orElse(PartitionSet.EMPTY);
         return partitions.stream()
-                .filter(partition -> !owned.contains(partition.topic(), partition.partition()))
+                .filter(partition -> !Ownership.covers(owned, partition))
                 .findFirst()
                 .map(offsets::notOwned);
     }
@@ -253,7 +270,10 @@ public final class GroupMember {
             return CompletableFuture.failedFuture(
                     new IllegalStateException("the member has left group " + config.groupId()));
         }
-        return offsets.committed(partitions, stable);
+        return offsets.committed(
+                partitions,
+                stable,
+                membership.map(Membership::owned).filter(Ownership::isSlots).isPresent());
     }
 
     /** Returns a future that completes normally when all commits made so far have finished. */
@@ -364,6 +384,8 @@ public final class GroupMember {
             // because any request that the membership returns must be sent.
             boolean reachable = !slow() || coordinator.slowLink(nowNs).isPresent();
             if (reachable) {
+                membership.ifPresent(member -> member.acceptSlots(
+                        link.versions().speaks(ScanApis.LIST_MATCHES) ? slotThreshold : Integer.MAX_VALUE));
                 membership.flatMap(member -> member.poll(nowNs)).ifPresent(call -> send(call, link, nowNs));
             }
             dispatchEvents();

@@ -6,6 +6,8 @@ import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.TopicRoute;
+import io.braid.protocol.MetadataVersionTag;
+import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.ResumePointsRequest;
 import io.braid.protocol.scan.ResumePointsResponse;
 import io.braid.protocol.scan.ScanApis;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -75,8 +78,8 @@ final class GroupOffsets {
         return System.nanoTime() + config.operationTimeout().toNanos();
     }
 
-    CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        Commit commit = commits.add(offsets, deadlineNs());
+    CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets, Matches ids) {
+        Commit commit = commits.add(offsets, ids, deadlineNs());
         CompletableFuture<Void> future = new CompletableFuture<>();
         if (commit.done()) {
             future.complete(null);
@@ -98,8 +101,12 @@ final class GroupOffsets {
         return CompletableFuture.allOf(open).handle((nothing, failure) -> null);
     }
 
-    CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(PartitionSet partitions, boolean stable) {
+    CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(
+            PartitionSet partitions, boolean stable, boolean byOwnIds) {
         Query query = new Query(new CommittedQuery(partitions, deadlineNs()), stable, new CompletableFuture<>());
+        if (byOwnIds) {
+            partitions.topics().forEach(topic -> query.query().ids.put(topic.name(), topic.id()));
+        }
         flushed().thenRun(() -> {
             queries.add(query);
             wake.run();
@@ -190,8 +197,9 @@ final class GroupOffsets {
         MemberIdentity member = identity.get();
         boolean isMember = member.epoch() >= 0;
         try {
-            short version = link.versions().version(ApiKeys.OFFSET_COMMIT, limit(COMMIT_VERSIONS, batch.keySet()));
-            OffsetMessages messages = new OffsetMessages(config.groupId(), version, this::id);
+            Function<String, Uuid> ids = ids(commits.idsInFlight());
+            short version = link.versions().version(ApiKeys.OFFSET_COMMIT, limit(COMMIT_VERSIONS, batch.keySet(), ids));
+            OffsetMessages messages = new OffsetMessages(config.groupId(), version, ids);
             ApiMessage request = messages.commit(member, config.instanceId(), batch);
             link.send(
                             ApiKeys.OFFSET_COMMIT.id,
@@ -203,7 +211,10 @@ final class GroupOffsets {
                         if (failure != null) {
                             commits.onNoResponse(nowNs);
                         } else {
-                            onCommitted(messages.committed((OffsetCommitResponseData) response), isMember, nowNs);
+                            Map<TopicPartition, Errors> outcomes =
+                                    messages.committed((OffsetCommitResponseData) response);
+                            MetadataVersionTag.of(response).ifPresent(at -> skipDeleted(outcomes, at));
+                            onCommitted(outcomes, isMember, nowNs);
                         }
                         completeCommits();
                         wake.run();
@@ -212,6 +223,11 @@ final class GroupOffsets {
             commits.failAll(e);
             completeCommits();
         }
+    }
+
+    private void skipDeleted(Map<TopicPartition, Errors> outcomes, long version) {
+        outcomes.replaceAll((partition, error) ->
+                error == Errors.UNKNOWN_TOPIC_ID && commits.isDeleted(partition, version) ? Errors.NONE : error);
     }
 
     private void onCommitted(Map<TopicPartition, Errors> outcomes, boolean isMember, long nowNs) {
@@ -240,8 +256,9 @@ final class GroupOffsets {
         List<TopicPartition> piece = query.query().next();
         querying = true;
         try {
-            short version = link.versions().version(ApiKeys.OFFSET_FETCH, limit(FETCH_VERSIONS, piece));
-            OffsetMessages messages = new OffsetMessages(config.groupId(), version, this::id);
+            Function<String, Uuid> ids = ids(query.query().ids);
+            short version = link.versions().version(ApiKeys.OFFSET_FETCH, limit(FETCH_VERSIONS, piece, ids));
+            OffsetMessages messages = new OffsetMessages(config.groupId(), version, ids);
             ApiMessage request = messages.fetch(identity.get(), piece, query.stable());
             link.send(
                             ApiKeys.OFFSET_FETCH.id,
@@ -295,12 +312,16 @@ final class GroupOffsets {
     }
 
     /** Returns the highest usable version. Versions with topic ids require all ids to be known. */
-    private int limit(int highest, Collection<TopicPartition> partitions) {
+    private static int limit(int highest, Collection<TopicPartition> partitions, Function<String, Uuid> ids) {
         boolean known = partitions.stream()
                 .map(TopicPartition::topic)
                 .distinct()
-                .noneMatch(topic -> id(topic).equals(Uuid.ZERO_UUID));
+                .noneMatch(topic -> ids.apply(topic).equals(Uuid.ZERO_UUID));
         return known ? highest : OffsetMessages.FIRST_VERSION_WITH_IDS - 1;
+    }
+
+    private Function<String, Uuid> ids(Map<String, Uuid> provided) {
+        return provided.isEmpty() ? this::id : provided::get;
     }
 
     private Uuid id(String topic) {

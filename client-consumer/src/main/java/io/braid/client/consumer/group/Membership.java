@@ -63,4 +63,7 @@ interface Membership {
     MemberIdentity identity();
 
     PartitionSet owned();
+
+    /** Sets the number of matching topics from which the member accepts the slots of its pattern. */
+    default void acceptSlots(int threshold) {}
 }

@@ -1,8 +1,10 @@
 package io.braid.client.consumer.group;
 
 import io.braid.client.consumer.PartitionSet;
+import io.braid.protocol.scan.PatternSlots;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Tracks the partitions that a member owns and is revoking, and emits an event for each change. At most one revocation
@@ -70,5 +72,18 @@ final class Ownership {
         if (!lost.isEmpty()) {
             add(new MemberEvent.Lose(lost));
         }
+    }
+
+    /** Returns whether a set has a partition, or its slot in a pattern. */
+    static boolean covers(PartitionSet set, TopicPartition partition) {
+        return isSlots(set)
+                ? set.contains(
+                        set.topics().iterator().next(), PatternSlots.slotOf(partition.topic(), partition.partition()))
+                : set.contains(partition.topic(), partition.partition());
+    }
+
+    static boolean isSlots(PartitionSet set) {
+        return !set.isEmpty()
+                && PatternSlots.isId(set.topics().iterator().next().id());
     }
 }

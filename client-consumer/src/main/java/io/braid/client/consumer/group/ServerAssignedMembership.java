@@ -3,6 +3,7 @@ package io.braid.client.consumer.group;
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
 import io.braid.protocol.scan.AssignmentRanges;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,6 +38,7 @@ final class ServerAssignedMembership extends MembershipLife {
 
     private final Map<Uuid, String> names = new HashMap<>();
     private final HeartbeatPartitions wire = new HeartbeatPartitions();
+    private int slotThreshold = Integer.MAX_VALUE;
     private String memberId;
     private int epoch = JOIN_EPOCH;
     private Optional<PartitionSet> target = Optional.empty(); // empty until the coordinator has sent an assignment
@@ -80,6 +82,12 @@ final class ServerAssignedMembership extends MembershipLife {
     boolean mustSendLeave() {
         urgent = true;
         return epoch != JOIN_EPOCH || inFlight;
+    }
+
+    @Override
+    public void acceptSlots(int threshold) {
+        urgent |= threshold != slotThreshold && subscription.expression().isPresent();
+        slotThreshold = threshold;
     }
 
     // ---- heartbeats
@@ -144,7 +152,15 @@ final class ServerAssignedMembership extends MembershipLife {
             sentOwned = owned;
         }
         sendAllFields = false;
-        return AssignmentRanges.announce(request);
+        AssignmentRanges.announce(request);
+        sentSubscription
+                .expression()
+                .filter(regex -> slotThreshold != Integer.MAX_VALUE)
+                .ifPresent(regex -> {
+                    names.put(PatternSlots.id(regex), PatternSlots.name(regex));
+                    PatternSlots.accept(request, slotThreshold);
+                });
+        return request;
     }
 
     @Override
