@@ -11,6 +11,9 @@ public final class Feed {
     /** At full speed, one in this many records is timed, because timing each one would add significant overhead. */
     public static final int SAMPLED = 16;
 
+    /** Further topic names are built for each record, so that they take at most a sixteenth of the heap. */
+    private static final long MAX_NAMES = Runtime.getRuntime().maxMemory() / 1024;
+
     private final LoadProducer producer;
     private final LoadTopics topics;
     private final String[] names;
@@ -40,7 +43,7 @@ public final class Feed {
         this.choice = choice;
         this.values = new RecordValues(size);
         this.failures = failures;
-        this.names = new String[topics.topics()];
+        this.names = new String[(int) Math.min(topics.topics(), MAX_NAMES)];
         for (int i = 0; i < names.length; i++) {
             names[i] = topics.topic(i);
         }
@@ -48,9 +51,13 @@ public final class Feed {
 
     /** Fetches the metadata of all topics, so that the first records do not wait for it. */
     public void fetchMetadata() {
-        for (String name : names) {
-            producer.partitionCount(name);
+        for (int topic = 0; topic < topics.topics(); topic++) {
+            producer.partitionCount(name(topic));
         }
+    }
+
+    private String name(int topic) {
+        return topic < names.length ? names[topic] : topics.topic(topic);
     }
 
     public long sent() {
@@ -109,7 +116,7 @@ public final class Feed {
         if (index == LoadProducer.ANY_PARTITION) {
             producer.send(names[0], LoadProducer.ANY_PARTITION, value, completion);
         } else {
-            producer.send(names[index / topics.perTopic()], topics.partitionOf(index), value, completion);
+            producer.send(name(index / topics.perTopic()), topics.partitionOf(index), value, completion);
         }
         sent.setOpaque(number + 1);
     }

@@ -3,6 +3,7 @@ package io.braid.perf.measure;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.OffsetReset;
+import io.braid.client.consumer.RebalanceListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ public final class GroupMember implements AutoCloseable {
     private volatile boolean received;
     private volatile Throwable failure;
 
-    /** Starts the member, which calls the visitor on its thread. */
+    /** Starts the member, which calls the visitor on its thread. A single topic that ends with "*" is a pattern. */
     public GroupMember(
             ClientKind client, Brokers brokers, String group, List<String> topics, LoadConsumer.RecordVisitor visitor) {
         thread = new Thread(() -> poll(subscribe(client, brokers, group, topics), visitor), group + "-member");
@@ -38,7 +39,11 @@ public final class GroupMember implements AutoCloseable {
             Map<String, Object> config = brokers.forKafka();
             config.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest"));
             var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-            consumer.subscribe(topics);
+            if (isPattern(topics)) {
+                consumer.subscribe(java.util.regex.Pattern.compile(topics.get(0)));
+            } else {
+                consumer.subscribe(topics);
+            }
             return LoadConsumer.of(consumer, true);
         }
         var consumer = Consumer.builder(brokers.bootstrap(), Deserializer.bytes(), Deserializer.bytes())
@@ -46,8 +51,16 @@ public final class GroupMember implements AutoCloseable {
                 .group(group)
                 .offsetReset(OffsetReset.earliest())
                 .build();
-        consumer.subscribe(topics);
+        if (isPattern(topics)) {
+            consumer.subscribeMatching(topics.get(0), new RebalanceListener() {});
+        } else {
+            consumer.subscribe(topics);
+        }
         return LoadConsumer.of(consumer);
+    }
+
+    private static boolean isPattern(List<String> topics) {
+        return topics.get(0).endsWith("*");
     }
 
     private void poll(LoadConsumer consumer, LoadConsumer.RecordVisitor visitor) {

@@ -13,6 +13,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,13 +77,14 @@ public final class PipelineClientsCommand extends PerfCommand {
     private void underLoad(Source source) throws Exception {
         source.write(1); // Keeps the producer's startup out of the first record's time.
         long startedNs = System.nanoTime();
-        try (Groups groups = groups(groupPrefix, topics.names())) {
+        try (Groups groups =
+                groups(groupPrefix, scenario == Scenario.PATTERN ? List.of(topics.prefix() + "-.*") : topics.names())) {
             if (scenario == Scenario.REBALANCE) {
                 commitEveryPartition(source, groups);
             }
             long warmNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.warmUpSeconds);
             source.start(options.rate);
-            if (scenario == Scenario.STEADY) {
+            if (scenario == Scenario.STEADY || scenario == Scenario.PATTERN) {
                 groups.awaitFirstRecord();
                 line.put("firstRecordMs", (System.nanoTime() - startedNs) / 1e6);
             }
@@ -98,6 +101,9 @@ public final class PipelineClientsCommand extends PerfCommand {
             }
             source.stop();
             groups.awaitRecords(source.sent());
+            if (scenario == Scenario.PATTERN) {
+                newTopic(source, groups);
+            }
             line.put("duplicates", groups.duplicates());
             if (scenario.nodes() == 1) {
                 // The members must still be connected, because their fetch sessions end with their connections.
@@ -125,6 +131,19 @@ public final class PipelineClientsCommand extends PerfCommand {
         usage.putInto(line.put("recordsPerS", records / usage.seconds()), records, records * Source.RECORD_BYTES);
         groups.awaitRecords(before + records);
         latencies.putInto(line, "");
+    }
+
+    /** Reports the time from the creation of a topic until every group has its first record. */
+    private void newTopic(Source source, Groups groups) throws Exception {
+        try (Admin admin = Admin.create(Brokers.at(bootstrap).forKafka())) {
+            admin.createTopics(List.of(new NewTopic(topics.topic(partitions), 1, (short) 1)))
+                    .all()
+                    .get();
+            long createdNs = System.nanoTime();
+            source.writeToNextTopic();
+            groups.awaitRecords(source.sent());
+            line.put("newTopicMs", (System.nanoTime() - createdNs) / 1e6);
+        }
     }
 
     private void rebalance(Source source, Groups groups) throws Exception {

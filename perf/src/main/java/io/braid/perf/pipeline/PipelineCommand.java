@@ -44,6 +44,7 @@ import picocli.CommandLine.Parameters;
                     + " Exits with 1 unless every group on Braid receives every record.",
             "",
             "  steady     first record, latency, CPU and heap at a fixed rate",
+            "  pattern    the same with a topic per partition, and a new topic's first record",
             "  rebalance  a member joins, leaves and restarts; every partition has an offset",
             "  failover   one of three nodes, a group's coordinator, is killed",
             "  backlog    new groups read a backlog, directly and through a view",

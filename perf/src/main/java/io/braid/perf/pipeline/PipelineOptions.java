@@ -60,7 +60,7 @@ final class PipelineOptions {
     }
 
     static LoadTopics topics(ClientKind system, Scenario scenario, int partitions) {
-        return new LoadTopics(
-                "pipeline", partitions, system == ClientKind.KAFKA ? KAFKA_PER_TOPIC : partitions, scenario.nodes());
+        int perTopic = system == ClientKind.KAFKA ? KAFKA_PER_TOPIC : partitions;
+        return new LoadTopics("pipeline", partitions, scenario == Scenario.PATTERN ? 1 : perTopic, scenario.nodes());
     }
 }

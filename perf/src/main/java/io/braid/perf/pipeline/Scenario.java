@@ -2,10 +2,12 @@ package io.braid.perf.pipeline;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The scenarios, each with the result fields that are compared across partition counts. */
 enum Scenario {
     STEADY,
+    PATTERN,
     REBALANCE,
     FAILOVER,
     BACKLOG;
@@ -19,6 +21,9 @@ enum Scenario {
         return switch (this) {
             case STEADY ->
                 List.of("firstRecordMs", "p50Ms", "p99Ms", "clientCpuPercent", "cpuPercent", "heapAfterGcBytes");
+            case PATTERN ->
+                Stream.concat(STEADY.metrics().stream(), Stream.of("newTopicMs"))
+                        .toList();
             case REBALANCE -> List.of("joinMaxMs", "leaveMaxMs", "restartMaxMs");
             case FAILOVER -> List.of("killMaxMs");
             case BACKLOG -> List.of("recordsPerS", "viewRecordsPerS", "speedOfView");

@@ -11,7 +11,9 @@ import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.SendLatencies;
 import java.time.Duration;
+import java.util.PrimitiveIterator;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -25,7 +27,8 @@ final class Source implements AutoCloseable {
     private final LoadProducer producer;
     private final Feed feed;
     private final SendFailures failures = new SendFailures();
-    private int unfilledPartitions;
+    private final LoadTopics topics;
+    private PrimitiveIterator.OfInt planned = IntStream.empty().iterator();
     private Thread sender;
     private volatile boolean stopping;
 
@@ -35,22 +38,29 @@ final class Source implements AutoCloseable {
                         new KafkaProducer<>(brokers.forKafka(), new ByteArraySerializer(), new ByteArraySerializer()))
                 : LoadProducer.of(Producer.builder(brokers.bootstrap(), Serializer.bytes(), Serializer.bytes())
                         .build());
+        this.topics = topics;
         SplittableRandom random = new SplittableRandom(1);
         feed = new Feed(
                 producer,
                 topics,
                 RECORD_BYTES,
-                () -> unfilledPartitions > 0
-                        ? topics.partitions() - unfilledPartitions--
-                        : random.nextInt(topics.partitions()),
+                () -> planned.hasNext() ? planned.nextInt() : random.nextInt(topics.partitions()),
                 failures);
-        feed.fetchMetadata();
+        if (topics.perTopic() > 1) {
+            feed.fetchMetadata();
+        }
     }
 
     /** Writes one record to each partition. Must precede {@link #start}. */
     void fill(int partitions) {
-        unfilledPartitions = partitions;
+        planned = IntStream.range(0, partitions).iterator();
         write(partitions);
+    }
+
+    /** Writes one record to the topic that follows the last one. Must follow {@link #stop}. */
+    void writeToNextTopic() {
+        planned = IntStream.of(topics.partitions()).iterator();
+        write(1);
     }
 
     /** Writes to random partitions at full speed. Must precede {@link #start}. */
