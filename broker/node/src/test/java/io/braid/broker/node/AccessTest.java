@@ -13,6 +13,7 @@ import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PageResponse;
+import io.braid.protocol.scan.ListMatchesResponse;
 import io.braid.protocol.scan.LocateOffsetsResponse;
 import io.braid.protocol.scan.ResumePointsResponse;
 import io.braid.protocol.scan.ScanApis;
@@ -251,6 +252,9 @@ class AccessTest {
     private static Optional<Errors> scanError(ApiMessage response) {
         if (response instanceof ScanFetchResponse scan) {
             return Optional.of(scan.results().get(0).error());
+        }
+        if (response instanceof ListMatchesResponse listed) {
+            return Optional.of(listed.error());
         }
         return response instanceof LocateOffsetsResponse located ? Optional.of(located.error()) : Optional.empty();
     }
