@@ -87,6 +87,9 @@ public final class MetadataVersion {
     /** From this level on, the copies that moves leave behind for views follow the replicas and the compaction of their partitions. */
     public static final short VIEWS_FOLLOW_MOVES = 15;
 
+    /** From this level on, offset checkpoints cover the offsets of groups with many topics. */
+    public static final short OFFSET_OVERFLOW = 15;
+
     /** The latest level that this release supports. */
     public static final short LATEST = PATTERN_SLOTS;
 

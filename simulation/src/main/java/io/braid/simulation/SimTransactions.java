@@ -48,9 +48,6 @@ final class SimTransactions {
     /** Small enough that a memory leak across failovers makes the workloads fail. */
     private static final long HEAP_BYTES = 512 << 10;
 
-    /** With a state budget of 0, every offset moves to a run immediately, and checkpoints are frequent. */
-    private static final OffsetStorage.Limits OFFSET_LIMITS = new OffsetStorage.Limits(Long.MAX_VALUE, 0, 1);
-
     private final SimCluster cluster;
     private final SimBroker broker;
     private final MetadataSource metadata = new Metadata();
@@ -68,6 +65,10 @@ final class SimTransactions {
 
         this.protocols = new StreamsProtocol(
                 new ServerAssignedProtocol(ConsumerGroupConfig.of(CONFIG, broker.id())), StreamsWorkload.CONFIG);
+        // With a state budget of 0, every offset moves to a run immediately, and checkpoints are frequent.
+        // Odd brokers use only overflows, so a failover replays the log into the other form.
+        OffsetStorage.Limits offsetLimits =
+                new OffsetStorage.Limits(Long.MAX_VALUE, 0, broker.id() % 2 == 0 ? OffsetStorage.HEAP_TOPICS : 0, 1);
         this.groups = new GroupService(
                 new GroupService.Node(
                         broker.id(),
@@ -80,7 +81,7 @@ final class SimTransactions {
                         broker.clock::wallMs,
                         Workers.of(Runnable::run),
                         memory,
-                        new OffsetStorage(MemoryOffsetFiles.ofNode(), new StateBudget(0), OFFSET_LIMITS),
+                        new OffsetStorage(MemoryOffsetFiles.ofNode(), new StateBudget(0), offsetLimits),
                         new GroupFailures()),
                 protocols);
         this.service = new TransactionService(new TransactionService.Node(

@@ -63,8 +63,7 @@ final class AddedPartitions {
      * an earlier release. A view grows by entire placements, so the group has seen those up to its highest committed partition.
      */
     private static int afterCommitted(DecisionContext context, String groupId, TopicImage view) {
-        TopicOffsets offsets = context.state().offsets(groupId, view.name(), view.id());
-        if (offsets == null) {
+        if (!(context.state().offsets(groupId, view.name(), view.id()) instanceof IndexedOffsets offsets)) {
             return NONE;
         }
         int[] committed = offsets.partitions();

@@ -62,8 +62,12 @@ final class CommitAdmission {
         }
         GroupOffsets committed = state.offsets(groupId);
         boolean known = committed != null && committed.has(topic.name(), topic.id(), partition);
-        if (committed != null && committed.goesToStore(topic.name(), topic.id(), partition)) {
-            Errors error = checkStore(known, metadata == null ? "" : metadata);
+        boolean overflows = committed != null && committed.goesToOverflow(topic.name());
+        if (overflows || (committed != null && committed.goesToStore(topic.name(), topic.id(), partition))) {
+            storedBytes += overflows ? OffsetChanges.VALUE_BYTES + topic.name().length() : 0;
+            // Only a read would show whether an offset in the overflow is new, so it counts as growth of an existing
+            // one.
+            Errors error = checkStore(known, overflows, metadata == null ? "" : metadata);
             if (error != Errors.NONE) {
                 return error;
             }
@@ -73,14 +77,14 @@ final class CommitAdmission {
                 : Errors.INVALID_COMMIT_OFFSET_SIZE;
     }
 
-    private Errors checkStore(boolean known, String metadata) {
+    private Errors checkStore(boolean known, boolean mayGrow, String metadata) {
         if (flushBehind) {
             return Errors.COORDINATOR_LOAD_IN_PROGRESS;
         }
         // A flush may not end before the request does, so all its values must fit on the heap.
         storedBytes += OffsetChanges.VALUE_BYTES + Footprint.of(metadata);
         boolean fits = state.memory().mayHold(groupId, user, storedBytes, nowMs)
-                && state.store().storage().admits(diskBytes, known, !metadata.isEmpty(), nowMs);
+                && state.store().storage().admits(diskBytes, known, mayGrow || !metadata.isEmpty(), nowMs);
         return fits ? Errors.NONE : Errors.INVALID_COMMIT_OFFSET_SIZE;
     }
 }

@@ -45,10 +45,14 @@ final class CommitOrder {
         if (topic instanceof StoredOffsets stored && stored.page(partition).maxCommitMs() <= atLeastMs) {
             return atLeastMs;
         }
-        CommittedOffset current = topic instanceof StoredOffsets stored
-                ? lookup.get(stored.key(partition))
-                : ((HeapOffsets) topic).get(partition);
-        return current == null ? UNKNOWN : Math.max(atLeastMs, current.commitMs());
+        if (topic instanceof OverflowTopic overflow && overflow.maxCommitMs() <= atLeastMs) {
+            return atLeastMs;
+        }
+        if (!lookup.knows(topic, partition)) {
+            return UNKNOWN;
+        }
+        CommittedOffset current = lookup.current(topic, partition);
+        return current == null ? atLeastMs : Math.max(atLeastMs, current.commitMs());
     }
 
     /**

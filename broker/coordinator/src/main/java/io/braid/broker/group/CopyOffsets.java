@@ -74,13 +74,11 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
         String metadata = tooLarge ? "" : offset.metadata();
         Outcome copied = tooLarge ? Outcome.METADATA_TOO_LARGE : Outcome.COPIED;
         TopicOffsets committed = committed(context, topic);
-        if (committed != null && committed.has(partition)) {
-            CommittedOffset current = committed instanceof StoredOffsets stored
-                    ? lookup.get(stored.key(partition))
-                    : ((HeapOffsets) committed).get(partition);
-            if (current == null) {
-                return Outcome.RETRY; // the offset moved to the store during the lookup
-            }
+        if (!lookup.knows(committed, partition)) {
+            return Outcome.RETRY; // the offset moved to the store during the lookup
+        }
+        CommittedOffset current = lookup.current(committed, partition);
+        if (current != null) {
             if (!current.isCopied()) {
                 return current.offset() >= offset.offset() ? Outcome.COPIED : Outcome.COMMITTED_HERE;
             }

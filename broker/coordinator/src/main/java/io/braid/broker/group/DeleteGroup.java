@@ -20,7 +20,7 @@ final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
         } else if (group.isPresent() && (!group.get().isEmpty() || group.get().usesQueues())) {
             // The caller removes an empty share group separately, after it has deleted the queues.
             respond(context, Errors.NON_EMPTY_GROUP);
-        } else if (offsets == null || offsets.stored().isEmpty()) {
+        } else if (offsets == null || offsets.isOnHeap()) {
             finish(context);
         } else {
             context.state().removals().add(this);

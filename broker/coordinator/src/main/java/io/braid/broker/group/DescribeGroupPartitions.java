@@ -43,7 +43,18 @@ final class DescribeGroupPartitions extends GroupCall<PartitionCursor, GroupPart
         List<Committed> topics = new ArrayList<>();
         OffsetReads reads = new OffsetReads(context.state().store());
         PartitionCursor end = committed(context, reads, topics);
-        context.respondAfter(reads, reply(), new GroupPartitionsPage(topics, assignments, end));
+        GroupPartitionsPage[] page = {new GroupPartitionsPage(topics, assignments, end)};
+        GroupOffsets offsets = context.state().offsets(groupId());
+        if (offsets != null && offsets.overflow() != null) {
+            OverflowView view =
+                    OverflowView.of(offsets.overflow(), context.state().store());
+            OverflowPaging paging = new OverflowPaging(view, context.image(), request(), max, visible);
+            reads.finishWith(reader -> {
+                page[0] = paging.merge(reader, page[0]);
+                return 0;
+            });
+        }
+        reads.load(context, later -> later.respond(reply(), page[0]), this::reject);
     }
 
     private PartitionCursor committed(DecisionContext context, OffsetReads reads, List<Committed> to) {

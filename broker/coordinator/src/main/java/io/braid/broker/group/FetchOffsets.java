@@ -26,7 +26,7 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
     static final Errors TOO_LARGE = Errors.POLICY_VIOLATION;
 
     /** The estimated heap usage of one partition of a response. */
-    private static final int PARTITION_BYTES = 72;
+    static final int PARTITION_BYTES = 72;
 
     private final RequestInfo from;
     private final Predicate<String> mayDescribe;
@@ -70,7 +70,7 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
         } else if (request().topics() != null) {
             context.respondAfter(reads, reply(), response.setTopics(requestedOffsets(context, offsets, reads)));
         } else if (offsets == null
-                || offsets.stored().isEmpty()
+                || offsets.isOnHeap()
                 || context.memory()
                         .mayHold(groupId(), from.user(), offsets.size() * PARTITION_BYTES, context.nowMs())) {
             context.respondAfter(reads, reply(), response.setTopics(all(context, offsets, reads)));
@@ -90,13 +90,17 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                 OffsetFetchResponseTopics found = new OffsetFetchResponseTopics()
                         .setName(name)
                         .setTopicId(topic.get().id());
-                TopicOffsets committed = offsets.of(name);
+                IndexedOffsets committed = offsets.of(name);
                 for (int partition : committed.partitions()) {
                     found.partitions()
-                            .add(partitionResponse(context, reads, topic.get(), committed, partition, Errors.NONE));
+                            .add(partitionResponse(
+                                    context, reads, topic.get(), committed, partition, false, Errors.NONE));
                 }
                 topics.add(found);
             }
+        }
+        if (offsets.overflow() != null) {
+            reads.finishWith(new OverflowListing(context, offsets.overflow(), mayDescribe, stable, topics));
         }
         return topics;
     }
@@ -125,15 +129,11 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                     ? AddedPartitions.NONE
                     : context.state().addedPartitions().first(context, groupId(), topic.get(), from.user());
             for (int partition : requested.partitionIndexes()) {
-                OffsetFetchResponsePartitions response =
-                        partitionResponse(context, reads, topic.orElse(null), committed, partition, error);
-                if (firstAdded != AddedPartitions.NONE
+                boolean added = firstAdded != AddedPartitions.NONE
                         && partition >= firstAdded
-                        && response.errorCode() == Errors.NONE.code()
-                        && isUnread(topic.get(), committed, partition)) {
-                    response.setCommittedOffset(0);
-                }
-                found.partitions().add(response);
+                        && mayExist(topic.get(), partition);
+                found.partitions()
+                        .add(partitionResponse(context, reads, topic.orElse(null), committed, partition, added, error));
             }
             topics.add(found);
         }
@@ -146,29 +146,37 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
             TopicImage topic,
             TopicOffsets committed,
             int partition,
+            boolean added,
             Errors topicError) {
         boolean unstable = stable
                 && topic != null
                 && topicError == Errors.NONE
                 && context.state().pending().has(groupId(), topic.name(), topic.id(), partition);
         Errors error = unstable ? Errors.UNSTABLE_OFFSET_COMMIT : topicError;
-        OffsetFetchResponsePartitions response = new OffsetFetchResponsePartitions()
-                .setPartitionIndex(partition)
-                .setCommittedOffset(-1)
-                .setCommittedLeaderEpoch(-1)
-                .setMetadata("")
-                .setErrorCode(error.code());
+        OffsetFetchResponsePartitions response = withoutOffset(partition).setErrorCode(error.code());
         if (error == Errors.NONE) {
-            reads.read(committed, partition, offset -> response.setCommittedOffset(offset.offset())
-                    .setCommittedLeaderEpoch(offset.leaderEpoch())
-                    .setMetadata(offset.metadata()));
+            response.setCommittedOffset(added ? 0 : -1);
+            reads.read(committed, partition, offset -> fill(response, offset));
         }
         return response;
     }
 
     /** A client may discover a view's partition before this broker does. For other topics, Kafka requires -1 in that case. */
-    private static boolean isUnread(TopicImage topic, TopicOffsets committed, int partition) {
-        return (topic.isView() || partition < topic.partitionCount())
-                && (committed == null || !committed.has(partition));
+    private static boolean mayExist(TopicImage topic, int partition) {
+        return topic.isView() || partition < topic.partitionCount();
+    }
+
+    static OffsetFetchResponsePartitions withoutOffset(int partition) {
+        return new OffsetFetchResponsePartitions()
+                .setPartitionIndex(partition)
+                .setCommittedOffset(-1)
+                .setCommittedLeaderEpoch(-1)
+                .setMetadata("");
+    }
+
+    static void fill(OffsetFetchResponsePartitions response, CommittedOffset offset) {
+        response.setCommittedOffset(offset.offset())
+                .setCommittedLeaderEpoch(offset.leaderEpoch())
+                .setMetadata(offset.metadata());
     }
 }

@@ -56,9 +56,16 @@ final class GroupCheckpoints {
                         topic.pages().stream().map(OffsetPage::copy).toList()))));
         OffsetCheckpoint.Heap heap = new OffsetCheckpoint.Heap(records, topics, store.nextPageId(), store.removed());
 
+        List<OffsetCheckpoint.Overflow> overflows =
+                store.overflows().stream().map(OverflowOffsets::capture).toList();
         store.freeze();
-        return Optional.of(
-                position -> store.checkpoint(runs -> new OffsetCheckpoint(position, runs, heap).encode(layout)));
+        return Optional.of(position -> store.checkpoint((runs, growth) -> {
+            List<OffsetCheckpoint.Overflow> remaining = overflows.stream()
+                    .map(overflow -> overflow.grownBy(growth))
+                    .filter(overflow -> overflow.size() > 0)
+                    .toList();
+            return new OffsetCheckpoint(position, runs, heap, remaining).encode(layout);
+        }));
     }
 
     /** Returns the computation that opens the checkpoint, if there is a usable one, and deletes all other runs. */
@@ -99,9 +106,11 @@ final class GroupCheckpoints {
     }
 
     private void adopt(OffsetCheckpoint checkpoint, StateRuns runs) {
-        checkpoint.heap().records().forEach(state::apply);
-        checkpoint.heap().topics().forEach(state::restore);
+
         store.restore(runs, checkpoint.heap().nextPageId(), checkpoint.heap().removed());
+        checkpoint.heap().records().forEach(state::restore);
+        checkpoint.heap().topics().forEach(state::restore);
+        checkpoint.overflows().forEach(state::restore);
         restored = checkpoint.position();
     }
 

@@ -7,6 +7,7 @@ import io.braid.broker.coordinator.FutureReply;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsResponse;
 import io.braid.broker.transaction.Join;
@@ -272,12 +273,20 @@ public final class GroupCoordinator {
         GroupFilter listing = GroupFilter.of(request.states(), request.types());
         int each = Math.max(MIN_GROUPS_PER_PARTITION, GROUPS_PER_PAGE / Math.max(1, partitions.count()));
         String topic = request.topic();
-        Uuid topicId = partitions.image().topic(topic).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
+        Optional<TopicImage> known = partitions.image().topic(topic);
+        Uuid topicId = known.map(TopicImage::id).orElse(Uuid.ZERO_UUID);
+        Function<String, CompletableFuture<Boolean>> hasOffsets = groupId -> known.isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : submit(reply -> new HasOffsets(groupId, known.get(), reply));
         return partitions
                 .inspectFitting(core -> {
                     GroupsPart part = GroupsPart.of(core.state(), listing, request.prefix(), request.after(), each);
-                    return List.of(topic.isEmpty() ? part : part.consuming(core.state(), topicId, topic));
+                    return List.of(
+                            topic.isEmpty()
+                                    ? CompletableFuture.completedFuture(List.of(part))
+                                    : part.consuming(core.state(), topicId, topic, hasOffsets));
                 })
+                .thenCompose(Futures::concat)
                 .thenApply(GroupsPart::join);
     }
 

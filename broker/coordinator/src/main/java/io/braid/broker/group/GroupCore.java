@@ -82,7 +82,11 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
 
     @Override
     public Optional<Function<LogPosition, Computation<GroupRequest>>> checkpoint(long newRecords, ClusterImage image) {
-        boolean possible = image.metadataVersion() >= MetadataVersion.STATE_ON_DISK && !expiry.isScanning();
+        short level =
+                state.store().overflows().isEmpty() ? MetadataVersion.STATE_ON_DISK : MetadataVersion.OFFSET_OVERFLOW;
+        boolean possible = image.metadataVersion() >= level
+                && !expiry.isScanning()
+                && state.sweeps().isFinished();
         return possible ? checkpoints.capture(newRecords) : Optional.empty();
     }
 
@@ -139,7 +143,19 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         expiry.poll(context);
         state.removals().poll(context);
         state.copies().poll(context);
+        state.overflowCopies().poll(context, GroupCore::copy);
         return done(context);
+    }
+
+    /** Removes the offsets of deleted topics instead, because replaying one could drop those of a recreated topic. */
+    private static void copy(DecisionContext context, OverflowScans.Step step) {
+        for (OffsetCommitted offset : step.offsets()) {
+            if (context.image().topic(offset.topicId()).isPresent()) {
+                context.rewrite(offset);
+            } else {
+                context.write(offset.tombstone());
+            }
+        }
     }
 
     /** Deletes the committed offsets of deleted topics. */
@@ -150,10 +166,13 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         Map<String, Uuid> deleted = new HashMap<>();
         topics.forEach(topic -> deleted.put(topic.name(), topic.id()));
         state.offsetsByGroup().forEach((groupId, offsets) -> {
+            if (offsets.overflow() != null && offsets.overflow().onTopicsDeleted(deleted.size())) {
+                state.sweeps().add(offsets.overflow());
+            }
             // Either set can be huge, but rarely both, so iterate over the smaller one.
             Collection<String> fewer = offsets.topicCount() < deleted.size() ? offsets.topics() : deleted.keySet();
             for (String topic : fewer) {
-                if (deleted.containsKey(topic) && offsets.has(topic, deleted.get(topic))) {
+                if (deleted.containsKey(topic) && offsets.indexed(topic, deleted.get(topic)) != null) {
                     if (offsets.of(topic) instanceof StoredOffsets stored) {
                         state.removals().add(stored);
                     } else {
@@ -170,8 +189,11 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     public long nextDeadlineMs() {
         long nextMs = Math.min(
                 Math.min(deadlines.nextMs(), expiry.nextMs()), state.store().nextMs(lastMs));
-        boolean stepDue =
-                expiry.isScanDue() || state.removals().isDue() || state.copies().isDue();
+        boolean stepDue = expiry.isScanDue()
+                || state.removals().isDue()
+                || state.copies().isDue()
+                || state.sweeps().isDue()
+                || state.overflowCopies().isDue();
         return stepDue ? Math.min(nextMs, lastMs) : nextMs;
     }
 

@@ -12,7 +12,11 @@ import org.apache.kafka.common.Uuid;
 /**
  * The committed offsets of one group, by topic name and partition. Offsets are tied to the topic id, so a topic that is
  * recreated under the same name starts without any. A topic's offsets move from the heap to the store when
- * there are many. Owned by the core's thread.
+ * there are many.
+ *
+ * <p>Only a limited number of topics are indexed on the heap, and all others go to the {@link OverflowOffsets}. No name is
+ * in both, so the index accepts no new name while the overflow exists. Methods that list or count topics omit the
+ * overflow. Owned by the core's thread.
  */
 final class GroupOffsets {
     // Estimated heap bytes of: this object with its map entries in GroupState, a topic, a topic's map, and an offset.
@@ -21,10 +25,12 @@ final class GroupOffsets {
     private static final int MAP_BYTES = 120;
     private static final int OFFSET_BYTES = 72;
 
-    private final NavigableMap<String, TopicOffsets> byTopic = new TreeMap<>();
+    private final NavigableMap<String, IndexedOffsets> byTopic = new TreeMap<>();
     private final String groupId;
     private final OffsetStore store;
     private Set<StoredOffsets> stored = Set.of();
+    // Null if all topics are indexed.
+    private OverflowOffsets overflow;
     private long size;
     private long bytes;
 
@@ -45,10 +51,42 @@ final class GroupOffsets {
     }
 
     boolean isEmpty() {
-        return byTopic.isEmpty();
+        return byTopic.isEmpty() && overflow == null;
     }
 
-    /** Returns whether there are offsets for this topic id, as opposed to an earlier topic with the same name. */
+    boolean isOnHeap() {
+        return stored.isEmpty() && overflow == null;
+    }
+
+    /** Returns the offsets of the topics that are not indexed, or null. */
+    OverflowOffsets overflow() {
+        return overflow;
+    }
+
+    void startOverflow(OverflowOffsets started) {
+        overflow = started;
+        bytes += OverflowOffsets.BYTES;
+    }
+
+    /** Discards the overflow, whose offsets must all have been removed. */
+    void endOverflow() {
+        store.dropOverflow(overflow);
+        overflow = null;
+        bytes -= OverflowOffsets.BYTES;
+    }
+
+    /** Returns whether the index has room for more topics. */
+    boolean canIndex(long topics) {
+        return store == null
+                || byTopic.size() + topics <= store.storage().limits().heapTopics();
+    }
+
+    /** Returns whether {@link #put} would write the topic's offsets to the overflow. */
+    boolean goesToOverflow(String topic) {
+        return (overflow != null || !canIndex(1)) && !byTopic.containsKey(topic);
+    }
+
+    /** Returns whether there may be offsets for this topic id, as opposed to an earlier topic with the same name. */
     boolean has(String topic, Uuid topicId) {
         return of(topic, topicId) != null;
     }
@@ -60,12 +98,19 @@ final class GroupOffsets {
 
     /** Returns the offsets of a topic, or null if there are none for this topic id. */
     TopicOffsets of(String topic, Uuid topicId) {
-        TopicOffsets topicOffsets = byTopic.get(topic);
+        return overflow != null && !byTopic.containsKey(topic)
+                ? new OverflowTopic(overflow, topic, topicId)
+                : indexed(topic, topicId);
+    }
+
+    /** Like {@link #of(String, Uuid)}, but ignores the overflow. */
+    IndexedOffsets indexed(String topic, Uuid topicId) {
+        IndexedOffsets topicOffsets = byTopic.get(topic);
         return topicOffsets != null && topicOffsets.isOf(topicId) ? topicOffsets : null;
     }
 
     /** Returns the offsets of any topic with this name, or null. */
-    TopicOffsets of(String topic) {
+    IndexedOffsets of(String topic) {
         return byTopic.get(topic);
     }
 
@@ -76,22 +121,34 @@ final class GroupOffsets {
 
     /** Returns the offset, or null if there is none or its topic is in the store. */
     CommittedOffset getOnHeap(String topic, Uuid topicId, int partition) {
-        return of(topic, topicId) instanceof HeapOffsets heap ? heap.get(partition) : null;
+        return indexed(topic, topicId) instanceof HeapOffsets heap ? heap.get(partition) : null;
     }
 
     /**
      * Stores an offset and drops those of an earlier topic with the same name. Returns the change in the number of
-     * offsets.
+     * indexed offsets.
      */
     int put(String topic, Uuid topicId, int partition, CommittedOffset offset) {
+        if (goesToOverflow(topic)) {
+            if (overflow == null) {
+                startOverflow(store.newOverflow(groupId));
+            }
+            overflow.put(topic, topicId, partition, offset);
+            return 0;
+        }
+        return index(topic, topicId, partition, offset);
+    }
+
+    /** Like {@link #put}, for a topic that is not in the overflow, regardless of the number of topics. */
+    int index(String topic, Uuid topicId, int partition, CommittedOffset offset) {
         long before = size;
-        TopicOffsets topicOffsets = of(topic, topicId);
+        IndexedOffsets topicOffsets = indexed(topic, topicId);
         if (topicOffsets == null) {
             drop(topic);
             topicOffsets = new HeapOffsets(topicId);
             byTopic.put(topic, topicOffsets);
         }
-        if (topicOffsets instanceof HeapOffsets heap && overflows(heap, partition)) {
+        if (topicOffsets instanceof HeapOffsets heap && isFull(heap, partition)) {
             topicOffsets = moveToStore(topic, heap);
         }
 
@@ -110,11 +167,11 @@ final class GroupOffsets {
 
     /** Returns whether {@link #put} would write the partition's offset to the store. */
     boolean goesToStore(String topic, Uuid topicId, int partition) {
-        TopicOffsets topicOffsets = of(topic, topicId);
-        return topicOffsets instanceof HeapOffsets heap ? overflows(heap, partition) : topicOffsets != null;
+        IndexedOffsets topicOffsets = indexed(topic, topicId);
+        return topicOffsets instanceof HeapOffsets heap ? isFull(heap, partition) : topicOffsets != null;
     }
 
-    private boolean overflows(HeapOffsets heap, int partition) {
+    private boolean isFull(HeapOffsets heap, int partition) {
         return store != null && heap.size() >= store.storage().limits().heapOffsets() && !heap.has(partition);
     }
 
@@ -159,9 +216,15 @@ final class GroupOffsets {
         }
     }
 
-    /** Removes an offset and returns whether it existed. */
+    /** Removes an offset and returns whether it was indexed. */
     boolean remove(String topic, int partition) {
-        TopicOffsets topicOffsets = byTopic.get(topic);
+        IndexedOffsets topicOffsets = byTopic.get(topic);
+        if (topicOffsets == null && overflow != null) {
+            overflow.remove(topic, partition);
+            if (overflow.size() == 0) {
+                endOverflow();
+            }
+        }
         if (topicOffsets == null || !topicOffsets.has(partition)) {
             return false;
         }
@@ -197,7 +260,10 @@ final class GroupOffsets {
             GroupOffsets empty = new GroupOffsets(groupId);
             return empty.bytes + empty.entryBytes(topic.name(), 0) + metadataBytes;
         }
-        TopicOffsets topicOffsets = offsets.byTopic.get(topic.name());
+        if (offsets.goesToOverflow(topic.name())) {
+            return offsets.overflow == null ? OverflowOffsets.BYTES : 0;
+        }
+        IndexedOffsets topicOffsets = offsets.byTopic.get(topic.name());
         if (topicOffsets == null || !topicOffsets.isOf(topic.id())) {
             return offsets.entryBytes(topic.name(), 0) + metadataBytes;
         }
@@ -248,7 +314,8 @@ final class GroupOffsets {
         }
     }
 
+    /** Returns the number of offsets, or an upper bound if there is an overflow. */
     long size() {
-        return size;
+        return size + (overflow == null ? 0 : overflow.size());
     }
 }

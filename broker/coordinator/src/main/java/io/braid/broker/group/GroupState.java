@@ -42,6 +42,9 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private final PageScans copies = new PageScans((context, topic, page, slot, offset) -> context.rewrite(
             new OffsetCommitted(topic.groupId(), topic.name(), topic.topicId(), page.partition(slot), offset)));
 
+    private final OverflowScans overflowCopies = new OverflowScans();
+    private final OverflowScans sweeps = new OverflowScans();
+
     /** The size of each group in bytes, as last reported to the memory account. */
     private final Map<String, Long> groupBytes = new HashMap<>();
 
@@ -125,6 +128,19 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         return journal;
     }
 
+    /** Applies a record from a checkpoint. Its offsets were indexed, and remain so even if they exceed the limit. */
+    void restore(GroupRecord record) {
+        if (record instanceof OffsetCommitted committed) {
+            GroupOffsets entry = offsets.computeIfAbsent(committed.groupId(), id -> new GroupOffsets(id, store));
+            long before = entry.bytes();
+            offsetCount +=
+                    entry.index(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
+            memory.add(committed.groupId(), entry.bytes() - before);
+        } else {
+            apply(record);
+        }
+    }
+
     /** Adds stored offsets from a checkpoint. */
     void restore(OffsetCheckpoint.Topic topic) {
         StoredOffsets restored = new StoredOffsets(topic.groupId(), topic.name(), topic.topicId(), store);
@@ -134,6 +150,41 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         entry.add(restored);
         offsetCount += restored.size();
         memory.add(topic.groupId(), entry.bytes() - before);
+    }
+
+    /** Adds an overflow from a checkpoint, after the group's other offsets. */
+    void restore(OffsetCheckpoint.Overflow saved) {
+        OverflowOffsets overflow = store.addOverflow(saved.groupId(), saved.id(), saved.size());
+        overflow.setBounds(saved.bounds());
+        GroupOffsets entry = offsets.computeIfAbsent(saved.groupId(), id -> new GroupOffsets(id, store));
+        long before = entry.bytes();
+        entry.startOverflow(overflow);
+        memory.add(saved.groupId(), entry.bytes() - before);
+    }
+
+    /** Discards an overflow, and moves all its remaining offsets to the group's index. No offset changes. */
+    void endOverflow(OverflowOffsets overflow, List<OffsetCommitted> remaining) {
+        GroupOffsets entry = offsets.get(overflow.groupId());
+        long before = entry.bytes();
+        remaining.forEach(moved -> overflow.remove(moved.topic(), moved.partition()));
+        entry.endOverflow();
+        for (OffsetCommitted moved : remaining) {
+            offsetCount += entry.put(moved.topic(), moved.topicId(), moved.partition(), moved.offset());
+        }
+        memory.add(overflow.groupId(), entry.bytes() - before);
+        if (entry.isEmpty()) {
+            offsets.remove(overflow.groupId());
+        }
+    }
+
+    /** Returns the scans that append overflows to the log again, for a snapshot. */
+    OverflowScans overflowCopies() {
+        return overflowCopies;
+    }
+
+    /** Returns the scans in which {@link OffsetExpiry} removes obsolete offsets from overflows. */
+    OverflowScans sweeps() {
+        return sweeps;
     }
 
     MemoryAccount memory() {
@@ -266,7 +317,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
 
     @Override
     public long size() {
-        return groups.size() + offsetCount + pending.size() + addedPartitions.size();
+        return groups.size() + offsetCount + store.overflowOffsets() + pending.size() + addedPartitions.size();
     }
 
     @Override
@@ -289,12 +340,15 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         GroupOffsets entry = offsets.get(groupId);
         if (entry != null) {
             entry.stored().forEach(topic -> topic.pages().forEach(page -> copies.add(topic, page)));
+            if (entry.overflow() != null) {
+                overflowCopies.add(entry.overflow());
+            }
         }
     }
 
     @Override
     public boolean isSnapshottingStored() {
-        return !copies.isFinished();
+        return !copies.isFinished() || !overflowCopies.isFinished();
     }
 
     /** Returns the classic group with the given id, creating it in memory only if it does not exist. */

@@ -67,14 +67,15 @@ public record GroupStats(Map<Kind, Long> groups, List<Lag> lags, Set<String> unm
             List<Committed> offsets = new ArrayList<>();
             List<Uuid> swept = new ArrayList<>();
             GroupOffsets of = state.offsets(groupId);
-            if (of != null && of.size() <= left) {
+            boolean indexed = of != null && of.overflow() == null;
+            if (indexed && of.size() <= left) {
                 left -= of.size();
                 for (String name : of.topics()) {
-                    TopicOffsets topic = of.of(name);
+                    IndexedOffsets topic = of.of(name);
                     image.topic(topic.topicId())
                             .ifPresent(known -> offsets.add(reads.readRange(topic, known, 0, known.partitionCount())));
                 }
-            } else if (of != null && of.topicCount() <= topicsLeft) {
+            } else if (indexed && of.topicCount() <= topicsLeft) {
                 topicsLeft -= of.topicCount();
                 of.topics().forEach(name -> swept.add(of.of(name).topicId()));
             }

@@ -1,10 +1,13 @@
 package io.braid.broker.group;
 
+import io.braid.broker.handler.Futures;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
@@ -25,19 +28,26 @@ record GroupsPart(List<ListedGroup> groups, String end) {
         return new GroupsPart(listing.of(state, ids), ids.size() < max ? "" : ids.get(ids.size() - 1));
     }
 
-    /** Keeps only the groups that subscribe to a topic or have offsets in it. */
-    GroupsPart consuming(GroupState state, Uuid topicId, String topic) {
-        return new GroupsPart(
-                groups.stream()
-                        .filter(listed -> {
-                            GroupOffsets offsets = state.offsets(listed.groupId());
-                            return (offsets != null && offsets.has(topic, topicId))
-                                    || state.group(listed.groupId())
-                                            .filter(group -> group.isSubscribedTo(topicId, topic))
-                                            .isPresent();
-                        })
-                        .toList(),
-                end);
+    /**
+     * Keeps only the groups that subscribe to a topic or have offsets in it.
+     *
+     * @param hasOffsets checks a group for which only a read from disk can decide
+     */
+    CompletableFuture<List<GroupsPart>> consuming(
+            GroupState state, Uuid topicId, String topic, Function<String, CompletableFuture<Boolean>> hasOffsets) {
+        List<CompletableFuture<List<ListedGroup>>> kept = new ArrayList<>();
+        for (ListedGroup listed : groups) {
+            TopicOffsets offsets = state.offsets(listed.groupId(), topic, topicId);
+            if (offsets instanceof IndexedOffsets
+                    || state.group(listed.groupId())
+                            .filter(group -> group.isSubscribedTo(topicId, topic))
+                            .isPresent()) {
+                kept.add(CompletableFuture.completedFuture(List.of(listed)));
+            } else if (offsets != null) {
+                kept.add(hasOffsets.apply(listed.groupId()).thenApply(has -> has ? List.of(listed) : List.of()));
+            }
+        }
+        return Futures.concat(kept).thenApply(found -> List.of(new GroupsPart(found, end)));
     }
 
     /** Merges the parts into a page that ends at the lowest group id at which a scan stopped. */

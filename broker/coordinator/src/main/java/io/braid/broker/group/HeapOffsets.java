@@ -9,7 +9,7 @@ import org.apache.kafka.common.Uuid;
  * A group's offsets for a topic in which it has few. A single offset is stored without a map, because a group may consume a
  * million topics of one partition each. Owned by the core's thread.
  */
-final class HeapOffsets extends TopicOffsets {
+final class HeapOffsets extends IndexedOffsets {
     private static final int MIN_CAPACITY = 8;
 
     // Unused once the map exists.

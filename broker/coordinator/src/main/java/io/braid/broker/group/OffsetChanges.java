@@ -2,9 +2,18 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
 import io.braid.log.state.StateKey;
+import io.braid.log.state.StateReader;
+import io.braid.log.state.StateRuns;
 import io.braid.log.state.StateSource;
 import io.braid.log.state.StateValue;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -15,12 +24,23 @@ final class OffsetChanges {
     /** The estimated heap usage of a value and its map entry, excluding its metadata. */
     static final int VALUE_BYTES = 80;
 
+    /** The estimated heap usage of a change to an overflow, excluding its encoded value. */
+    private static final int OVERFLOW_ENTRY_BYTES = 112;
+
     private final Long2ObjectHashMap<CommittedOffset> values = new Long2ObjectHashMap<>(8, 0.65f, false);
+    private final SortedMap<OverflowKey, byte[]> overflow = new TreeMap<>();
     private long bytes;
     private OffsetChanges newer;
 
     void put(long key, CommittedOffset offset) {
         bytes += bytesOf(offset) - bytesOf(values.put(key, offset));
+    }
+
+    /** Returns the key's previous change, or null. */
+    byte[] put(OverflowKey key, byte[] value) {
+        byte[] previous = overflow.put(key, value);
+        bytes += value.length + (previous == null ? OVERFLOW_ENTRY_BYTES : -previous.length);
+        return previous;
     }
 
     void remove(long key) {
@@ -41,8 +61,43 @@ final class OffsetChanges {
         return found;
     }
 
+    /** Returns the latest change of a key in these or any newer changes, or null. */
+    byte[] latest(OverflowKey key) {
+        byte[] value = newer == null ? null : newer.latest(key);
+        return value != null ? value : overflow.get(key);
+    }
+
+    /** Returns views of a range of keys in these and all newer changes, oldest first. */
+    List<SortedMap<OverflowKey, byte[]>> overflowLayers(OverflowKey from, OverflowKey end) {
+        List<SortedMap<OverflowKey, byte[]>> layers = new ArrayList<>();
+        for (OffsetChanges changes = this; changes != null; changes = changes.newer) {
+            layers.add(changes.overflow.subMap(from, end));
+        }
+        return layers;
+    }
+
+    /** Returns how many offsets these changes add to the runs, by overflow id. Blocks. */
+    Map<Long, Long> overflowGrowth(StateRuns runs) throws IOException {
+        Map<Long, Long> growth = new HashMap<>();
+        StateKey key = new StateKey();
+        try (StateReader reader = runs.reader()) {
+            for (Map.Entry<OverflowKey, byte[]> change : overflow.entrySet()) {
+                boolean exists = OverflowValue.exists(change.getValue());
+                boolean existed = reader.get(change.getKey().encode(key)) != null;
+                if (exists != existed) {
+                    growth.merge(change.getKey().overflowId(), exists ? 1L : -1L, Long::sum);
+                }
+            }
+        }
+        return growth;
+    }
+
+    int overflowSize() {
+        return overflow.size();
+    }
+
     int size() {
-        return values.size();
+        return values.size() + overflow.size();
     }
 
     long bytes() {
@@ -57,6 +112,10 @@ final class OffsetChanges {
 
     /** Returns the values as entries of a run. */
     StateSource sorted() {
+        return OverflowValue.concat(sortedPages(), overflow);
+    }
+
+    private StateSource sortedPages() {
         long[] keys = new long[values.size()];
         int[] count = {0};
         values.forEachLong((key, offset) -> keys[count[0]++] = key);

@@ -8,6 +8,7 @@ import io.braid.protocol.message.MalformedException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
@@ -17,8 +18,11 @@ import org.apache.kafka.common.Uuid;
  *
  * @param runs the runs with the values of the stored offsets, newest first
  */
-record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap) {
+record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap, List<Overflow> overflows) {
     private static final byte VERSION = 1;
+
+    /** Used only if there are overflows, so that older releases can read all other checkpoints. */
+    private static final byte OVERFLOW_VERSION = 2;
 
     /**
      * The part of the state that is on the heap.
@@ -31,9 +35,16 @@ record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap) {
     /** The stored offsets of one group and topic. */
     record Topic(String groupId, String name, Uuid topicId, List<OffsetPage> pages) {}
 
+    /** The summary of a group's {@link OverflowOffsets}. */
+    record Overflow(String groupId, long id, long size, OffsetBounds bounds) {
+        Overflow grownBy(Map<Long, Long> growth) {
+            return new Overflow(groupId, id, size + growth.getOrDefault(id, 0L), bounds);
+        }
+    }
+
     byte[] encode(RecordLayout<GroupRecord> layout) {
         ByteWriter out = new ByteWriter(1024);
-        out.writeByte(VERSION);
+        out.writeByte(overflows.isEmpty() ? VERSION : OVERFLOW_VERSION);
         out.writeSigned(position.baseOffset());
         out.writeSigned(position.nextOffset());
         out.writeSigned(position.checksum());
@@ -50,6 +61,14 @@ record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap) {
         });
         out.writeSigned(heap.nextPageId());
         out.writeSigned(heap.removed());
+        if (!overflows.isEmpty()) {
+            out.writeList(overflows, (to, overflow) -> {
+                to.writeString(overflow.groupId());
+                to.writeSigned(overflow.id());
+                to.writeSigned(overflow.size());
+                overflow.bounds().writeBounds(to);
+            });
+        }
 
         byte[] body = out.toByteArray();
         return ByteBuffer.allocate(body.length + Integer.BYTES)
@@ -61,7 +80,9 @@ record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap) {
     /** @throws MalformedException if the bytes are not a checkpoint of this version */
     static OffsetCheckpoint decode(byte[] bytes, RecordLayout<GroupRecord> layout) {
         byte[] body = Arrays.copyOf(bytes, Math.max(0, bytes.length - Integer.BYTES));
-        if (body.length == 0 || ByteBuffer.wrap(bytes).getInt(body.length) != crc(body) || body[0] != VERSION) {
+        if (body.length == 0
+                || ByteBuffer.wrap(bytes).getInt(body.length) != crc(body)
+                || (body[0] != VERSION && body[0] != OVERFLOW_VERSION)) {
             throw new MalformedException("the checkpoint has a checksum mismatch or an unknown version");
         }
 
@@ -73,8 +94,12 @@ record OffsetCheckpoint(LogPosition position, List<Long> runs, Heap heap) {
         List<Topic> topics = in.readList(from ->
                 new Topic(from.readString(), from.readString(), from.readUuid(), from.readList(OffsetPage::read)));
         Heap heap = new Heap(records, topics, in.readSigned(), in.readSigned());
+        List<Overflow> overflows = body[0] == VERSION
+                ? List.of()
+                : in.readList(from -> new Overflow(
+                        from.readString(), from.readSigned(), from.readSigned(), OffsetBounds.readBounds(from)));
         in.expectEnd();
-        return new OffsetCheckpoint(position, runs, heap);
+        return new OffsetCheckpoint(position, runs, heap, overflows);
     }
 
     private static int crc(byte[] bytes) {

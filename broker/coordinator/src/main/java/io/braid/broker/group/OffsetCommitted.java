@@ -16,4 +16,8 @@ public record OffsetCommitted(String groupId, String topic, Uuid topicId, int pa
         Objects.requireNonNull(topicId);
         Objects.requireNonNull(offset);
     }
+
+    OffsetRemoved tombstone() {
+        return new OffsetRemoved(groupId, topic, topicId, partition);
+    }
 }

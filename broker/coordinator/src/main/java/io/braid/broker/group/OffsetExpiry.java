@@ -1,6 +1,8 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.KeySweep;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -10,6 +12,10 @@ import org.apache.kafka.common.Uuid;
  */
 final class OffsetExpiry implements PageScans.Visitor {
     private static final int GROUPS_PER_POLL = 200;
+
+    // The sweeps of an overflow are spaced out by its size, up to a fraction of the retention time.
+    private static final long SWEEP_PAUSE_MS_PER_OFFSET = 50;
+    private static final int MIN_SWEEPS_PER_RETENTION = 8;
 
     private final GroupConfig config;
     private final KeySweep sweep;
@@ -40,6 +46,7 @@ final class OffsetExpiry implements PageScans.Visitor {
     void poll(DecisionContext context) {
         sweep.poll(context.nowMs(), context.state()::keys, groupId -> expire(context, groupId));
         scans.poll(context);
+        context.state().sweeps().poll(context, this::sweep);
     }
 
     private void expire(DecisionContext context, String groupId) {
@@ -52,6 +59,9 @@ final class OffsetExpiry implements PageScans.Visitor {
                 }
             });
             offsets.stored().forEach(topic -> check(context, topic));
+            if (offsets.overflow() != null && isSweepDue(context, offsets)) {
+                context.state().sweeps().add(offsets.overflow());
+            }
         }
         context.state().addedPartitions().expire(context, groupId);
         removeIfUnused(context, groupId);
@@ -63,13 +73,59 @@ final class OffsetExpiry implements PageScans.Visitor {
             context.state().removals().add(topic);
         } else if (group == null || !group.isSubscribedTo(topic.topicId(), topic.name())) {
             for (OffsetPage page : topic.pages()) {
-                boolean oldCommit = page.minCommitMs() != OffsetPage.NO_BOUND
-                        && isPastRetention(group, page.minCommitMs(), context.nowMs());
-                if (oldCommit || isPastExpiry(group, page.minExpireMs(), context.nowMs())) {
+                if (mayHaveExpired(group, page, context.nowMs())) {
                     scans.add(topic, page);
                 }
             }
         }
+    }
+
+    private boolean mayHaveExpired(Group group, OffsetBounds bounds, long nowMs) {
+        boolean oldCommit =
+                bounds.minCommitMs() != OffsetBounds.NO_BOUND && isPastRetention(group, bounds.minCommitMs(), nowMs);
+        return oldCommit || isPastExpiry(group, bounds.minExpireMs(), nowMs);
+    }
+
+    private boolean isSweepDue(DecisionContext context, GroupOffsets offsets) {
+        OverflowOffsets overflow = offsets.overflow();
+        long pauseMs = Math.min(
+                overflow.size() * SWEEP_PAUSE_MS_PER_OFFSET, config.offsetsRetentionMs() / MIN_SWEEPS_PER_RETENTION);
+        return context.nowMs() - overflow.sweptMs() >= pauseMs
+                && (overflow.mayHaveDeletedTopics()
+                        || offsets.canIndex(overflow.size())
+                        || mayHaveExpired(context.group(overflow.groupId()).orElse(null), overflow, context.nowMs()));
+    }
+
+    /** Removes the obsolete offsets of one step, and ends the overflow if it is no longer needed. */
+    private void sweep(DecisionContext context, OverflowScans.Step step) {
+        GroupState state = context.state();
+        OverflowOffsets overflow = step.overflow();
+        String groupId = overflow.groupId();
+        if (step.first()) {
+            overflow.onSweepStart(context.nowMs());
+        }
+        List<OffsetCommitted> kept = new ArrayList<>();
+        for (OffsetCommitted one : step.offsets()) {
+            if (state.removals().isDeleting(groupId)
+                    || context.image().topic(one.topicId()).isEmpty()
+                    || isExpired(context, groupId, one.topic(), one.topicId(), one.partition(), one.offset())) {
+                context.write(one.tombstone());
+            } else {
+                overflow.keep(one.offset());
+                kept.add(one);
+            }
+        }
+        if (step.last() && state.store().contains(overflow)) {
+            // A snapshot that has already copied the index would miss offsets that move there.
+            boolean movable = step.first()
+                    && state.overflowCopies().isFinished()
+                    && state.offsets(groupId).canIndex(kept.size())
+                    && !state.memory().isNodeNearlyFull();
+            if (movable || !overflow.isOccupied()) {
+                state.endOverflow(overflow, kept);
+            }
+        }
+        removeIfUnused(context, groupId);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Computation;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -15,6 +17,11 @@ final class OffsetLookup {
     private final OffsetReads reads;
     private final boolean keepsMetadata;
     private final Long2ObjectHashMap<CommittedOffset> loaded = new Long2ObjectHashMap<>(8, 0.65f, false);
+
+    /** The requested offsets of overflows; a value is null if the partition had no offset. */
+    private final Map<OverflowOffset, CommittedOffset> loadedOverflow = new HashMap<>();
+
+    private record OverflowOffset(OverflowKey key, Uuid topicId) {}
 
     /** @param keepsMetadata false if the caller needs only the times, which bounds the memory per offset */
     OffsetLookup(OffsetStore store, boolean keepsMetadata) {
@@ -32,6 +39,13 @@ final class OffsetLookup {
     void request(TopicOffsets topic, int partition) {
         if (topic instanceof StoredOffsets stored && stored.has(partition)) {
             request(stored.key(partition));
+        } else if (topic instanceof OverflowTopic overflow) {
+            OverflowOffset wanted = new OverflowOffset(overflow.key(partition), topic.topicId());
+            loadedOverflow.put(wanted, null);
+            reads.read(
+                    topic,
+                    partition,
+                    offset -> loadedOverflow.put(wanted, keepsMetadata ? offset : withoutMetadata(offset)));
         }
     }
 
@@ -41,22 +55,39 @@ final class OffsetLookup {
 
     /** Loads the requested values, and then runs {@code step} in this or a later decision. */
     void load(DecisionContext context, Consumer<DecisionContext> step, Consumer<Errors> onFailure) {
-        if (reads.isComplete()) {
-            step.accept(context);
-            return;
-        }
-        Runnable task = reads.detach();
-        context.compute(Computation.reading(
-                () -> {
-                    task.run();
-                    return GroupRequest.internal(step, onFailure);
-                },
-                onFailure));
+        reads.load(context, step, onFailure);
     }
 
     /** Returns the current value of an existing offset, or null if it is only in a run and was not requested. */
     CommittedOffset get(long key) {
         CommittedOffset changed = sinceCreation.latest(key);
         return changed != null ? changed : loaded.get(key);
+    }
+
+    /** Returns whether the partition's current offset, or its absence, is known without another lookup. */
+    boolean knows(TopicOffsets topic, int partition) {
+        if (topic instanceof OverflowTopic overflow) {
+            OverflowKey key = overflow.key(partition);
+            return sinceCreation.latest(key) != null
+                    || loadedOverflow.containsKey(new OverflowOffset(key, topic.topicId()));
+        }
+        return topic == null || !topic.has(partition) || current(topic, partition) != null;
+    }
+
+    /** Returns the offset of a partition that this lookup {@link #knows}, or null if it has none. */
+    CommittedOffset current(TopicOffsets topic, int partition) {
+        if (topic == null || !topic.has(partition)) {
+            return null;
+        }
+        if (topic instanceof OverflowTopic overflow) {
+            OverflowKey key = overflow.key(partition);
+            byte[] changed = sinceCreation.latest(key);
+            return changed != null
+                    ? OverflowValue.offset(changed, topic.topicId())
+                    : loadedOverflow.get(new OverflowOffset(key, topic.topicId()));
+        }
+        return topic instanceof StoredOffsets stored
+                ? get(stored.key(partition))
+                : ((HeapOffsets) topic).get(partition);
     }
 }

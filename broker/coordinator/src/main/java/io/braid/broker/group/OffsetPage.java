@@ -9,22 +9,15 @@ import java.util.BitSet;
  * bounds on their values. The summary lets commits, deletions and most expiry checks run without reading the values. A
  * <em>slot</em> is a partition's index in its page. Owned by the core's thread.
  */
-final class OffsetPage {
+final class OffsetPage extends OffsetBounds {
     static final int SLOTS = 4096;
 
     /** The estimated heap usage of a page and its map entries. */
     static final int BYTES = 720;
 
-    /** The value of a lower bound that covers no offset. */
-    static final long NO_BOUND = Long.MAX_VALUE;
-
     private final long id;
     private final int firstPartition;
     private final BitSet present = new BitSet(SLOTS);
-    private long minCommitMs = NO_BOUND;
-    private long minExpireMs = NO_BOUND;
-    private long maxCommitMs = Long.MIN_VALUE;
-    private int maxMetadataLength;
 
     /** @param id unique within the store, and never reused */
     OffsetPage(long id, int firstPartition) {
@@ -35,10 +28,7 @@ final class OffsetPage {
     OffsetPage copy() {
         OffsetPage copy = new OffsetPage(id, firstPartition);
         copy.present.or(present);
-        copy.minCommitMs = minCommitMs;
-        copy.minExpireMs = minExpireMs;
-        copy.maxCommitMs = maxCommitMs;
-        copy.maxMetadataLength = maxMetadataLength;
+        copy.setBounds(this);
         return copy;
     }
 
@@ -46,19 +36,13 @@ final class OffsetPage {
         out.writeSigned(id);
         out.writeVarint(firstPartition);
         out.writeBytes(present.toByteArray());
-        out.writeSigned(minCommitMs);
-        out.writeSigned(minExpireMs);
-        out.writeSigned(maxCommitMs);
-        out.writeVarint(maxMetadataLength);
+        writeBounds(out);
     }
 
     static OffsetPage read(ByteReader in) {
         OffsetPage page = new OffsetPage(in.readSigned(), in.readVarint());
         page.present.or(BitSet.valueOf(in.readBytes()));
-        page.minCommitMs = in.readSigned();
-        page.minExpireMs = in.readSigned();
-        page.maxCommitMs = in.readSigned();
-        page.maxMetadataLength = in.readVarint();
+        page.setBounds(readBounds(in));
         return page;
     }
 
@@ -95,42 +79,5 @@ final class OffsetPage {
     int next(int slot) {
         int found = present.nextSetBit(slot);
         return found < 0 ? SLOTS : found;
-    }
-
-    /** Widens the bounds to cover an offset. */
-    void cover(CommittedOffset offset) {
-        if (!offset.hasExpiryTime()) {
-            minCommitMs = Math.min(minCommitMs, offset.commitMs());
-        } else {
-            minExpireMs = Math.min(minExpireMs, offset.expireMs());
-        }
-        maxCommitMs = Math.max(maxCommitMs, offset.commitMs());
-        maxMetadataLength = Math.max(maxMetadataLength, offset.metadata().length());
-    }
-
-    /** Resets the lower bounds. The caller must then {@link #cover} every offset of the page. */
-    void resetLowerBounds() {
-        minCommitMs = NO_BOUND;
-        minExpireMs = NO_BOUND;
-    }
-
-    /** Returns a lower bound on the commit times of the offsets without an explicit expiry time. */
-    long minCommitMs() {
-        return minCommitMs;
-    }
-
-    /** Returns a lower bound on the explicit expiry times. */
-    long minExpireMs() {
-        return minExpireMs;
-    }
-
-    /** Returns an upper bound on the commit times. */
-    long maxCommitMs() {
-        return maxCommitMs;
-    }
-
-    /** Returns an upper bound on the length of the metadata. */
-    int maxMetadataLength() {
-        return maxMetadataLength;
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.group;
 
+import io.braid.broker.coordinator.Computation;
 import io.braid.broker.group.GroupPartitionsPage.Committed;
 import io.braid.image.TopicImage;
 import io.braid.log.state.StateKey;
@@ -16,6 +17,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Reads offsets as of one decision. A value on the heap is delivered immediately, and a value in a run is delivered
@@ -51,8 +54,29 @@ final class OffsetReads {
         }
     }
 
+    /** A read of a partition that may have no offset. */
+    private record OfOverflow(OverflowKey key, Uuid topicId, Consumer<CommittedOffset> receiver) {
+        long deliver(byte[] value) {
+            CommittedOffset offset = OverflowValue.offset(value, topicId);
+            if (offset != null) {
+                receiver.accept(offset);
+            }
+            return OffsetChanges.bytesOf(offset);
+        }
+    }
+
+    /** A read whose keys are not known in advance. */
+    @FunctionalInterface
+    interface Scan {
+        /** Returns the heap usage of the result. */
+        long run(StateReader reader) throws IOException;
+    }
+
     private final OffsetStore store;
     private final List<Read> reads = new ArrayList<>();
+    private final List<OfOverflow> overflowReads = new ArrayList<>();
+    // Null if there is none.
+    private Scan scan;
 
     OffsetReads(OffsetStore store) {
         this.store = store;
@@ -69,6 +93,14 @@ final class OffsetReads {
         }
         if (topic instanceof StoredOffsets stored) {
             read(stored.key(partition), receiver);
+        } else if (topic instanceof OverflowTopic overflow) {
+            OfOverflow read = new OfOverflow(overflow.key(partition), topic.topicId(), receiver);
+            byte[] unflushed = store.unflushed().latest(read.key());
+            if (unflushed == null) {
+                overflowReads.add(read);
+            } else {
+                read.deliver(unflushed);
+            }
         } else {
             receiver.accept(((HeapOffsets) topic).get(partition));
         }
@@ -90,7 +122,7 @@ final class OffsetReads {
      *
      * @param offsets null if the group has none for the topic
      */
-    Committed readRange(TopicOffsets offsets, TopicImage topic, int from, int end) {
+    Committed readRange(IndexedOffsets offsets, TopicImage topic, int from, int end) {
         if (offsets instanceof StoredOffsets stored && from < end) {
             return readPages(stored.pages(from, end), topic, from, end);
         }
@@ -135,7 +167,27 @@ final class OffsetReads {
 
     /** Returns whether all values have been delivered without a read from disk. */
     boolean isComplete() {
-        return reads.isEmpty();
+        return reads.isEmpty() && overflowReads.isEmpty() && scan == null;
+    }
+
+    /** Sets a scan to run after all other values have been delivered. */
+    void finishWith(Scan last) {
+        scan = last;
+    }
+
+    /** Delivers the remaining values, and then runs {@code step} in this or a later decision. */
+    void load(DecisionContext context, Consumer<DecisionContext> step, Consumer<Errors> onFailure) {
+        if (isComplete()) {
+            step.accept(context);
+            return;
+        }
+        Runnable task = detach();
+        context.compute(Computation.reading(
+                () -> {
+                    task.run();
+                    return GroupRequest.internal(step, onFailure);
+                },
+                onFailure));
     }
 
     /**
@@ -171,6 +223,14 @@ final class OffsetReads {
         reads.sort(Comparator.comparingLong(Read::key));
         for (int i = 0; i < reads.size() && bytes <= maxBytes; i++) {
             bytes += reads.get(i).deliver(reader, key);
+        }
+        overflowReads.sort(Comparator.comparing(OfOverflow::key));
+        for (int i = 0; i < overflowReads.size() && bytes <= maxBytes; i++) {
+            OfOverflow read = overflowReads.get(i);
+            bytes += read.deliver(OverflowValue.of(reader.get(read.key().encode(key))));
+        }
+        if (scan != null && bytes <= maxBytes) {
+            bytes += scan.run(reader);
         }
         return bytes <= maxBytes;
     }

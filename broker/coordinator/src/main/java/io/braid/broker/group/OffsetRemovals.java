@@ -43,7 +43,9 @@ final class OffsetRemovals {
             while (room > 0 && offsets != null && !offsets.stored().isEmpty()) {
                 room = remove(context, offsets.stored().iterator().next(), room);
             }
-            if (offsets == null || offsets.stored().isEmpty()) {
+            if (offsets != null && offsets.overflow() != null) {
+                context.state().sweeps().add(offsets.overflow());
+            } else if (offsets == null || offsets.stored().isEmpty()) {
                 requests.remove();
                 request.finish(context);
             }

@@ -15,6 +15,9 @@ public final class OffsetStorage {
     /** A group's offsets for a topic move to runs when there are more than this many. */
     public static final int HEAP_OFFSETS = 64;
 
+    /** A group's offsets in further topics are {@link OverflowOffsets}. Lag metrics cover no group with more topics. */
+    public static final int HEAP_TOPICS = 2000;
+
     private static final int CHECKPOINT_RECORDS = 50_000;
 
     /**
@@ -22,9 +25,10 @@ public final class OffsetStorage {
      *
      * @param checkpointRecords the minimum number of stored offsets, and of new records, for a checkpoint
      */
-    public record Limits(long maxDiskBytes, int heapOffsets, int checkpointRecords) {
+    public record Limits(long maxDiskBytes, int heapOffsets, int heapTopics, int checkpointRecords) {
         public static Limits of(ConfigValues values) {
-            return new Limits(values.get(CoordinatorKeys.OFFSETS_MAX_DISK_BYTES), HEAP_OFFSETS, CHECKPOINT_RECORDS);
+            return new Limits(
+                    values.get(CoordinatorKeys.OFFSETS_MAX_DISK_BYTES), HEAP_OFFSETS, HEAP_TOPICS, CHECKPOINT_RECORDS);
         }
     }
 

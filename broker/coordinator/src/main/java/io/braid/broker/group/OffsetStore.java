@@ -4,14 +4,16 @@ import io.braid.broker.coordinator.Computation;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.log.state.StateBudget;
 import io.braid.log.state.StateRuns;
+import io.braid.log.state.StateValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -19,7 +21,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * derived from the log. They may hold uncommitted values, so a new core opens only those that a checkpoint names.
  *
  * <p>The pages decide which offsets exist, so runs need no tombstones. The values of removed offsets stay in the runs
- * until there are enough of them for a full merge. Owned by the core's thread, which never reads or writes a run.
+ * until there are enough of them for a full merge. The same runs hold the {@link OverflowOffsets}, which have tombstones
+ * instead of pages. Owned by the core's thread, which never reads or writes a run.
  */
 final class OffsetStore {
     /** The interval at which a store with many changes checks whether the node needs their memory. */
@@ -37,9 +40,20 @@ final class OffsetStore {
     /** A number of hidden entries that makes a flush merge all runs. */
     private static final long ALL_ENTRIES = Long.MAX_VALUE / 8;
 
+    /** This many changes to overflows start a flush, because an {@link OverflowView} copies them on the core's thread. */
+    private static final int MAX_OVERFLOW_CHANGES = 65_536;
+
+    /** Encodes a checkpoint, given the runs after its flush and the growth of each overflow in that flush. */
+    @FunctionalInterface
+    interface CheckpointEncoder {
+        byte[] encode(List<Long> runs, Map<Long, Long> overflowGrowth);
+    }
+
     private final OffsetStorage storage;
     private final OffsetFiles files;
     private final Long2ObjectHashMap<OffsetPage> pages = new Long2ObjectHashMap<>(8, 0.65f, false);
+    private final Set<OverflowOffsets> overflows = new LinkedHashSet<>();
+    private final StateValue buffer = new StateValue();
     private OffsetChanges changes = new OffsetChanges();
     private StateRuns runs = StateRuns.NONE;
 
@@ -53,6 +67,8 @@ final class OffsetStore {
     private boolean checkpointWasteful;
     private long nextPageId;
     private long offsets;
+    private long overflowOffsets;
+    private boolean overflowMayBeEmpty;
     private long removedSinceMerge;
     private boolean changedSincePoll;
     private long changedMs;
@@ -64,7 +80,8 @@ final class OffsetStore {
 
     /** Creates a store that is never used, because all offsets stay on the heap. */
     static OffsetStore heapOnly() {
-        OffsetStorage.Limits never = new OffsetStorage.Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        OffsetStorage.Limits never =
+                new OffsetStorage.Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
         return new OffsetStore(
                 new OffsetStorage(MemoryOffsetFiles.ofNode(), new StateBudget(0), never), new MemoryOffsetFiles());
     }
@@ -78,7 +95,7 @@ final class OffsetStore {
     }
 
     long offsets() {
-        return offsets;
+        return offsets + overflowOffsets;
     }
 
     int pageCount() {
@@ -114,6 +131,16 @@ final class OffsetStore {
         return added;
     }
 
+    /** Stores a value or a tombstone in an overflow. */
+    void put(OverflowOffsets overflow, OverflowKey key, byte[] value) {
+        overflowOffsets -= overflow.size();
+        overflow.onChanged(changes.put(key, value), value);
+        overflowOffsets += overflow.size();
+        overflowMayBeEmpty |= overflow.mayBeEmpty();
+        removedSinceMerge += OverflowValue.exists(value) ? 0 : 1;
+        changedSincePoll = true;
+    }
+
     /** Removes an existing offset. The page cannot be used again after its last offset is removed. */
     void remove(OffsetPage page, int slot) {
         page.present().clear(slot);
@@ -145,6 +172,57 @@ final class OffsetStore {
             return runs.share();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    // ---- overflows
+
+    OverflowOffsets newOverflow(String groupId) {
+        return addOverflow(groupId, ++nextPageId, 0);
+    }
+
+    OverflowOffsets addOverflow(String groupId, long id, long size) {
+        openAccount();
+        OverflowOffsets overflow = new OverflowOffsets(groupId, id, size, this);
+        overflows.add(overflow);
+        overflowOffsets += size;
+        return overflow;
+    }
+
+    /** Forgets an overflow whose offsets have all been removed. */
+    void dropOverflow(OverflowOffsets overflow) {
+        overflows.remove(overflow);
+        overflowOffsets -= overflow.size();
+    }
+
+    boolean contains(OverflowOffsets overflow) {
+        return overflows.contains(overflow);
+    }
+
+    /** Returns the overflows of all groups. The set is not a copy. */
+    Set<OverflowOffsets> overflows() {
+        return overflows;
+    }
+
+    /** Returns the sum of {@link OverflowOffsets#size}. */
+    long overflowOffsets() {
+        return overflowOffsets;
+    }
+
+    /** Returns a reusable buffer for encoding a value. */
+    StateValue buffer() {
+        return buffer;
+    }
+
+    private void recountOverflows(GroupState state, Map<Long, Long> growth) {
+        for (OverflowOffsets overflow : List.copyOf(overflows)) {
+            overflowOffsets -= overflow.size();
+            overflow.onFlushed(growth.getOrDefault(overflow.id(), 0L));
+            overflowOffsets += overflow.size();
+            overflowMayBeEmpty |= overflow.mayBeEmpty();
+            if (overflow.size() == 0) {
+                state.endOverflow(overflow, List.of());
+            }
         }
     }
 
@@ -184,9 +262,10 @@ final class OffsetStore {
             return;
         }
 
-        boolean merges = 2 * removedSinceMerge > offsets;
+        boolean merges = 2 * removedSinceMerge > offsets();
         boolean due = hasManyChanges() && (account.shouldFlush() || isNodeBehind() || nowMs - changedMs >= IDLE_MS);
-        if (due || (merges && runs.size() > 0)) {
+        boolean overflowDue = overflowMayBeEmpty || changes.overflowSize() >= MAX_OVERFLOW_CHANGES;
+        if (due || overflowDue || (merges && runs.size() > 0)) {
             freeze();
             background.accept(flush(merges, null));
         }
@@ -201,6 +280,8 @@ final class OffsetStore {
     void freeze() {
         flushing = changes;
         changes = changes.freeze();
+        overflows.forEach(OverflowOffsets::onFrozen);
+        overflowMayBeEmpty = false;
         report();
     }
 
@@ -210,7 +291,7 @@ final class OffsetStore {
      * @param merges whether to merge all runs and omit the values of removed offsets
      * @param checkpoint encodes a checkpoint for the resulting runs, or is null
      */
-    private Computation<GroupRequest> flush(boolean merges, Function<List<Long>, byte[]> checkpoint) {
+    private Computation<GroupRequest> flush(boolean merges, CheckpointEncoder checkpoint) {
         OffsetChanges frozen = flushing;
         StateRuns.Filter filter = merges ? existingOffsets() : (key, value) -> true;
         removedSinceMerge = merges ? 0 : removedSinceMerge;
@@ -220,14 +301,15 @@ final class OffsetStore {
         return Computation.writing(() -> {
             StateRuns after = StateRuns.NONE;
             try {
+                Map<Long, Long> growth = frozen.overflowGrowth(before);
                 after = before.with(
                         frozen.sorted(), frozen.size(), merges ? ALL_ENTRIES : 0, filter, files, storage.budget());
                 if (checkpoint != null) {
-                    files.writeCheckpoint(checkpoint.apply(after.ids()));
+                    files.writeCheckpoint(checkpoint.encode(after.ids(), growth));
                 }
                 StateRuns written = after;
                 return GroupRequest.internal(
-                        context -> onFlushed(context, written, checkpoint != null), error -> written.release());
+                        context -> onFlushed(context, written, growth, checkpoint != null), error -> written.release());
             } catch (IOException e) {
                 after.release();
                 throw new UncheckedIOException("committed offsets could not be written to disk", e);
@@ -242,18 +324,22 @@ final class OffsetStore {
         Long2ObjectHashMap<BitSet> copies = new Long2ObjectHashMap<>();
         pages.forEachLong((id, page) -> copies.put(id, (BitSet) page.present().clone()));
         return (encoded, value) -> {
+            if (encoded.part(0) != 0) {
+                return true; // the key belongs to an overflow
+            }
             long key = OffsetChanges.decodeKey(encoded);
             BitSet present = copies.get(key / OffsetPage.SLOTS);
             return present != null && present.get((int) (key % OffsetPage.SLOTS));
         };
     }
 
-    private void onFlushed(DecisionContext context, StateRuns after, boolean checkpointed) {
+    private void onFlushed(DecisionContext context, StateRuns after, Map<Long, Long> growth, boolean checkpointed) {
         StateRuns before = runs;
         Set<Long> unused = new HashSet<>(before.ids());
         unused.addAll(checkpointRuns);
         runs = after;
         flushing = null;
+        recountOverflows(context.state(), growth);
         checkpointRuns = checkpointed ? after.ids() : checkpointRuns;
         after.ids().forEach(unused::remove);
         checkpointRuns.forEach(unused::remove);
@@ -290,7 +376,7 @@ final class OffsetStore {
     }
 
     /** Returns the computation that writes the frozen changes, and then a checkpoint that names the resulting runs. */
-    Computation<GroupRequest> checkpoint(Function<List<Long>, byte[]> encoder) {
+    Computation<GroupRequest> checkpoint(CheckpointEncoder encoder) {
         return flush(false, encoder);
     }
 

@@ -106,7 +106,7 @@ final class PendingOffsets {
     RangeSet partitions(String groupId, TopicImage topic, RangeSet among, Predicate<String> committers) {
         return RangeSet.of(ofGroup(groupId).entrySet().stream()
                 .filter(entry -> committers.test(committer(entry.getKey(), groupId)))
-                .map(entry -> entry.getValue().of(topic.name(), topic.id()))
+                .map(entry -> entry.getValue().indexed(topic.name(), topic.id()))
                 .filter(Objects::nonNull)
                 .flatMapToInt(offsets -> Arrays.stream(offsets.partitions()))
                 .filter(among::contains));

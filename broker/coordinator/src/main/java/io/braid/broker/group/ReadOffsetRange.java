@@ -20,6 +20,10 @@ final class ReadOffsetRange extends GroupCall<TopicImage, Committed> {
         OffsetReads reads = new OffsetReads(context.state().store());
         TopicOffsets offsets =
                 context.state().offsets(groupId(), request().name(), request().id());
-        context.respondAfter(reads, reply(), reads.readRange(offsets, request(), from, end));
+        if (offsets instanceof OverflowTopic) {
+            context.fail(reply(), FetchOffsets.TOO_LARGE); // the group now has too many topics for lag metrics
+        } else {
+            context.respondAfter(reads, reply(), reads.readRange((IndexedOffsets) offsets, request(), from, end));
+        }
     }
 }

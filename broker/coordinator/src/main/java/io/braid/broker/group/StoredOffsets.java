@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
  * A group's offsets for a topic in which it has many. The values are in the {@link OffsetStore}, and the heap holds
  * only the {@link OffsetPage}s. Owned by the core's thread.
  */
-final class StoredOffsets extends TopicOffsets {
+final class StoredOffsets extends IndexedOffsets {
     private static final int OBJECT_BYTES = 320;
 
     private final String groupId;

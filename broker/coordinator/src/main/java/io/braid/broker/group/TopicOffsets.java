@@ -4,7 +4,7 @@ import io.braid.protocol.scan.RangeSet;
 import org.apache.kafka.common.Uuid;
 
 /** A group's offsets for one topic, by partition. No method reads from disk. Owned by the core's thread. */
-abstract sealed class TopicOffsets permits HeapOffsets, StoredOffsets {
+abstract sealed class TopicOffsets permits IndexedOffsets, OverflowTopic {
     private final long idMsb;
     private final long idLsb;
 
@@ -21,12 +21,8 @@ abstract sealed class TopicOffsets permits HeapOffsets, StoredOffsets {
         return idMsb == topicId.getMostSignificantBits() && idLsb == topicId.getLeastSignificantBits();
     }
 
-    abstract int size();
-
+    /** Returns whether the partition may have an offset. The result is exact for {@link IndexedOffsets}. */
     abstract boolean has(int partition);
-
-    /** Returns the partitions that have an offset, in ascending order. */
-    abstract int[] partitions();
 
     /** Returns the partitions of {@code among} that have an offset, and possibly their neighbors. */
     abstract RangeSet occupied(RangeSet among);

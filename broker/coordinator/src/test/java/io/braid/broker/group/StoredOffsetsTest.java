@@ -43,6 +43,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests committed offsets that are stored in runs, through the partition runtime. */
@@ -53,7 +54,8 @@ class StoredOffsetsTest {
     private static final int WIDE = 30_000;
     private static final int REQUEST = 5000;
     private static final long BUDGET = 2 << 20;
-    private static final Limits LIMITS = new Limits(Long.MAX_VALUE, OffsetStorage.HEAP_OFFSETS, REQUEST);
+    private static final Limits LIMITS =
+            new Limits(Long.MAX_VALUE, OffsetStorage.HEAP_OFFSETS, OffsetStorage.HEAP_TOPICS, REQUEST);
 
     private CoreDriver world = new CoreDriver(CONFIG);
     private long stamp;
@@ -98,12 +100,14 @@ class StoredOffsetsTest {
     // ---- comparison with offsets on the heap
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void storedOffsetsBehaveLikeOffsetsOnTheHeap(long seed) {
+    @CsvSource({"1, 2", "2, 2", "3, 2", "4, 2", "5, 2", "6, 2", "7, 0", "8, 0", "9, 1", "10, 1", "11, 1", "12, 1"})
+    void storedOffsetsBehaveLikeOffsetsOnTheHeap(long seed, int heapTopics) {
         Random random = new Random(seed);
         List.of("t0", "t1").forEach(topic -> world.createTopic(topic, 3 * OffsetPage.SLOTS));
-        OffsetsPartition heap = new OffsetsPartition(world, 0, new Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE));
-        OffsetsPartition stored = new OffsetsPartition(world, 0, new Limits(Long.MAX_VALUE, (int) seed % 3, 1));
+        OffsetsPartition heap =
+                new OffsetsPartition(world, 0, new Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE));
+        OffsetsPartition stored =
+                new OffsetsPartition(world, 0, new Limits(Long.MAX_VALUE, (int) seed % 3, heapTopics, 1));
 
         for (int step = 0; step < 1200; step++) {
             step(random, heap, stored);
@@ -141,6 +145,10 @@ class StoredOffsetsTest {
         int jumpMs = random.nextInt(2) * random.nextInt(20);
         both.accept(one -> one.log.nowMs += jumpMs);
 
+        if (heap.core.state().offsets(group) == null
+                && !stored.core.state().store().overflows().isEmpty()) {
+            stored.settle(); // only a flush or a sweep finds that an overflow is empty
+        }
         switch (random.nextInt(20)) {
             case 0, 1, 2, 3 -> same(heap, stored, commit);
             case 4, 5, 6 ->
@@ -390,8 +398,8 @@ class StoredOffsetsTest {
                 8,
                 3);
 
-        byte[] bytes =
-                new OffsetCheckpoint(new LogPosition(10, 12, -4), List.of(0xABL), heap).encode(world.codec.layout());
+        byte[] bytes = new OffsetCheckpoint(new LogPosition(10, 12, -4), List.of(0xABL), heap, List.of())
+                .encode(world.codec.layout());
 
         assertThat(HexFormat.of().formatHex(bytes))
                 .isEqualTo("011418070100000000000000ab010c0001000167000175000000002c00030000000000000005ffffff"

@@ -8,8 +8,8 @@ public final class TestOffsetStorage {
 
     /** Returns storage that reports some used disk space. */
     public static OffsetStorage inUse() {
-        OffsetStorage storage =
-                new OffsetStorage(MemoryOffsetFiles.ofNode(), new StateBudget(0), new OffsetStorage.Limits(100, 0, 1));
+        OffsetStorage storage = new OffsetStorage(
+                MemoryOffsetFiles.ofNode(), new StateBudget(0), new OffsetStorage.Limits(100, 0, 0, 1));
         storage.addDiskBytes(7);
         return storage;
     }

@@ -1,0 +1,140 @@
+package io.braid.broker.group;
+
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A group's offsets in the topics that exceed {@link OffsetStorage.Limits#heapTopics}. The heap holds nothing per topic,
+ * so only a read from the {@link OffsetStore} shows whether an offset exists. Commits and tombstones read nothing, and
+ * each flush counts the offsets that it adds and removes. Owned by the core's thread.
+ */
+final class OverflowOffsets extends OffsetBounds {
+    /** The estimated heap usage of this object and its map entries. */
+    static final int BYTES = 240;
+
+    /** Topic deletions start a sweep once they may have affected one in this many offsets. */
+    private static final int OFFSETS_PER_DELETION = 8;
+
+    private final String groupId;
+    private final long id;
+    private final OffsetStore store;
+
+    // The offsets in the runs, in the running flush, and in the changes since. One offset may count in all three.
+    private long flushed;
+    private long flushing;
+    private long changed;
+    private long tombstones;
+
+    // The state since the start of the last sweep. Topics may have been deleted before the core was loaded.
+    private long deletedTopics = 1;
+    private boolean occupied = true;
+    private long sweptMs;
+
+    /** @param id positive, unique within the store, and never reused */
+    OverflowOffsets(String groupId, long id, long flushed, OffsetStore store) {
+        this.groupId = groupId;
+        this.id = id;
+        this.flushed = flushed;
+        this.store = store;
+    }
+
+    String groupId() {
+        return groupId;
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** Returns an upper bound on the number of offsets, which is exact if all changes have been flushed. */
+    long size() {
+        return flushed + flushing + changed;
+    }
+
+    OverflowKey key(String topic, int partition) {
+        return OverflowKey.of(id, topic, partition);
+    }
+
+    void put(String topic, Uuid topicId, int partition, CommittedOffset offset) {
+        keep(offset);
+        store.put(this, key(topic, partition), OverflowValue.encode(topic, topicId, offset, store.buffer()));
+    }
+
+    void remove(String topic, int partition) {
+        store.put(this, key(topic, partition), OverflowValue.ABSENT);
+    }
+
+    // ---- counting
+
+    /** @param previous the key's earlier change since the last flush started, or null */
+    void onChanged(byte[] previous, byte[] value) {
+        if (previous != null) {
+            count(previous, -1);
+        }
+        count(value, 1);
+    }
+
+    private void count(byte[] value, int change) {
+        if (OverflowValue.exists(value)) {
+            changed += change;
+        } else {
+            tombstones += change;
+        }
+    }
+
+    void onFrozen() {
+        flushing = changed;
+        changed = 0;
+        tombstones = 0;
+    }
+
+    void onFlushed(long growth) {
+        flushed += growth;
+        flushing = 0;
+    }
+
+    /** Returns whether the next flush may find that no offset remains. */
+    boolean mayBeEmpty() {
+        return changed == 0 && flushing == 0 && flushed > 0 && tombstones >= flushed;
+    }
+
+    /** Returns the state for a checkpoint. Its size omits the changes that the checkpoint will flush. */
+    OffsetCheckpoint.Overflow capture() {
+        OffsetBounds bounds = new OffsetBounds();
+        bounds.setBounds(this);
+        return new OffsetCheckpoint.Overflow(groupId, id, flushed, bounds);
+    }
+
+    // ---- sweeping
+
+    /** Counts deleted topics, and returns whether there are enough of them to pay for a sweep. */
+    boolean onTopicsDeleted(int count) {
+        deletedTopics += count;
+        return deletedTopics * OFFSETS_PER_DELETION >= size();
+    }
+
+    boolean mayHaveDeletedTopics() {
+        return deletedTopics > 0;
+    }
+
+    /** Starts a sweep, which must {@link #keep} or remove every offset. */
+    void onSweepStart(long nowMs) {
+        resetLowerBounds();
+        deletedTopics = 0;
+        occupied = false;
+        sweptMs = nowMs;
+    }
+
+    void keep(CommittedOffset offset) {
+        cover(offset);
+        occupied = true;
+    }
+
+    /** Returns whether any offset was kept or committed since the last sweep started. */
+    boolean isOccupied() {
+        return occupied;
+    }
+
+    long sweptMs() {
+        return sweptMs;
+    }
+}
