@@ -7,6 +7,7 @@ import io.braid.client.network.BrokerLinks;
 import io.braid.client.network.EventLoops;
 import io.braid.client.network.Failures;
 import io.braid.client.routing.BrokerNode;
+import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
 import io.netty.channel.EventLoop;
@@ -24,6 +25,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
@@ -63,6 +65,7 @@ public final class ClusterClient implements AutoCloseable {
     private final RoutingState state = new RoutingState();
     private final BrokerLinks links;
     private final MetadataFollower follower;
+    private final RouteLookups lookups;
     private final Random random = new Random();
     private volatile boolean closed;
 
@@ -72,6 +75,7 @@ public final class ClusterClient implements AutoCloseable {
         this.loops = config.eventLoops().orElseGet(EventLoops::shared);
         this.links = new BrokerLinks(config, loops, random, new LinkEvents());
         this.eventLoop = links.eventLoop();
+        this.lookups = new RouteLookups(this, state, random);
         this.follower =
                 new MetadataFollower(config, state, links::make, eventLoop, random, new MetadataFollower.DutyFactory() {
                     @Override
@@ -134,6 +138,10 @@ public final class ClusterClient implements AutoCloseable {
      * InvalidTopicException or an AuthenticationException, or with an IllegalStateException if the client is closed.
      */
     public CompletableFuture<TopicRoute> use(String topic) {
+        if (!WatchDuty.accepts(topic)) {
+            return CompletableFuture.failedFuture(
+                    new InvalidTopicException("a topic name must have 1 to 249 characters: " + topic));
+        }
         Optional<TopicRoute> known = state.table().topic(topic);
         if (known.isPresent()) {
             execute(
@@ -208,7 +216,7 @@ public final class ClusterClient implements AutoCloseable {
         return ask(nowNs -> link(brokerId, nowNs).filter(BrokerLink::ready), about, question);
     }
 
-    private <T> CompletableFuture<T> ask(
+    <T> CompletableFuture<T> ask(
             LongFunction<Optional<BrokerLink>> whom,
             String about,
             Function<BrokerLink, CompletableFuture<T>> question) {
@@ -266,6 +274,15 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     // ---- on the event loop
+
+    /**
+     * Fetches a topic's route once, without tracking or creating the topic, and adds the leaders of its shards to the
+     * routing table. The future never fails. It is empty if the topic does not exist, access is denied, no broker responds
+     * within {@code requestTimeout}, or the client is not {@link #watching}.
+     */
+    public CompletableFuture<Optional<PlacedTopic>> lookUp(String topic) {
+        return lookups.lookUp(topic);
+    }
 
     /**
      * Returns the link to a broker and starts connecting if necessary. Returns empty if the broker is not in the
@@ -343,6 +360,7 @@ public final class ClusterClient implements AutoCloseable {
     public void close() {
         boolean first = execute(() -> {
             follower.close();
+            lookups.close();
             links.close();
             state.failAll(new IllegalStateException("the client is closed"));
         });
@@ -357,6 +375,7 @@ public final class ClusterClient implements AutoCloseable {
         @Override
         public void onRouting(RoutingTable table) {
             links.keepOnly(table.brokers().keySet());
+            lookups.onRouting(table);
         }
 
         @Override

@@ -46,6 +46,7 @@ final class WatchDuty implements MetadataDuty {
     private static final long CATCH_UP_PAUSE_NS = 200_000_000;
     private static final int MAX_INTRODUCED_TOPICS = 10_000;
     private static final int MAX_CREATED_TOPICS = 10_000;
+    private static final int MAX_NAME_LENGTH = 249;
     /** A watch of more topics is restarted after a delay proportional to its size, not after each introduction. */
     private static final int FEW_TOPICS = 1_000;
 
@@ -115,6 +116,11 @@ final class WatchDuty implements MetadataDuty {
         introduced.clear();
         moveOn = false;
         refreshWanted = false;
+    }
+
+    /** Returns false for a name that would make a broker reject the entire watch. */
+    static boolean accepts(String topic) {
+        return !topic.isEmpty() && topic.length() <= MAX_NAME_LENGTH;
     }
 
     /** Returns whether to switch to another broker, because this one is lagging or rejects the watch. */

@@ -51,6 +51,12 @@ public final class PlacedTopic extends TopicRoute {
         }
     }
 
+    /** Creates a topic with one partition, in the shard with the given id. */
+    public static PlacedTopic inShard(String name, Uuid id, int shard) {
+        int index = shard & 0xffff;
+        return new PlacedTopic(name, id, 1, List.of(new Rule(0, shard >>> 16, index, 1, index + 1)));
+    }
+
     /** Returns the id of the partition's shard: pool id * 65,536 + index in the pool. */
     public int shardOf(int partition) {
         int low = 0;

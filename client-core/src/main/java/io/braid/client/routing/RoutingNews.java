@@ -23,7 +23,13 @@ public final class RoutingNews {
         return table.withTopics(delta(response));
     }
 
-    private static RoutingTable.Delta delta(MetadataWatchResponse response) {
+    /** Applies only the leaders of shards. Returns the same table if none changes. */
+    public static RoutingTable withShards(RoutingTable table, List<ShardTable.Entry> shards) {
+        return table.withShards(shards);
+    }
+
+    /** Converts a successful watch response. */
+    public static RoutingTable.Delta delta(MetadataWatchResponse response) {
         List<PlacedTopic> topics = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         for (MetadataWatchResponse.Topic topic : response.topics()) {

@@ -157,6 +157,11 @@ public final class RoutingTable {
         return after(delta, version);
     }
 
+    RoutingTable withShards(List<ShardTable.Entry> updates) {
+        ShardTable updated = shards.with(updates);
+        return updated == shards ? this : new RoutingTable(version, clusterId, brokers, updated, topics);
+    }
+
     private RoutingTable after(Delta delta, long newVersion) {
         return new RoutingTable(
                 newVersion,

@@ -5,9 +5,7 @@ import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
 import io.braid.client.routing.TopicRoute;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
@@ -30,6 +28,10 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class Accumulator {
 
+    /** The memory for packed topics: a third of the heap, and at most 1 GiB. */
+    private static final long MAX_PACKED_BYTES =
+            Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 3);
+
     private final AccumulatorSettings settings;
     private final IntUnaryOperator random;
     private final RecordSpace space;
@@ -38,7 +40,7 @@ final class Accumulator {
     private final Pending pending;
     private final Appender appender;
     private final RetryBackoffs pauses;
-    private final Map<String, TopicState> topics = new HashMap<>();
+    private final TopicStates topics;
     private final List<CompletedBatch> finished = new ArrayList<>();
     private RoutingTable table = RoutingTable.EMPTY;
     private ProducerIdentity identity = ProducerIdentity.NONE;
@@ -48,6 +50,11 @@ final class Accumulator {
 
     /** @param random returns a random number from 0 (inclusive) to its argument (exclusive) */
     Accumulator(AccumulatorSettings settings, BufferPool pool, IntUnaryOperator random) {
+        this(settings, pool, random, MAX_PACKED_BYTES);
+    }
+
+    Accumulator(AccumulatorSettings settings, BufferPool pool, IntUnaryOperator random, long maxPackedBytes) {
+        this.topics = new TopicStates(maxPackedBytes);
         this.random = random;
         this.settings = settings;
         this.space = new RecordSpace(pool, settings.batchBytes());
@@ -70,11 +77,42 @@ final class Accumulator {
         NO_MEMORY
     }
 
+    /** Tracks a topic, which may have been packed. */
     TopicState newTopic(TopicRoute route) {
-        TopicState topic =
-                new TopicState(topics.size(), table.topic(route.name()).orElse(route));
-        topics.put(route.name(), topic);
+        return rerouted(topics.track(table.topic(route.name()).orElse(route)));
+    }
+
+    /**
+     * Adds or updates a packed topic. Forgetting the others to make room requires a new identity, because a broker could
+     * take a reused sequence number for a duplicate. A transactional producer waits for its next epoch instead.
+     */
+    TopicState pack(TopicRoute route, int nowS) {
+        if (topics.isFull() && !identity.transactional()) {
+            identity(identity.equals(ProducerIdentity.ANONYMOUS) ? identity : ProducerIdentity.NONE);
+        }
+        return rerouted(topics.pack(route, nowS));
+    }
+
+    private TopicState rerouted(TopicState topic) {
+        PartitionState state = pending.get(topic, 0);
+        if (state != null) {
+            followLeader(state);
+        }
         return topic;
+    }
+
+    TopicStates topics() {
+        return topics;
+    }
+
+    private TopicState activate(TopicState topic) {
+        return topic.packed ? topics.activate(topic.route()) : topic;
+    }
+
+    private void deactivateIfIdle(TopicState topic) {
+        if (topic.packed && pending.get(topic, 0) == null) {
+            topics.deactivate(topic);
+        }
     }
 
     /**
@@ -95,8 +133,11 @@ final class Accumulator {
             Object listener,
             LongSupplier clock) {
         pending.gate.check();
-        int to = partition == Partitioner.STICKY ? topic.sticky(settings.batchBytes(), random) : partition;
-        return appender.append(topic, to, timestamp, key, value, headers, listener, clock);
+        TopicState active = activate(topic);
+        int to = partition == Partitioner.STICKY ? active.sticky(settings.batchBytes(), random) : partition;
+        Appended appended = appender.append(active, to, timestamp, key, value, headers, listener, clock);
+        deactivateIfIdle(active);
+        return appended;
     }
 
     /**
@@ -105,7 +146,10 @@ final class Accumulator {
      */
     Appended appendAt(long end, List<SharedAccumulator.Append> records, LongSupplier clock) {
         pending.gate.check();
-        return appender.appendAt(end, records, clock);
+        TopicState active = activate(records.get(0).topic());
+        Appended appended = appender.appendAt(active, end, records, clock);
+        deactivateIfIdle(active);
+        return appended;
     }
 
     // ---- draining
@@ -372,6 +416,7 @@ final class Accumulator {
             if (state.identity.equals(identity)) {
                 state.topic.sequences.set(state.partition, state.nextSequence);
             }
+            deactivateIfIdle(state.topic);
         } else {
             pending.list(state);
         }
@@ -411,7 +456,7 @@ final class Accumulator {
     private void resetSequences(PartitionState state) {
         if (state.identity.equals(identity)) {
             identity = identity.isLast() ? ProducerIdentity.NONE : identity.next();
-            topics.values().forEach(topic -> topic.sequences.clear());
+            topics.clearSequences();
         }
         state.identity = ProducerIdentity.NONE;
         state.nextSequence = 0;
@@ -487,7 +532,7 @@ final class Accumulator {
     void reroute(RoutingTable newer) {
         boolean[] concerned = {!newer.sharesLeadersWith(table)};
         newer.forEachChange(table, (before, now) -> {
-            TopicState topic = topics.get(before == null ? now.name() : before.name());
+            TopicState topic = topics.tracked(before == null ? now.name() : before.name());
             if (topic != null) {
                 concerned[0] = true;
                 if (now != null) {
@@ -497,17 +542,22 @@ final class Accumulator {
         });
         table = newer;
         if (concerned[0]) {
-            for (PartitionState state : pending.partitions()) {
-                Lane lane = lanes.to(leader(state.topic, state.partition));
-                if (lane != state.lane) {
-                    move(state, lane);
-                }
-            }
+            pending.partitions().forEach(this::followLeader);
         }
         lanes.keepOnly(table.brokers().keySet(), space);
     }
 
+    private void followLeader(PartitionState state) {
+        Lane lane = lanes.to(leader(state.topic, state.partition));
+        if (lane != state.lane) {
+            move(state, lane);
+        }
+    }
+
     private int leader(TopicState topic, int partition) {
+        if (topic.packed) {
+            return table.leader(topic.route(), partition);
+        }
         Optional<TopicRoute> route = table.topic(topic.name);
         return route.isPresent() && partition < route.get().partitionCount()
                 ? table.leader(route.get(), partition)
@@ -556,7 +606,7 @@ final class Accumulator {
     /** Sets a new producer id, which restarts every partition at sequence 0. */
     void identity(ProducerIdentity newer) {
         identity = newer;
-        topics.values().forEach(topic -> topic.sequences.clear());
+        topics.clearSequences();
     }
 
     /** Adjusts the number of threads waiting for memory. While any thread waits, batches do not linger. */

@@ -78,14 +78,15 @@ final class Appender {
      * Appends records of one partition as a separate, conditional batch, which may exceed the batch size. Appends all
      * of them, or none if memory is exhausted.
      */
-    Accumulator.Appended appendAt(long end, List<SharedAccumulator.Append> records, LongSupplier clock) {
+    Accumulator.Appended appendAt(
+            TopicState topic, long end, List<SharedAccumulator.Append> records, LongSupplier clock) {
         SharedAccumulator.Append first = records.get(0);
-        PartitionState known = pending.get(first.topic(), first.partition());
+        PartitionState known = pending.get(topic, first.partition());
         if (!pending.space.charge(LISTENER_BYTES)) {
             return Accumulator.Appended.NO_MEMORY;
         }
         Accumulator.Appended started = startBatch(
-                first.topic(),
+                topic,
                 first.partition(),
                 known,
                 first.timestamp(),
@@ -97,7 +98,7 @@ final class Appender {
         if (started == Accumulator.Appended.NO_MEMORY) {
             return started;
         }
-        PartitionState state = pending.get(first.topic(), first.partition());
+        PartitionState state = pending.get(topic, first.partition());
         Batch batch = state.open;
         batch.requiredEndOffset = end;
         for (SharedAccumulator.Append record : records.subList(1, records.size())) {

@@ -8,7 +8,6 @@ import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -106,7 +105,7 @@ public final class Producer<K, V> implements AutoCloseable {
             shared.change(accumulator -> accumulator.identity(ProducerIdentity.ANONYMOUS));
         }
         cluster = ClusterClient.open(config.client());
-        topics = new Topics(cluster, shared);
+
         conditions = new ConditionalAppendSupport(cluster);
         Random random = new Random();
         Backoff backoff =
@@ -115,6 +114,7 @@ public final class Producer<K, V> implements AutoCloseable {
         BatchScope scope = transactions.isPresent() ? transactions.get() : BatchScope.NONE;
         Outcomes outcomes = new Outcomes(metrics, scope, this::checkFlushes);
         sender = new Sender(cluster, shared, config, scope, outcomes, metrics, backoff);
+        topics = new Topics(cluster, sender.routes());
         metrics.gauges(clientId, shared::usedBytes, shared::activePartitions);
         cluster.addListener(sender);
         transactions.ifPresent(of -> cluster.eventLoop().execute(() -> of.start(sender)));
@@ -472,7 +472,7 @@ public final class Producer<K, V> implements AutoCloseable {
         if (closed) {
             throw new IllegalStateException("the producer is closed");
         }
-        return topics.prepare(new LinkedHashSet<>(names), config.maxBlock().toNanos());
+        return topics.prepare(List.copyOf(names), config.maxBlock().toNanos());
     }
 
     /**
@@ -496,7 +496,7 @@ public final class Producer<K, V> implements AutoCloseable {
         return shared.usedBytes();
     }
 
-    /** Returns the producer's current routing table. */
+    /** Returns the producer's current routing table. It omits one-partition topics beyond the first 20,000 topics. */
     public RoutingTable routing() {
         return cluster.routing();
     }

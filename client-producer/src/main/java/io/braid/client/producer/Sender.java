@@ -51,6 +51,7 @@ final class Sender implements ClusterClient.Listener {
     private final Outcomes outcomes;
     private final ProducerMetrics metrics;
     private final Alarm alarm;
+    private final TopicRoutes routes;
     private final Backoff identityBackoff;
     private final Map<Lane, ArrayDeque<PendingCompression>> packing = new HashMap<>();
     private boolean producerIdRequested;
@@ -86,6 +87,16 @@ final class Sender implements ClusterClient.Listener {
         this.metrics = metrics;
         this.identityBackoff = identityBackoff;
         this.alarm = new Alarm(eventLoop, this::poll);
+        this.routes = new TopicRoutes(cluster, shared, alarm::now);
+    }
+
+    TopicRoutes routes() {
+        return routes;
+    }
+
+    private void refresh() {
+        cluster.refresh();
+        routes.onRoutingError();
     }
 
     /** Signals that there is something to send. May be called on any thread. */
@@ -105,7 +116,7 @@ final class Sender implements ClusterClient.Listener {
             requestProducerId(nowNs);
         }
         if (look.leaderless()) {
-            cluster.refresh();
+            refresh();
         }
         long nextNs = Long.MAX_VALUE;
         for (Lane lane : look.lanes()) {
@@ -122,7 +133,7 @@ final class Sender implements ClusterClient.Listener {
     private long serve(Lane lane, long nowNs) {
         Optional<BrokerLink> link = cluster.link(lane.broker, nowNs);
         if (link.isEmpty()) {
-            cluster.refresh();
+            refresh();
             return Long.MAX_VALUE;
         }
         if (!link.get().ready()) {
@@ -306,17 +317,18 @@ final class Sender implements ClusterClient.Listener {
                         partition.currentLeader().leaderId(),
                         partition.currentLeader().leaderEpoch(),
                         ProduceCall.nodes(response));
+                routes.onRoutingError(); // the routing table ignores the hint for a packed topic
             } else {
                 stale |= Errors.forCode(partition.errorCode()).exception() instanceof InvalidMetadataException;
             }
         }
         if (stale) {
-            cluster.refresh();
+            refresh();
         }
     }
 
     private void lost(Lane lane, ProduceCall call, RuntimeException cause) {
-        cluster.refresh();
+        refresh();
         done(lane, accumulator -> {
             long nowNs = System.nanoTime();
             for (Batch batch : call.batches()) {
@@ -419,6 +431,7 @@ final class Sender implements ClusterClient.Listener {
 
     @Override
     public void onDown(BrokerLink link, Throwable cause) {
+        routes.onRoutingError();
         if (cause instanceof org.apache.kafka.common.errors.AuthenticationException failure) {
             change(accumulator -> accumulator.abandonAll(failure, System.nanoTime()));
         }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Shares the accumulator between the application's sending threads and the event loop. A single lock is held while a
@@ -38,8 +39,8 @@ final class SharedAccumulator {
             List<RecordHeader> headers,
             Object listener) {
         /** Returns a key that uniquely identifies the partition. */
-        long partitionKey() {
-            return PartitionState.key(topic.index, partition);
+        TopicPartition partitionKey() {
+            return new TopicPartition(topic.name, partition);
         }
     }
 
@@ -47,6 +48,16 @@ final class SharedAccumulator {
         lock.lock();
         try {
             return accumulator.newTopic(route);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Applies a function under the lock. It must not complete any batch. */
+    <T> T call(Function<Accumulator, T> function) {
+        lock.lock();
+        try {
+            return function.apply(accumulator);
         } finally {
             lock.unlock();
         }

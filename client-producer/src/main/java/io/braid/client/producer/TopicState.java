@@ -8,9 +8,13 @@ import java.util.function.IntUnaryOperator;
  * are guarded by the producer's lock.
  */
 final class TopicState {
+    /** The index of an object that only carries the route of a packed topic to an append; see {@link TopicStates}. */
+    static final int HANDLE = -1;
+
     final int index;
     final String name;
     final Sequences sequences = new Sequences();
+    boolean packed = true;
     private volatile TopicRoute route;
     private int stickyPartition = -1;
     private int stickyRoom;

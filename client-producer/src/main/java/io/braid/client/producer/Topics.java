@@ -2,14 +2,11 @@ package io.braid.client.producer;
 
 import io.braid.client.ClusterClient;
 import io.braid.client.network.Failures;
-import io.braid.client.routing.TopicRoute;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -20,12 +17,11 @@ final class Topics {
     private static final long RETRY_INTERVAL_MS = 20;
 
     private final ClusterClient cluster;
-    private final SharedAccumulator shared;
-    private final ConcurrentMap<String, TopicState> states = new ConcurrentHashMap<>();
+    private final TopicRoutes routes;
 
-    Topics(ClusterClient cluster, SharedAccumulator shared) {
+    Topics(ClusterClient cluster, TopicRoutes routes) {
         this.cluster = cluster;
-        this.shared = shared;
+        this.routes = routes;
     }
 
     /**
@@ -38,12 +34,12 @@ final class Topics {
      * @throws InterruptedException if the thread is interrupted
      */
     TopicState get(String name, int partition, long maxWaitNs) throws InterruptedException {
-        TopicState state = states.get(name);
+        TopicState state = routes.find(name);
         if (state == null) {
             state = fetchMetadata(name, maxWaitNs);
         }
         if (partition >= state.route().partitionCount()) {
-            awaitPartition(state, partition, maxWaitNs);
+            state = awaitPartition(state, partition, maxWaitNs);
         }
         return state;
     }
@@ -52,45 +48,19 @@ final class Topics {
      * Fetches the metadata of several topics together. The future completes on the event loop when all are known, or
      * fails with the first error, as in {@link #get}.
      */
-    CompletableFuture<Void> prepare(Collection<String> names, long maxWaitNs) {
-        List<CompletableFuture<TopicState>> learnt = new ArrayList<>();
-        for (String name : names) {
-            if (!states.containsKey(name)) {
-                learnt.add(cluster.use(name)
-                        .thenApply(route -> states.computeIfAbsent(name, n -> shared.newTopic(route))));
-            }
-        }
+    CompletableFuture<Void> prepare(List<String> names, long maxWaitNs) {
         CompletableFuture<Void> all = new CompletableFuture<>();
-        for (CompletableFuture<TopicState> one : learnt) {
-            one.whenComplete((state, failure) -> {
-                if (failure != null) {
-                    all.completeExceptionally(Failures.cause(failure));
-                }
-            });
-        }
-        CompletableFuture.allOf(learnt.toArray(CompletableFuture[]::new)).whenComplete((done, failure) -> {
-            if (failure == null) {
-                all.complete(null);
-            }
-        });
         cluster.eventLoop()
-                .schedule(
-                        () -> {
-                            long missing =
-                                    learnt.stream().filter(one -> !one.isDone()).count();
-                            all.completeExceptionally(new TimeoutException(missing + " of " + names.size()
-                                    + " topics not known after " + maxWaitNs / 1_000_000 + " ms"));
-                        },
-                        maxWaitNs,
-                        TimeUnit.NANOSECONDS);
+                .execute(() -> new TopicPreparation(routes, names, all).start(cluster.eventLoop(), maxWaitNs));
         return all;
     }
 
     private TopicState fetchMetadata(String name, long maxWaitNs) throws InterruptedException {
         boolean mayWait = maxWaitNs > 0 && !cluster.eventLoop().inEventLoop();
         try {
-            TopicRoute route = cluster.use(name).get(mayWait ? maxWaitNs : 0, TimeUnit.NANOSECONDS);
-            return states.computeIfAbsent(name, n -> shared.newTopic(route));
+            return CompletableFuture.completedFuture(name)
+                    .thenComposeAsync(routes::fetch, this::execute)
+                    .get(mayWait ? maxWaitNs : 0, TimeUnit.NANOSECONDS);
         } catch (java.util.concurrent.TimeoutException e) {
             throw new TimeoutException(
                     "topic " + name + " not known after " + maxWaitNs / 1_000_000
@@ -103,9 +73,19 @@ final class Topics {
         }
     }
 
+    private void execute(Runnable task) {
+        try {
+            cluster.eventLoop().execute(task);
+        } catch (RejectedExecutionException e) {
+            throw new IllegalStateException("the client is closed", e);
+        }
+    }
+
     /** Waits for a partition, because the topic may have grown and the metadata update may still be in flight. */
-    private void awaitPartition(TopicState state, int partition, long maxWaitNs) throws InterruptedException {
+    private TopicState awaitPartition(TopicState known, int partition, long maxWaitNs) throws InterruptedException {
         long startNs = System.nanoTime();
+        execute(() -> routes.track(known.route()));
+        TopicState state = known;
         while (partition >= state.route().partitionCount()) {
             if (System.nanoTime() - startNs >= maxWaitNs || cluster.eventLoop().inEventLoop()) {
                 throw new TimeoutException(
@@ -114,6 +94,8 @@ final class Topics {
             }
             cluster.eventLoop().execute(cluster::refresh);
             TimeUnit.MILLISECONDS.sleep(RETRY_INTERVAL_MS);
+            state = Objects.requireNonNullElse(routes.find(state.name), state);
         }
+        return state;
     }
 }

@@ -2,6 +2,9 @@ package io.braid.client.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.client.routing.PlacedTopic;
+import io.braid.client.routing.RoutingTable;
+import io.braid.client.routing.ShardTable;
 import io.braid.protocol.AppendCondition;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -11,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -42,12 +46,16 @@ class AccumulatorPropertyTest {
         long nowNs = 1_000_000_000;
         boolean calm;
 
+        /** If not empty, a packed topic stands in for each partition. */
+        final Map<Integer, TopicState> handles = new HashMap<>();
+
         World(long seed, boolean expiring) {
             this.random = new Random(seed);
             long deliveryNs = expiring ? 300 : 1_000_000_000_000L;
             AccumulatorSettings settings = new AccumulatorSettings(
                     700, 1500, 10, random.nextBoolean(), deliveryNs, 5, Integer.MAX_VALUE, 20, 100, true);
-            accumulator = new Accumulator(settings, pool, bound -> random.nextInt(bound));
+            accumulator =
+                    new Accumulator(settings, pool, bound -> random.nextInt(bound), seed % 2 == 0 ? 0 : Long.MAX_VALUE);
             accumulator.reroute(table());
             topic = accumulator.newTopic(table().topic("t").orElseThrow());
             for (int p = 0; p < PARTITIONS; p++) {
@@ -57,8 +65,33 @@ class AccumulatorPropertyTest {
             accumulator.identity(new ProducerIdentity(7, (short) (Short.MAX_VALUE - random.nextInt(3))));
         }
 
-        io.braid.client.routing.RoutingTable table() {
-            return Tables.of("t", epoch, leaders);
+        RoutingTable table() {
+            List<ShardTable.Entry> shards = new ArrayList<>();
+            List<PlacedTopic> placed = new ArrayList<>();
+            for (int p = 0; p < PARTITIONS; p++) {
+                shards.add(new ShardTable.Entry(p, leaders[p], epoch));
+                placed.add(placed(p));
+            }
+            return Tables.of("t", epoch, leaders)
+                    .withTopics(new RoutingTable.Delta(0, false, "cluster", List.of(), shards, placed, List.of()));
+        }
+
+        static PlacedTopic placed(int partition) {
+            return PlacedTopic.inShard("p" + partition, Tables.ID, partition);
+        }
+
+        void pack(int partition) {
+            handles.put(partition, accumulator.pack(placed(partition), 0));
+        }
+
+        /** Refreshes a packed topic, which may evict the others, or tracks it while its old handle remains in use. */
+        void repack() {
+            int partition = random.nextInt(PARTITIONS);
+            if (random.nextInt(10) == 0) {
+                accumulator.newTopic(placed(partition));
+            } else if (accumulator.topics().tracked(placed(partition).name()) == null) {
+                pack(partition);
+            }
         }
 
         void send(int value) {
@@ -66,7 +99,15 @@ class AccumulatorPropertyTest {
             byte[] bytes =
                     ByteBuffer.allocate(4 + random.nextInt(200)).putInt(value).array();
             Integer listener = value;
-            while (accumulator.append(topic, partition, nowNs / 1000, null, bytes, List.of(), listener, () -> nowNs)
+            while (accumulator.append(
+                            handles.getOrDefault(partition, topic),
+                            handles.isEmpty() ? partition : 0,
+                            nowNs / 1000,
+                            null,
+                            bytes,
+                            List.of(),
+                            listener,
+                            () -> nowNs)
                     == Accumulator.Appended.NO_MEMORY) {
                 accumulator.waiting(1);
                 step();
@@ -102,6 +143,9 @@ class AccumulatorPropertyTest {
 
         void step() {
             nowNs += 1 + random.nextInt(20);
+            if (!handles.isEmpty() && random.nextInt(40) == 0) {
+                repack();
+            }
             if (accumulator.identity().equals(ProducerIdentity.NONE)) {
                 accumulator.identity(new ProducerIdentity(random.nextLong() & Long.MAX_VALUE, (short) 0));
             }
@@ -153,7 +197,9 @@ class AccumulatorPropertyTest {
         }
 
         SimulatedPartition.Outcome append(Lane lane, Batch batch) {
-            int partition = batch.partition.partition;
+            int partition = batch.partition.topic.route() instanceof PlacedTopic placed
+                    ? placed.shardOf(0)
+                    : batch.partition.partition;
             if (leaders[partition] != lane.broker) {
                 return new SimulatedPartition.Outcome(Errors.NOT_LEADER_OR_FOLLOWER, -1);
             }
@@ -257,6 +303,26 @@ class AccumulatorPropertyTest {
         });
         world.accumulator.close();
         assertThat(world.pool.usedBytes()).isZero();
+    }
+
+    @Property(seed = "1", tries = 150, shrinking = net.jqwik.api.ShrinkingMode.OFF)
+    void packedTopicsKeepTheGuaranteesWhenTheyAreEvictedOrTracked(@ForAll long seed) {
+        World world = new World(seed, false);
+        IntStream.range(0, PARTITIONS).forEach(world::pack);
+
+        for (int i = 0; i < RECORDS; i++) {
+            world.send(i);
+            for (int steps = world.random.nextInt(4); steps > 0; steps--) {
+                world.step();
+            }
+        }
+        world.end();
+
+        for (int p = 0; p < PARTITIONS; p++) {
+            assertThat(world.partitions[p].log).isEqualTo(world.sent.get(p));
+        }
+        assertThat(world.accumulator.topics().activeNames()).isEmpty();
+        world.accumulator.close();
     }
 
     /** Conditional records are written at their expected offset or not at all. Other records are always written. */

@@ -1,0 +1,165 @@
+package io.braid.client.producer;
+
+import io.braid.client.ClusterClient;
+import io.braid.client.routing.PlacedTopic;
+import io.braid.client.routing.TopicRoute;
+import io.braid.protocol.watch.WatchApi;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Fetches the routes of a producer's topics. The routing table tracks as many topics as fit in a metadata watch. Further
+ * topics are {@linkplain TopicStates packed} if they have one partition. A packed route is refreshed only if a send finds
+ * it too old, or if it has batches after a routing error, so idle topics cause no requests.
+ *
+ * <p>Owned by the event loop; any thread may call {@link #find}.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
+final class TopicRoutes {
+    /** Refreshes are collected for this long, so that they share a request. */
+    private static final long REFRESH_DELAY_MS = 100;
+
+    private final ClusterClient cluster;
+    private final SharedAccumulator shared;
+    private final Runnable wakeSender;
+    private final long maxAgeS;
+    private final ConcurrentMap<String, TopicState> tracked = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<TopicState>> fetching = new HashMap<>();
+    private final Set<String> aged = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean refreshing = new AtomicBoolean();
+    private CompletableFuture<?> lastLookup = CompletableFuture.completedFuture(null);
+    private boolean anyPacked;
+    private boolean stale;
+
+    TopicRoutes(ClusterClient cluster, SharedAccumulator shared, Runnable wakeSender) {
+        this.cluster = cluster;
+        this.shared = shared;
+        this.wakeSender = wakeSender;
+        this.maxAgeS = cluster.config().metadataMaxAge().toSeconds();
+    }
+
+    /** Returns a known topic, or null. */
+    TopicState find(String name) {
+        TopicState topic = tracked.get(name);
+        return topic != null
+                ? topic
+                : shared.call(accumulator -> accumulator.topics().findPacked(name, nowS(), maxAgeS, this::onAged));
+    }
+
+    /** Returns a future without a timeout, which fails like {@link ClusterClient#use}. */
+    CompletableFuture<TopicState> fetch(String name) {
+        TopicState known = find(name);
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
+        }
+        CompletableFuture<TopicState> result = fetching.get(name);
+        if (result == null) {
+            result = tracked.size() + fetching.size() < WatchApi.MAX_TOPICS
+                    ? use(name)
+                    : lookUp(name).thenCompose(found -> found.filter(PackedTopics::accepts)
+                            .map(route -> CompletableFuture.completedFuture(pack(route)))
+                            .orElseGet(() -> use(name)));
+            fetching.put(name, result);
+            result.whenComplete((topic, failure) -> fetching.remove(name));
+        }
+        return result;
+    }
+
+    /** Runs a task after the lookups so far, which do not wait for missing topics. */
+    void afterLookups(Runnable task) {
+        lastLookup.thenRunAsync(task, cluster.eventLoop());
+    }
+
+    private CompletableFuture<Optional<PlacedTopic>> lookUp(String name) {
+        CompletableFuture<Optional<PlacedTopic>> lookup = cluster.lookUp(name);
+        lastLookup = lookup;
+        return lookup;
+    }
+
+    /** Fetches a route through the routing table, which also creates the topic or reports why it cannot be used. */
+    private CompletableFuture<TopicState> use(String name) {
+        return cluster.use(name).thenApply(route -> {
+            if (tracked.size() < WatchApi.MAX_TOPICS || tracked.containsKey(name) || !PackedTopics.accepts(route)) {
+                return track(route);
+            }
+            cluster.release(name);
+            return pack(route);
+        });
+    }
+
+    /** Makes the routing table keep a topic's route current from now on. */
+    TopicState track(TopicRoute route) {
+        return tracked.computeIfAbsent(route.name(), name -> {
+            cluster.use(name);
+            return shared.newTopic(route);
+        });
+    }
+
+    private TopicState pack(TopicRoute route) {
+        anyPacked = true;
+        TopicState topic = tracked.get(route.name());
+        return topic != null ? topic : shared.call(accumulator -> accumulator.pack(route, nowS()));
+    }
+
+    // ---- refreshing
+
+    /** Refreshes the packed topics that have batches, because one of their routes may be stale. */
+    void onRoutingError() {
+        if (anyPacked) {
+            stale = true;
+            scheduleRefresh();
+        }
+    }
+
+    private void onAged(String name) {
+        aged.add(name);
+        scheduleRefresh();
+    }
+
+    private void scheduleRefresh() {
+        if (!cluster.eventLoop().isShuttingDown() && refreshing.compareAndSet(false, true)) {
+            cluster.eventLoop().schedule(this::refresh, REFRESH_DELAY_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void refresh() {
+        if (stale) {
+            stale = false;
+            aged.addAll(shared.call(accumulator -> accumulator.topics().activeNames()));
+        }
+        for (String name : List.copyOf(aged)) {
+            aged.remove(name);
+            lookUp(name).thenAccept(found -> onRefreshed(name, found));
+        }
+        afterLookups(() -> {
+            refreshing.set(false);
+            wakeSender.run();
+            if (stale || !aged.isEmpty()) {
+                scheduleRefresh();
+            }
+        });
+    }
+
+    /** A topic that was not found keeps its route, so that the broker reports the reason to its next batch. */
+    private void onRefreshed(String name, Optional<PlacedTopic> found) {
+        if (found.filter(PackedTopics::accepts).isPresent()) {
+            pack(found.get());
+        } else if (found.isPresent()) {
+            track(found.get());
+        } else if (!cluster.watching()) {
+            use(name); // the client has fallen back to a gateway
+        }
+    }
+
+    private static int nowS() {
+        return (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+    }
+}

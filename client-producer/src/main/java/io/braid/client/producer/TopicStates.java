@@ -1,0 +1,119 @@
+package io.braid.client.producer;
+
+import io.braid.client.routing.TopicRoute;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.agrona.collections.IntHashSet;
+
+/**
+ * The accumulator's topics. A <em>tracked</em> topic keeps its {@link TopicState}, and the routing table keeps its route
+ * current. A <em>packed</em> topic is stored in {@link PackedTopics}, and is <em>active</em>, with a state, only while
+ * it has unacknowledged batches. A packed topic can become tracked, but never the reverse. Guarded by the producer's
+ * lock.
+ */
+final class TopicStates {
+    private final Map<String, TopicState> tracked = new HashMap<>();
+    private final Map<String, TopicState> active = new HashMap<>();
+    private final IntHashSet indexes = new IntHashSet();
+    private final long maxPackedBytes;
+    private PackedTopics packed = new PackedTopics();
+    private int nextIndex;
+
+    TopicStates(long maxPackedBytes) {
+        this.maxPackedBytes = maxPackedBytes;
+    }
+
+    /** Returns a tracked topic, or null. */
+    TopicState tracked(String name) {
+        return tracked.get(name);
+    }
+
+    /** Tracks a topic. A packed topic keeps its batches and its sequence number. */
+    TopicState track(TopicRoute route) {
+        TopicState topic = activate(route);
+        active.remove(topic.name);
+        tracked.put(topic.name, topic);
+        topic.packed = false;
+        topic.route(route);
+        return topic;
+    }
+
+    /** Adds or updates a packed topic that is not tracked. Returns its state if it is active, or else a handle. */
+    TopicState pack(TopicRoute route, int nowS) {
+        packed.fetchedS(packed.put(route), nowS);
+        TopicState topic = active.get(route.name());
+        if (topic == null) {
+            return new TopicState(TopicState.HANDLE, route);
+        }
+        topic.route(route);
+        return topic;
+    }
+
+    /**
+     * Returns a handle for a packed topic, or null.
+     *
+     * @param refresh receives the name, once, if the route is at least {@code maxAgeS} old
+     */
+    TopicState findPacked(String name, int nowS, long maxAgeS, Consumer<String> refresh) {
+        int entry = packed.find(name);
+        if (entry == PackedTopics.NO_ENTRY) {
+            return null;
+        }
+        if (Math.abs(nowS - packed.fetchedS(entry)) >= maxAgeS) {
+            packed.fetchedS(entry, nowS);
+            refresh.accept(name);
+        }
+        return new TopicState(TopicState.HANDLE, packed.route(entry, name));
+    }
+
+    /** Returns the one state to which a topic's records are appended. The route applies only if the topic is unknown. */
+    TopicState activate(TopicRoute route) {
+        String name = route.name();
+        TopicState topic = tracked.getOrDefault(name, active.get(name));
+        if (topic == null) {
+            int entry = packed.find(name);
+            topic = new TopicState(newIndex(), entry == PackedTopics.NO_ENTRY ? route : packed.route(entry, name));
+            if (entry != PackedTopics.NO_ENTRY) {
+                topic.sequences.set(0, packed.sequence(entry));
+            }
+            active.put(name, topic);
+        }
+        return topic;
+    }
+
+    /** Discards the state of an active topic that has no more batches. The object remains usable as a handle. */
+    void deactivate(TopicState topic) {
+        active.remove(topic.name);
+        indexes.remove(topic.index);
+        packed.sequence(packed.put(topic.route()), topic.sequences.get(0));
+    }
+
+    /** Avoids recent indexes too, because an open transaction remembers its partitions by index. */
+    private int newIndex() {
+        do {
+            nextIndex = (nextIndex + 1) & Integer.MAX_VALUE;
+        } while (!indexes.add(nextIndex));
+        return nextIndex;
+    }
+
+    List<String> activeNames() {
+        return List.copyOf(active.keySet());
+    }
+
+    boolean isFull() {
+        return packed.bytes() > maxPackedBytes;
+    }
+
+    /** Resets all partitions to sequence 0. Only then is it safe to forget the packed topics, if they exceed their limit. */
+    void clearSequences() {
+        tracked.values().forEach(topic -> topic.sequences.clear());
+        active.values().forEach(topic -> topic.sequences.clear());
+        if (isFull()) {
+            packed = new PackedTopics();
+        } else {
+            packed.clearSequences();
+        }
+    }
+}

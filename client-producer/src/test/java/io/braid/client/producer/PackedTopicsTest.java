@@ -1,0 +1,48 @@
+package io.braid.client.producer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.client.routing.PlacedTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+class PackedTopicsTest {
+    private static final int TOPICS = 100_000;
+
+    @Test
+    void topicsKeepTheirRoutesAndSequencesInFewBytes() {
+        PackedTopics packed = new PackedTopics();
+        for (int i = 0; i < TOPICS; i++) {
+            packed.sequence(packed.put(PlacedTopic.inShard(name(i), new Uuid(i, -i), i)), i);
+        }
+
+        assertThat(IntStream.range(0, TOPICS).allMatch(i -> {
+                    int entry = packed.find(name(i));
+                    PlacedTopic route = (PlacedTopic) packed.route(entry, name(i));
+                    return packed.sequence(entry) == i
+                            && route.shardOf(0) == i
+                            && route.id().equals(new Uuid(i, -i));
+                }))
+                .isTrue();
+        assertThat(packed.find(name(TOPICS))).isEqualTo(PackedTopics.NO_ENTRY);
+        assertThat(packed.bytes()).isLessThan(60L * TOPICS);
+    }
+
+    @Test
+    void onlyAUsedRouteIsRefreshedAndOnlyOncePerMaximumAge() {
+        TopicStates topics = new TopicStates(Long.MAX_VALUE);
+        List<String> refreshed = new ArrayList<>();
+        List.of("used", "idle").forEach(name -> topics.pack(PlacedTopic.inShard(name, Tables.ID, 0), 0));
+
+        IntStream.of(299, 300, 301).forEach(nowS -> topics.findPacked("used", nowS, 300, refreshed::add));
+
+        assertThat(refreshed).containsExactly("used");
+    }
+
+    private static String name(int i) {
+        return i == 7 ? "x".repeat(249) : "device-" + i;
+    }
+}
