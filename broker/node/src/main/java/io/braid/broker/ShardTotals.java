@@ -4,6 +4,7 @@ import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.shard.Shards;
 import io.braid.log.SharedLog;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Totals across all shards, computed periodically on the shard threads and exposed as gauges. Thread-safe. */
@@ -16,6 +17,7 @@ final class ShardTotals {
     private final AtomicLong tableBytes = new AtomicLong();
     private final AtomicLong openTransactions = new AtomicLong();
     private final AtomicLong heldBack = new AtomicLong();
+    private final AtomicBoolean refreshing = new AtomicBoolean();
 
     ShardTotals(Shards shards) {
         this.shards = shards;
@@ -45,10 +47,16 @@ final class ShardTotals {
 
     /** Queries every shard. The totals are updated asynchronously. */
     private void refresh() {
+        if (refreshing.getAndSet(true)) {
+            return; // Queries must not accumulate for a stalled shard thread.
+        }
         shards.total(log -> log.sizeBytes(), logBytes::set);
         shards.total(log -> log.partitions().size(), partitions::set);
         shards.total(log -> log.partitions().heapBytes() + log.producers().heapBytes(), tableBytes::set);
         shards.total(log -> log.transactions().openCount(), openTransactions::set);
-        shards.fold(ShardTotals::heldBack, Math::max, heldBack::set);
+        shards.fold(ShardTotals::heldBack, Math::max, most -> {
+            heldBack.set(most);
+            refreshing.set(false);
+        });
     }
 }

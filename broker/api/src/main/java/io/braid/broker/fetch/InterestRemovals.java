@@ -84,7 +84,7 @@ final class InterestRemovals {
     }
 
     private static void remove(ShardAccess shards, int shard, List<Run> runs, Runnable onDone) {
-        shards.readInSlices(
+        shards.unregister(
                 shard,
                 runs,
                 slice -> (snapshots, removal) -> {

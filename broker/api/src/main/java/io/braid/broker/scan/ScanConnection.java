@@ -152,7 +152,7 @@ final class ScanConnection {
         if (watches.remove(watch.shardId()) != null) {
             service.limits().sessionHeap().release(user, watch.isKept() ? WATCH_BYTES : 0);
             service.shards()
-                    .read(watch.shardId(), (snapshots, removal) -> removal.remove(Uuid.ZERO_UUID, 0, watch), () -> {});
+                    .unregister(watch.shardId(), (snapshots, removal) -> removal.remove(Uuid.ZERO_UUID, 0, watch));
         }
     }
 }

@@ -136,6 +136,6 @@ final class ShardQueueIo implements QueueIo {
 
     @Override
     public void close() {
-        node.shards().read(shardId, (snapshots, removal) -> removal.remove(id.topicId(), storedAs, watch), () -> {});
+        node.shards().unregister(shardId, (snapshots, removal) -> removal.remove(id.topicId(), storedAs, watch));
     }
 }

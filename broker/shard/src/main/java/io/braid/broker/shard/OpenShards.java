@@ -173,6 +173,14 @@ final class OpenShards {
         return host != null && host.thread().submit(nowMs -> action.run(host, nowMs));
     }
 
+    /** Submits an action if the shard is open, even if the queue is full; see {@link ShardThread#submitControl}. */
+    void submitControl(int shardId, HostAction action) {
+        ShardHost host = hosts.get(shardId);
+        if (host != null) {
+            host.thread().submitControl(nowMs -> action.run(host, nowMs));
+        }
+    }
+
     /** Submits an action for a follower's fetch. Wakes an idle thread only if {@link FollowerWakeups} says so. */
     boolean submit(ReplicaFetch fetch, HostAction action) {
         ShardHost host = hosts.get(fetch.shardId());
@@ -230,7 +238,7 @@ final class OpenShards {
 
     /** Stops the threads and closes every log cleanly. */
     void close() {
-        hosts.values().forEach(host -> host.thread().submit(nowMs -> host.resign()));
+        hosts.values().forEach(host -> host.thread().submitControl(nowMs -> host.resign()));
         threads.forEach(ShardThread::stop);
         flushThread.stop();
         moveReaders.shutdown();

@@ -25,4 +25,15 @@ public interface ShardAccess {
     default void readInline(int shardId, Shards.ShardRead look, Runnable onDone) {
         read(shardId, look, onDone);
     }
+
+    /** Like {@link #readInSlices} for removing registrations, which would leak if a full queue dropped the removal. */
+    default <T> void unregister(
+            int shardId, List<T> items, Function<List<T>, Shards.ShardRead> removal, Runnable onDone) {
+        readInSlices(shardId, items, removal, onDone);
+    }
+
+    /** Removes one registration, even if the shard's queue is full. */
+    default void unregister(int shardId, Shards.ShardRead removal) {
+        unregister(shardId, List.of(removal), all -> removal, () -> {});
+    }
 }

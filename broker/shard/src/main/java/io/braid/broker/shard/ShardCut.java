@@ -33,7 +33,7 @@ public final class ShardCut implements AutoCloseable {
 
     /** Pauses the archive, and waits until {@link #take} would succeed. Does not hold commits. */
     public static CompletableFuture<Void> prepare(Shards shards, int shardId, int leaderEpoch) {
-        shards.open().submit(shardId, (host, nowMs) -> host.archive().pause(nowMs));
+        shards.open().submitControl(shardId, (host, nowMs) -> host.archive().pause(nowMs));
         return whenReady(shards, shardId, leaderEpoch, CATALOG_RETRIES, (host, result) -> result.complete(null));
     }
 
@@ -125,9 +125,7 @@ public final class ShardCut implements AutoCloseable {
 
     /** Must not block the JDK's timer thread, and must succeed even if the shard's queue is full. */
     private void expire() {
-        if (!host.thread().submit(nowMs -> endHold())) {
-            var unused = CompletableFuture.runAsync(() -> host.submit(nowMs -> endHold()));
-        }
+        host.thread().submitControl(nowMs -> endHold());
     }
 
     /** Returns whether commits were still held. */
@@ -148,7 +146,7 @@ public final class ShardCut implements AutoCloseable {
     /** Resumes commits and unpins the files. Blocks while the snapshot is being read. */
     @Override
     public void close() {
-        host.thread().submit(nowMs -> endHold());
+        expire();
         snapshot.close();
     }
 }

@@ -70,7 +70,7 @@ public final class ShardReplication {
 
     /** Cancels the waiting fetch with this interest. A response already in progress is still delivered. Any thread. */
     public void forget(int shardId, ReplicaInterest interest) {
-        shards.submit(shardId, (host, nowMs) -> host.forget(interest));
+        shards.submitControl(shardId, (host, nowMs) -> host.forget(interest));
     }
 
     /** Describes the shard's log if it is usable and the ISR is empty. Any thread. */

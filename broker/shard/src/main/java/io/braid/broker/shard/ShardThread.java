@@ -3,6 +3,8 @@ package io.braid.broker.shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
@@ -39,6 +41,9 @@ final class ShardThread implements Runnable {
             new ManyToOneConcurrentArrayQueue<>(INBOX_CAPACITY);
     // Messages from the owner to itself: follow-ups, and those that overflowed the inbox.
     private final ArrayDeque<ShardMessage> overflow = new ArrayDeque<>();
+    // Control messages that found the inbox full. The inbox accepts nothing until they have run, which preserves the
+    // order.
+    private final Queue<ShardMessage> deferred = new ConcurrentLinkedQueue<>();
     private final List<ShardHost> hosts = new ArrayList<>();
     private final List<ShardHost> dirty = new ArrayList<>();
     private final LongSupplier clockMs;
@@ -80,7 +85,24 @@ final class ShardThread implements Runnable {
      * finds the message urgent calls {@link #wake}.
      */
     boolean enqueue(ShardMessage message) {
-        return isCollecting() ? overflow.add(message) : !ended && inbox.offer(message);
+        return isCollecting() ? overflow.add(message) : !ended && deferred.isEmpty() && inbox.offer(message);
+    }
+
+    /**
+     * Submits a message that must not be dropped, from any thread and without waiting. The caller must bound the number
+     * of its messages, for example by sending one for each resource that it releases.
+     *
+     * @return false if the thread has stopped
+     */
+    boolean submitControl(ShardMessage message) {
+        if (!enqueue(message)) {
+            if (ended) {
+                return false;
+            }
+            deferred.add(message);
+        }
+        wake();
+        return true;
     }
 
     /**
@@ -157,7 +179,7 @@ final class ShardThread implements Runnable {
         if (!parked || ownership.isHeldByCurrentThread() || !ownership.tryLock()) {
             return false;
         }
-        if (inbox.size() > 0 || !overflow.isEmpty() || !running) {
+        if (inbox.size() > 0 || !deferred.isEmpty() || !overflow.isEmpty() || !running) {
             ownership.unlock();
             return false;
         }
@@ -254,7 +276,8 @@ final class ShardThread implements Runnable {
     }
 
     private ShardMessage next() {
-        return overflow.isEmpty() ? inbox.poll() : overflow.poll();
+        ShardMessage message = overflow.isEmpty() ? inbox.poll() : overflow.poll();
+        return message == null && !deferred.isEmpty() && inbox.size() == 0 ? deferred.poll() : message;
     }
 
     /** Stops the loop after the messages that are already queued. Must be called from another thread. */
@@ -282,7 +305,7 @@ final class ShardThread implements Runnable {
         parked = true;
         ownership.unlock();
         try {
-            if (inbox.isEmpty() && running) {
+            if (inbox.isEmpty() && deferred.isEmpty() && running) {
                 LockSupport.parkNanos(this, TICK_MS * 1_000_000);
             }
         } finally {

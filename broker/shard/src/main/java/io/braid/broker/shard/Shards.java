@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -144,7 +145,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public void pollDirectories() {
         for (int id : directories.pollSpace()) {
-            open.submit(id, (host, nowMs) -> host.onDirectoryFailed());
+            open.submitControl(id, (host, nowMs) -> host.onDirectoryFailed());
         }
         offline.tick(System.currentTimeMillis());
         rebuilds.poll();
@@ -180,7 +181,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** Removes the data of deleted topics from a shard, if it is on this broker, and wakes the fetches that wait for them. */
     public void deleteTopics(int shardId, Set<Uuid> topicIds) {
-        open.submit(shardId, (host, nowMs) -> host.onTopicsDeleted(topicIds, nowMs));
+        open.submitControl(shardId, (host, nowMs) -> host.onTopicsDeleted(topicIds, nowMs));
     }
 
     /** Wakes the fetches that wait at the former home of a partition. */
@@ -413,7 +414,8 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** Resumes appends to the shards. Any thread. */
     public void resume(List<Integer> shardIds) {
-        shardIds.forEach(id -> open.submit(id, (host, nowMs) -> host.appends().resume(nowMs)));
+        shardIds.forEach(
+                id -> open.submitControl(id, (host, nowMs) -> host.appends().resume(nowMs)));
     }
 
     /**
@@ -440,19 +442,35 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     @Override
     public <T> void readInSlices(int shardId, List<T> items, Function<List<T>, ShardRead> look, Runnable onDone) {
+        inSlices(shardId, items, look, onDone, ShardThread::submit);
+    }
+
+    @Override
+    public <T> void unregister(int shardId, List<T> items, Function<List<T>, ShardRead> removal, Runnable onDone) {
+        inSlices(shardId, items, removal, onDone, ShardThread::submitControl);
+    }
+
+    private <T> void inSlices(
+            int shardId,
+            List<T> items,
+            Function<List<T>, ShardRead> look,
+            Runnable onDone,
+            BiPredicate<ShardThread, ShardMessage> submit) {
         ShardHost host = open.find(shardId);
-        if (host == null || items.size() <= READ_SLICE) {
-            read(shardId, look.apply(items), onDone);
-            return;
-        }
-        boolean submitted = host.thread().submit(nowMs -> {
-            try {
-                look.apply(items.subList(0, READ_SLICE)).run(host.reads(), host.reads());
-            } finally {
-                host.thread().endPoll();
-                readInSlices(shardId, items.subList(READ_SLICE, items.size()), look, onDone);
-            }
-        });
+        boolean last = items.size() <= READ_SLICE;
+        boolean submitted = host != null
+                && submit.test(host.thread(), nowMs -> {
+                    try {
+                        look.apply(last ? items : items.subList(0, READ_SLICE)).run(host.reads(), host.reads());
+                    } finally {
+                        if (last) {
+                            onDone.run();
+                        } else {
+                            host.thread().endPoll();
+                            inSlices(shardId, items.subList(READ_SLICE, items.size()), look, onDone, submit);
+                        }
+                    }
+                });
         if (!submitted) {
             onDone.run();
         }
@@ -565,7 +583,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /**
      * Applies {@code value} to every open log on its shard thread, folds the results starting from 0, and passes the
-     * result to {@code done}. Any thread.
+     * result to {@code done}. A full queue only delays the result, so a periodic caller must wait for it. Any thread.
      */
     public void fold(ToLongFunction<SharedLog> value, LongBinaryOperator fold, LongConsumer done) {
         List<ShardHost> all = open.all();
@@ -575,10 +593,13 @@ public final class Shards implements ShardAccess, AutoCloseable {
             done.accept(0);
         }
         for (ShardHost host : all) {
-            host.thread().submit(nowMs -> {
-                total.accumulateAndGet(value.applyAsLong(host.log()), fold);
-                if (left.decrementAndGet() == 0) {
-                    done.accept(total.get());
+            host.thread().submitControl(nowMs -> {
+                try {
+                    total.accumulateAndGet(value.applyAsLong(host.log()), fold);
+                } finally {
+                    if (left.decrementAndGet() == 0) {
+                        done.accept(total.get());
+                    }
                 }
             });
         }

@@ -38,6 +38,20 @@ class ShardThreadTest {
     }
 
     @Test
+    void controlMessageSurvivesAFullInboxAndKeepsItsOrder() {
+        int earlier = fill();
+        List<Integer> seen = new ArrayList<>();
+
+        thread.submitControl(nowMs -> seen.add(ran.get()));
+        thread.poll(0);
+        assertThat(fill()).as("messages that could overtake it").isZero();
+        while (thread.poll(0) > 0) {}
+
+        assertThat(seen).containsExactly(earlier);
+        assertThat(fill()).isEqualTo(earlier);
+    }
+
+    @Test
     void threadCanSubmitToItsOwnFullInbox() throws Exception {
         int[] filled = new int[1];
         thread.submit(nowMs -> {
