@@ -2,6 +2,7 @@ package io.braid.broker.metadata;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.access.DescribableTopics;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.TopicImage;
 import io.braid.protocol.ViewTag;
@@ -66,7 +67,9 @@ public final class DescribeTopicPartitionsHandler
         int firstPartition = cursor == null ? 0 : cursor.partitionIndex();
         boolean all = request.topics().isEmpty();
         ListenerView view = views.of(caller.listener());
-        List<String> names = all ? view.image().topicNames("", first) : from(namesIn(request), first);
+        List<String> names = all
+                ? DescribableTopics.candidates(view.image(), authorizer, caller, "", first)
+                : from(namesIn(request), first);
         if (cursor != null && !all && (names.isEmpty() || !names.get(0).equals(first))) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
         }

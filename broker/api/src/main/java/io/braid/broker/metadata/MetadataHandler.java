@@ -2,6 +2,7 @@ package io.braid.broker.metadata;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.access.DescribableTopics;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.topic.TopicAutoCreator;
@@ -143,13 +144,19 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     private MetadataResponseData allTopics(
             Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
         ListenerView view = views.of(caller.listener());
-        List<TopicImage> all = view.image().topicsWithPrefix("");
-        BitSet shown = new BitSet(all.size());
+        List<String> names = DescribableTopics.candidates(view.image(), authorizer, caller, "", "");
+        // Reading all topics in order is faster than looking up each name.
+        Iterable<TopicImage> all = names.size() == view.image().topicCount()
+                ? view.image().topicsWithPrefix("")
+                : () -> names.stream()
+                        .map(name -> view.image().topic(name).orElseThrow())
+                        .iterator();
+        BitSet shown = new BitSet(names.size());
         int index = 0;
-        for (String name : view.image().topicNames("", "")) {
+        for (String name : names) {
             shown.set(index++, authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name));
         }
-        memory.charge(all.size() / Byte.SIZE);
+        memory.charge(names.size() / Byte.SIZE);
         Iterable<TopicImage> visible = () -> select(all, shown, topic -> topic);
         int maxPartitions = maxPartitions(visible, view, version, memory);
         boolean operations = wantsOperations(version, request);
@@ -160,7 +167,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     }
 
     /** Maps the topics at the set indexes, one at a time. */
-    private static <T> Iterator<T> select(List<TopicImage> all, BitSet indexes, Function<TopicImage, T> mapping) {
+    private static <T> Iterator<T> select(Iterable<TopicImage> all, BitSet indexes, Function<TopicImage, T> mapping) {
         Iterator<TopicImage> topics = all.iterator();
         return new Iterator<>() {
             private int next;

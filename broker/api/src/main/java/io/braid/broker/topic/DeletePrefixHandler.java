@@ -2,6 +2,7 @@ package io.braid.broker.topic;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.access.DescribableTopics;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
@@ -88,7 +89,9 @@ public final class DeletePrefixHandler implements RespondingHandler<DeletePrefix
             this.caller = caller;
             this.after = request.after();
             this.endNs = clockNs.getAsLong() + request.maxMs() * 1_000_000L;
-            this.found = metadata.image().topicNames(request.prefix(), after);
+            this.found = authorizer.quietly().allowsOnCluster(caller, AclOperation.DELETE)
+                    ? metadata.image().topicNames(request.prefix(), after)
+                    : DescribableTopics.candidates(metadata.image(), authorizer, caller, request.prefix(), after);
             this.next = !found.isEmpty() && found.get(0).equals(after) ? 1 : 0;
         }
 

@@ -14,6 +14,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.LocalController;
 import io.braid.image.ClusterImage;
+import io.braid.image.ResourceName;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Api;
 import io.braid.protocol.Principal;
@@ -27,15 +28,18 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * An in-memory cluster with its metadata state machine and the handlers of broker 1. Requests go through the handler
@@ -75,7 +79,7 @@ public class Fixture implements MetadataSource {
                             node(),
                             this,
                             (shard, epoch) -> readiness.acceptsWrites(shard, epoch),
-                            (caller, operation, type, name) -> authorizer.allows(caller, operation, type, name),
+                            new CurrentAuthorizer(),
                             logDirs,
                             () -> CompletableFuture.completedFuture(new QuorumInfo(
                                     1,
@@ -214,6 +218,19 @@ public class Fixture implements MetadataSource {
         @Override
         public CompletableFuture<List<Stored>> stored(int shardId, List<Partition> wanted) {
             return CompletableFuture.completedFuture(List.of());
+        }
+    }
+
+    /** Lets a test replace the authorizer after the handlers exist. */
+    private final class CurrentAuthorizer implements Authorizer {
+        @Override
+        public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
+            return authorizer.allows(caller, operation, type, name);
+        }
+
+        @Override
+        public Optional<List<ResourceName>> allowedPatterns(Caller caller, AclOperation operation, ResourceType type) {
+            return authorizer.allowedPatterns(caller, operation, type);
         }
     }
 }

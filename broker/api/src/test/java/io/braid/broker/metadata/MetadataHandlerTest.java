@@ -2,17 +2,23 @@ package io.braid.broker.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
 import io.braid.broker.admin.Fixture;
 import io.braid.broker.handler.GatewayView;
 import io.braid.controller.Command;
+import io.braid.image.ResourceName;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -26,6 +32,32 @@ import org.junit.jupiter.api.Test;
 class MetadataHandlerTest {
 
     private final Fixture cluster = new Fixture();
+
+    @Test
+    void listingsAuthorizeOnlyTheTopicsThatAnAclMatches() {
+        List.of("bank.a", "shop.a", "shop.denied", "shop.z", "zoo").forEach(name -> cluster.create(name, 1));
+        List<String> checked = new ArrayList<>();
+        cluster.authorizer = new Authorizer() {
+            @Override
+            public boolean allows(Caller caller, AclOperation operation, ResourceType type, String name) {
+                checked.add(name);
+                return name.startsWith("shop.") && !name.endsWith("denied");
+            }
+
+            @Override
+            public Optional<List<ResourceName>> allowedPatterns(
+                    Caller caller, AclOperation operation, ResourceType type) {
+                return Optional.of(List.of(new ResourceName(type.code(), true, "shop.")));
+            }
+        };
+
+        assertThat(names(send(12, new MetadataRequestData().setTopics(null)))).containsExactly("shop.a", "shop.z");
+        DescribeTopicPartitionsResponseData page =
+                cluster.send(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, new DescribeTopicPartitionsRequestData());
+
+        assertThat(page.topics()).hasSize(2);
+        assertThat(checked).containsOnly("shop.a", "shop.denied", "shop.z");
+    }
 
     @Test
     void returnsBrokersClusterAndControllerInEveryVersion() {
